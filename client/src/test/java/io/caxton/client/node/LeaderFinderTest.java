@@ -53,7 +53,12 @@ class LeaderFinderTest extends ClientTestBase {
       cluster.node(i).start();
     }
 
-    // then
+    // then; a change sent into the old connection would rightly end with an unknown outcome
+    await()
+        .until(
+            () ->
+                client.cluster().status().join().stream()
+                    .allMatch(node -> node.view().isPresent()));
     assertThat(client.tasks().submit(task("b")).join().getCreated()).isTrue();
   }
 
