@@ -119,6 +119,7 @@ final class Housekeeping implements AutoCloseable {
     if (nowReady != ready) {
       ready = nowReady;
       grpc.serving(nowReady);
+      grpc.serving(api.health(nowReady));
       engine.caughtUp();
     }
     leader.proposer().expire();
@@ -161,6 +162,7 @@ final class Housekeeping implements AutoCloseable {
     stateMemory.keep(consensus.status().members().stream().map(NodeAddress::getNodeId).toList());
     engine.views().forgetAnswered();
     api.look();
+    grpc.serving(api.health(ready));
     levels.look(leader.leadership().leading());
     if (leader.leadership().leading()) {
       clocks.look(consensus.status());

@@ -27,8 +27,8 @@ import io.caxton.server.peer.MemberFinder;
 import io.caxton.server.peer.PeerBodies;
 import io.caxton.server.peer.PeerChannels;
 import io.caxton.server.peer.PeerClocks;
-import io.caxton.server.peer.PeerReadiness;
 import io.caxton.server.peer.PeerSnapshots;
+import io.caxton.server.peer.PeerViews;
 import io.caxton.server.propose.Proposer;
 import io.caxton.server.read.ReadBarrier;
 import io.caxton.server.storage.FreeSpace;
@@ -181,7 +181,7 @@ final class NodeServer implements AutoCloseable {
                 bodyMemory,
                 peerSnapshots,
                 new PeerBodies(selfId, storage::clusterKey, channels, this::status),
-                new PeerReadiness(channels),
+                new PeerViews(channels),
                 description::get,
                 levels,
                 digests,

@@ -272,6 +272,11 @@ public final class Engine implements Replicated {
     }
   }
 
+  /** Why the last snapshot was not written; empty if it was. */
+  public Optional<String> snapshotFailure() {
+    return snapshots.failure();
+  }
+
   /** This node serves for the first time since its start. */
   public void caughtUp() {
     snapshots.caughtUp();

@@ -75,6 +75,7 @@ public final class Snapshots {
   private volatile long snapshotWallMillis;
 
   private final LongAdder failed = new LongAdder();
+  private volatile Optional<String> failure = Optional.empty();
 
   /** Before that a start replays the log: a snapshot meanwhile only makes the start longer. */
   private volatile boolean caughtUp;
@@ -228,6 +229,7 @@ public final class Snapshots {
     try {
       SnapshotManifest manifest = store.write(view.source(), at.term(), at.index(), this::pace);
       durable = true;
+      failure = Optional.empty();
       count(manifest);
       view.bodiesDurable(store.newBodies(manifest, view.bodies()));
       forgetPacked(view, machine, store.newSections(manifest, view.packs()));
@@ -239,6 +241,7 @@ public final class Snapshots {
           (System.nanoTime() - began) / 1_000_000,
           manifest.getRunsCount());
     } catch (IOException e) {
+      failure = Optional.of("the last snapshot was not written: " + e.getMessage());
       LOG.error("a snapshot was not written, the older ones stay: {}", e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -316,6 +319,10 @@ public final class Snapshots {
   /** How many were not written since this node started. */
   public long failed() {
     return failed.sum();
+  }
+
+  Optional<String> failure() {
+    return failure;
   }
 
   /** Of its rows. */

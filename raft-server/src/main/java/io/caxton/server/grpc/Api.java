@@ -21,6 +21,7 @@ import io.caxton.server.grpc.wait.WaitingClaims;
 import io.caxton.server.grpc.wait.WaitingReceives;
 import io.caxton.server.grpc.wait.WaitingRecoveries;
 import io.caxton.server.level.LevelRaiser;
+import io.caxton.server.peer.PeerViews;
 import io.caxton.server.peer.SnapshotFiles;
 import io.caxton.server.propose.Proposer;
 import io.caxton.server.read.PinnedLists;
@@ -37,7 +38,7 @@ import io.caxton.v1.CommitsGrpc;
 import io.caxton.v1.GetIdentityRequest;
 import io.caxton.v1.GetIdentityResponse;
 import io.caxton.v1.GetNodeResponse;
-import io.caxton.v1.NodeAddress;
+import io.caxton.v1.ServiceHealth;
 import io.caxton.v1.SessionsGrpc;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
@@ -47,7 +48,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** All services of a node, and what they hear from apply and leadership. */
@@ -61,6 +61,7 @@ public final class Api implements AutoCloseable {
   private final AwaitedTasks waiters = new AwaitedTasks();
   private final WatchHub watches;
   private final StreamLimit streams;
+  private final Health health;
   private final Consumer<Effect.Measured> measures;
   private final TaskTraces traces;
 
@@ -78,7 +79,7 @@ public final class Api implements AutoCloseable {
       BodyMemory bodyMemory,
       SnapshotFiles snapshotFiles,
       WholeBodies.Others otherBodies,
-      Predicate<NodeAddress> peerReady,
+      PeerViews peers,
       Supplier<GetNodeResponse> description,
       LevelRaiser levels,
       TakenDigests digests,
@@ -111,11 +112,12 @@ public final class Api implements AutoCloseable {
             node.engine()::featureLevel, node.levels()::foundedAt, node.engine()::inDoubt);
     recent =
         new RecentQueues(() -> RecentQueues.of(node.engine().views().newest()), System::nanoTime);
+    Admission admission = new Admission(node.freeSpace(), node.stateMemory(), node.bodyMemory());
     Writes writes =
         new Writes(
             node.consensus(),
             node.proposer(),
-            new Admission(node.freeSpace(), node.stateMemory(), node.bodyMemory()),
+            admission,
             selfId,
             bounds.quorumSilenceMillisMax(),
             node.traces());
@@ -126,6 +128,7 @@ public final class Api implements AutoCloseable {
     traces = node.traces();
     WholeBodies whole = new WholeBodies(node.engine()::bodies, node.otherBodies());
     streams = new StreamLimit(bounds.streamsMax());
+    health = new Health(node.consensus(), node.engine(), admission, streams);
     claims = new WaitingClaims(writes, ready(node.engine().live()), node.replies());
     inboxes =
         new WaitingReceives(
@@ -162,9 +165,9 @@ public final class Api implements AutoCloseable {
             new SagasService(reads),
             new WatchService(watches, streams),
             new ClusterService(
-                node.description(),
+                () -> withHealth(node.description().get()),
                 node.consensus(),
-                node.peerReady(),
+                node.peers(),
                 node.engine().views(),
                 node.levels(),
                 node.replicas(),
@@ -183,6 +186,15 @@ public final class Api implements AutoCloseable {
                 node.stateMemory()::bytesMax));
     services =
         own.stream().<BindableService>map(service -> new CommandCalls(service, writes)).toList();
+  }
+
+  private GetNodeResponse withHealth(GetNodeResponse node) {
+    return node.toBuilder().addAllHealth(health(node.getReady())).build();
+  }
+
+  /** Of each service, at a node that is ready or not. */
+  public List<ServiceHealth> health(boolean ready) {
+    return health.of(ready);
   }
 
   /** To be called every second: gives up what nobody came back for, and notes what is recent. */

@@ -9,6 +9,7 @@ import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.level.LevelRaiser;
+import io.caxton.server.peer.PeerViews;
 import io.caxton.server.verify.FilesCheck;
 import io.caxton.server.verify.ReplicaCheck;
 import io.caxton.state.request.ClusterChecks;
@@ -21,6 +22,9 @@ import io.caxton.v1.GetDigestRequest;
 import io.caxton.v1.GetDigestResponse;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
+import io.caxton.v1.GetStatusRequest;
+import io.caxton.v1.GetStatusResponse;
+import io.caxton.v1.MemberStatus;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.RaiseFeatureLevelRequest;
 import io.caxton.v1.RaiseFeatureLevelResponse;
@@ -36,12 +40,12 @@ import io.caxton.v1.VerifyReplicasResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What an operator sees and does; see the proto. */
@@ -51,7 +55,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   private final Supplier<GetNodeResponse> node;
   private final Consensus consensus;
-  private final Predicate<NodeAddress> ready;
+  private final PeerViews peers;
   private final Views views;
   private final LevelRaiser levels;
   private final ReplicaCheck replicas;
@@ -61,7 +65,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   ClusterService(
       Supplier<GetNodeResponse> node,
       Consensus consensus,
-      Predicate<NodeAddress> ready,
+      PeerViews peers,
       Views views,
       LevelRaiser levels,
       ReplicaCheck replicas,
@@ -69,7 +73,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       Executor blocking) {
     this.node = node;
     this.consensus = consensus;
-    this.ready = ready;
+    this.peers = peers;
     this.views = views;
     this.levels = levels;
     this.replicas = replicas;
@@ -80,6 +84,32 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void getNode(GetNodeRequest request, StreamObserver<GetNodeResponse> call) {
     UnaryReplies.send(call, () -> CompletableFuture.completedFuture(node.get()));
+  }
+
+  @Override
+  public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> call) {
+    UnaryReplies.send(call, () -> CompletableFuture.supplyAsync(this::status, blocking));
+  }
+
+  private GetStatusResponse status() {
+    GetNodeResponse own = node.get();
+    List<CompletableFuture<MemberStatus>> asked =
+        own.getMembersList().stream()
+            .map(member -> CompletableFuture.supplyAsync(() -> status(member, own), blocking))
+            .toList();
+    return GetStatusResponse.newBuilder()
+        .addAllMembers(asked.stream().map(CompletableFuture::join).toList())
+        .build();
+  }
+
+  private MemberStatus status(NodeAddress member, GetNodeResponse own) {
+    MemberStatus.Builder status = MemberStatus.newBuilder().setMember(member);
+    if (member.getNodeId().equals(own.getNodeId())) {
+      status.setView(own);
+    } else {
+      peers.of(member).ifPresent(status::setView);
+    }
+    return status.build();
   }
 
   @Override
@@ -249,7 +279,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   /** One may have all of the log and still be fetching the state: only it knows. */
   private void requireReady(NodeAddress listener) {
-    if (listener.getListener() && !ready.test(listener)) {
+    if (listener.getListener() && peers.of(listener).filter(GetNodeResponse::getReady).isEmpty()) {
       throw new IllegalStateException(
           listener.getNodeId()
               + " does not say at "

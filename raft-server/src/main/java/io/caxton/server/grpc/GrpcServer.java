@@ -2,6 +2,7 @@ package io.caxton.server.grpc;
 
 import io.caxton.server.error.StartException;
 import io.caxton.server.grpc.gate.RequestBound;
+import io.caxton.v1.ServiceHealth;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
@@ -88,6 +89,14 @@ public final class GrpcServer implements AutoCloseable {
     health.setStatus(
         HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
         serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  }
+
+  /** The same of each service, under its name. */
+  public void serving(List<ServiceHealth> services) {
+    for (ServiceHealth one : services) {
+      health.setStatus(
+          one.getService(), one.getServing() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+    }
   }
 
   public int port() {

@@ -19,6 +19,7 @@ public final class Site implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Site.class);
 
   private final ApiHandler api;
+  private final HealthHandler health;
   private final HttpHandler console = new ConsoleFiles();
   private final BooleanSupplier started;
   private final Endpoints endpoints;
@@ -28,6 +29,7 @@ public final class Site implements HttpHandler {
     this.started = started;
     this.endpoints = endpoints;
     api = new ApiHandler(endpoints, router, changes);
+    health = new HealthHandler(endpoints, router);
   }
 
   /**
@@ -57,6 +59,8 @@ public final class Site implements HttpHandler {
             exchange, RefusedException.of(ErrorReason.NOT_READY, "this node is starting"));
       } else if (path.startsWith(ApiHandler.ROOT)) {
         api.handle(exchange);
+      } else if (path.startsWith(HealthHandler.ROOT)) {
+        health.handle(exchange);
       } else if (path.equals("/openapi.json")) {
         Answer.send(exchange, 200, "application/json", description());
       } else {

@@ -25,8 +25,32 @@ async function load({fleet}) {
     running: sum('running_tasks'), dead: sum('dead_tasks'), held: sum('held_tasks'), completed: sum('completed_total'),
     perSecond: rate('completed ' + fleet, at, sum('completed_total')),
     past: [...look('waiting ' + fleet, at, waiting)],
+    members: lately('members', members) ?? [],
     stuck: lately('stuck ' + fleet, () => stuck(fleet)) ?? [],
   };
+}
+
+/** Without what changes all the time: only news shall load the page again. */
+async function members() {
+  const status = await call('cluster/get-status', {});
+  return status.members.map(({member, view}) => ({id: member.node_id, answers: Boolean(view), health: view?.health ?? []}));
+}
+
+/** Why services of a member do not work; each cause once. */
+const troubles = ({answers, health}) => answers
+  ? [...new Set(health.filter(one => !one.serving).map(one => one.cause))]
+  : ['The node does not answer: start it again, or let another one take its place.'];
+
+function role(member, {node, members}) {
+  if (members.some(({id, answers}) => id === member.node_id && !answers)) return h('span.state.bad', {}, 'does not answer');
+  return member.node_id === node.leader_id ? h('span.state.good', {}, 'leads') : h('span.state.soft', {}, member.listener ? 'listens' : 'follows');
+}
+
+/** The leader's services are the cluster's. */
+function services({node, members}) {
+  const {health} = members.find(({id, health}) => id === node.leader_id && health.length > 0) ?? node;
+  return health.flatMap(({service, serving, cause}) =>
+    [h(serving ? 'span.state.good' : 'span.state.bad', {title: cause}, serving ? service : 'no ' + service), ' ']);
 }
 
 /** One of each kind. */
@@ -45,8 +69,9 @@ async function stuck(fleet) {
   });
 }
 
-function needs({agents, queues, stuck}, fleet) {
+function needs({agents, members, queues, stuck}, fleet) {
   return [
+    ...members.flatMap(member => troubles(member).map(cause => [h('b', {}, member.id), cause, ''])),
     ...stuck.map(({id, since, remark}) => [link('task', {fleet, id}, id), told(fleet, remark), ago(since)]),
     ...agents.map(agent => [link('agent', {fleet, id: agent.id}, agent.id), ['The agent is ', state('AGENT_STATE', agent.state)],
       ago(Number(agent.ended_wall_millis) || agent.registered_wall_millis)]),
@@ -71,16 +96,16 @@ function view(data, {fleet}) {
       card('Held', count(held), held > 0 ? 'cannot be undone' : 'none', 'sagas', {held: 'yes'})),
     more ? h('p.soft', {}, 'Of the first 1000 queues.') : null,
     h('h2', {}, 'What needs somebody'),
-    table(['what', 'why', '#since'], needs(data, fleet), 'Nothing: no task is stuck, no agent lost.'),
+    table(['what', 'why', '#since'], needs(data, fleet), 'Nothing: all nodes serve, no task is stuck, no agent lost.'),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'Waiting tasks'), area('Waiting', past)),
       h('section', {}, h('h2', {}, 'Nodes'),
         table(['node', 'role', 'address'], node.members.map(member => [
           [h('b', {}, member.node_id), member.node_id === node.node_id ? h('span.soft', {}, ' this one') : ''],
-          member.node_id === leader ? h('span.state.good', {}, 'leads') : h('span.state.soft', {}, member.listener ? 'listens' : 'follows'),
+          role(member, data),
           member.client_address]), ''),
         facts([
-          ['Ready', node.ready ? 'yes' : h('span.bad', {}, node.rebuilding ? 'no: it gets its state anew' : 'not yet')],
+          ['Services', services(data)],
           ['Changes of leader', node.leader_changes], ['Up for', duration(node.uptime_millis)],
           ['Version', node.version + ', feature level ' + node.feature_level]]))),
   ];

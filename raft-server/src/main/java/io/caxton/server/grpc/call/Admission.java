@@ -7,6 +7,7 @@ import io.caxton.server.storage.FreeSpace;
 import io.caxton.state.frame.Priority;
 import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
+import java.util.Optional;
 
 /** Whether this node has room for what a client's command brings. Thread-safe. */
 public final class Admission {
@@ -22,6 +23,17 @@ public final class Admission {
     this.freeSpace = freeSpace;
     this.stateMemory = stateMemory;
     this.bodyMemory = bodyMemory;
+  }
+
+  /** Empty while there is room for new work. */
+  public Optional<String> whyNoNewWork() {
+    if (freeSpace.isLow()) {
+      return Optional.of(freeSpace.describe());
+    }
+    if (stateMemory.isFull()) {
+      return Optional.of(stateMemory.describe());
+    }
+    return bodyMemory.isNearlyFull() ? Optional.of(bodyMemory.describe()) : Optional.empty();
   }
 
   /** Throws DISK_LOW, MEMORY_LOW or OVERLOADED, all definite, if not. */

@@ -34,6 +34,7 @@ public final class LevelGate implements ServerInterceptor {
   private static final Set<String> ALWAYS =
       Set.of(
           ClusterGrpc.getGetNodeMethod().getFullMethodName(),
+          ClusterGrpc.getGetStatusMethod().getFullMethodName(),
           NodeGrpc.getGetTermMethod().getFullMethodName(),
           NodeGrpc.getGetIdentityMethod().getFullMethodName(),
           NodeGrpc.getGetTakenDigestMethod().getFullMethodName());

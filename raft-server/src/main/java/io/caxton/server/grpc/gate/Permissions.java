@@ -13,6 +13,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -20,8 +21,11 @@ import javax.net.ssl.SSLSession;
  * call that is added to one of these services is kept too, unless it is named here.
  */
 public final class Permissions implements ServerInterceptor {
-  /** The library finds the leader by it. */
-  private static final String FOR_ALL = ClusterGrpc.getGetNodeMethod().getFullMethodName();
+  /** Everybody may see how the nodes are; the library finds the leader so. */
+  private static final Set<String> FOR_ALL =
+      Set.of(
+          ClusterGrpc.getGetNodeMethod().getFullMethodName(),
+          ClusterGrpc.getGetStatusMethod().getFullMethodName());
 
   private final Callers callers;
   private final ServerInterceptor inner;
@@ -53,7 +57,7 @@ public final class Permissions implements ServerInterceptor {
       return Optional.of(refusal(method, caller, "nodes", "tls-node-names"));
     }
     if (ClusterGrpc.SERVICE_NAME.equals(service)
-        && !FOR_ALL.equals(method.getFullMethodName())
+        && !FOR_ALL.contains(method.getFullMethodName())
         && !callers.isOperator(caller)) {
       return Optional.of(
           refusal(method, caller, "operators and nodes", "tls-operator-names or tls-node-names"));

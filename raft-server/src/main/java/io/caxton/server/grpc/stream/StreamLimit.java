@@ -2,6 +2,7 @@ package io.caxton.server.grpc.stream;
 
 import io.caxton.server.error.RefusedException;
 import io.caxton.v1.ErrorReason;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the streams that a node serves at once. */
@@ -16,10 +17,17 @@ public final class StreamLimit {
   public void enter() {
     if (open.incrementAndGet() > streamsMax) {
       open.decrementAndGet();
-      throw RefusedException.of(
-          ErrorReason.LIMIT_REACHED,
-          "this node serves streams-max = " + streamsMax + " streams already");
+      throw RefusedException.of(ErrorReason.LIMIT_REACHED, describe());
     }
+  }
+
+  /** Empty while one more may be opened. */
+  public Optional<String> whyFull() {
+    return open.get() >= streamsMax ? Optional.of(describe()) : Optional.empty();
+  }
+
+  private String describe() {
+    return "this node serves streams-max = " + streamsMax + " streams already";
   }
 
   public void leave() {
