@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.caxton.jepsen.host.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -14,6 +15,7 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,7 @@ import org.awaitility.Awaitility;
 
 /** A Chromium without a window, driven by its DevTools protocol. */
 final class Browser implements AutoCloseable {
-  private static final Path PROGRAM = Path.of("/usr/bin/chromium");
+  private static final String PROGRAM = "chromium";
   private static final Pattern LISTENS = Pattern.compile("ws://(127\\.0\\.0\\.1:[0-9]+)/");
   private static final int ANSWER_SECONDS_MAX = 60;
 
@@ -57,24 +59,29 @@ final class Browser implements AutoCloseable {
   }
 
   static boolean isInstalled() {
-    return Files.isExecutable(PROGRAM);
+    return Shell.has(PROGRAM);
   }
 
   static Browser start(Path folder) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
-                PROGRAM.toString(),
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                PROGRAM,
                 "--headless=new",
-                "--no-sandbox",
+                "--disable-component-update",
+                "--disable-sync",
                 "--disable-gpu",
                 "--hide-scrollbars",
                 "--disable-background-networking",
                 "--no-first-run",
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + folder.resolve("browser"),
-                "about:blank")
-            .redirectErrorStream(true)
-            .start();
+                "about:blank"));
+    if (System.getProperty("user.name").equals("root")) {
+      // Chromium's sandbox does not start as root.
+      command.add(1, "--no-sandbox");
+    }
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     for (String line = output.readLine(); line != null; line = output.readLine()) {
       Matcher listens = LISTENS.matcher(line);

@@ -5,78 +5,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
-import io.caxton.client.AgentEpoch;
 import io.caxton.client.AgentMessages;
-import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.cli.demo.Shop;
-import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
 import io.caxton.v1.Compensation;
-import io.caxton.v1.Label;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.NewMessage;
 import io.caxton.v1.NewSagaStep;
-import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenConversationRequest;
 import io.caxton.v1.Performative;
 import io.caxton.v1.ReadOptions;
-import io.caxton.v1.RegisterAgentRequest;
-import io.caxton.v1.Schedule;
-import io.caxton.v1.ScheduleSpec;
 import io.caxton.v1.SubmitSagaRequest;
 import io.caxton.v1.TaskState;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console in a real browser, at a node whose leaders are killed. */
-class ConsoleTest {
-  /** As a user may write it wherever text is free. */
-  private static final String SCRIPT = "<script>document.title='taken'</script>";
-
+class ConsoleTest extends ConsoleTestBase {
   private static final double FIRST_PAINT_MILLIS_MAX = 500;
 
   /** Where pictures go, if there shall be some. */
   private static final String PICTURES = "caxton.pictures";
-
-  @RegisterExtension final Clusters clusters = new Clusters();
-
-  private TestCluster cluster;
-  private CaxtonClient client;
-  private TestNode home;
-  private Browser browser;
-
-  private void start(int nodes) throws IOException, InterruptedException {
-    if (!Browser.isInstalled()) {
-      Needs.skip("chromium is missing: it shows the console");
-    }
-    cluster = clusters.of(nodes).start();
-    client = clusters.closing(cluster.client());
-    home = nodes == 1 ? cluster.awaitLeader() : cluster.anyFollower();
-    browser = clusters.closing(Browser.start(clusters.folder()));
-  }
-
-  private static NewTask.Builder task(String id, String queue) {
-    return NewTask.newBuilder()
-        .setId(id)
-        .setQueue(queue)
-        .setPayload(ByteString.copyFromUtf8(SCRIPT))
-        .addLabels(Label.newBuilder().setKey("note").setValue(SCRIPT));
-  }
 
   /** One of everything, with the script in it. */
   private void fill() {
@@ -84,18 +44,7 @@ class ConsoleTest {
     CaxtonException.join(client.tasks().submit(task("waits", "idle").build()));
     CaxtonException.join(
         client.tasks().submit(task("stuck", "idle").setCapability("japanese").build()));
-    CaxtonException.join(
-        client
-            .schedules()
-            .put(
-                Schedule.newBuilder()
-                    .setId("daily")
-                    .setSpec(
-                        ScheduleSpec.newBuilder()
-                            .setEvery(ScheduleSpec.Every.newBuilder().setEveryMillis(86_400_000)))
-                    .setTask(task("", "idle"))
-                    .build(),
-                OptionalLong.empty()));
+    putDaily("idle");
     CaxtonException.join(client.schedules().pause("daily", SCRIPT));
     CaxtonException.join(
         client
@@ -149,61 +98,8 @@ class ConsoleTest {
                 .build()));
   }
 
-  private AgentEpoch register(String id) {
-    RegisterAgentRequest request =
-        RegisterAgentRequest.newBuilder().setAgentId(id).setLeaseMillis(600_000).build();
-    return AgentEpoch.of(CaxtonException.join(client.agents().register(request)));
-  }
-
-  private void go(String page, String... shown) {
-    browser.open("http://" + home.addresses().admin() + "/#/" + page);
-    browser.awaitTrue(page, "document.querySelector('main')?.dataset.page === '#/" + page + "'");
-    for (String text : shown) {
-      browser.awaitTrue(
-          page + " shows " + text,
-          "document.querySelector('main')?.innerText.includes(" + quoted(text) + ")");
-    }
-    assertThat(browser.eval("document.title")).as(page).endsWith("Caxton");
-    assertThat(browser.eval("String(document.querySelectorAll('main script').length)"))
-        .isEqualTo("0");
-    browser.awaitTrue("the position", "document.querySelector('footer')?.dataset.position > 0");
-  }
-
-  private static String quoted(String text) {
-    return new JsonPrimitive(text).toString();
-  }
-
-  /** The action says what it will do, and then what it did. */
-  private void act(String name, String outcome) {
-    browser.awaitTrue("what was done before", "!document.querySelector('dialog')");
-    String button =
-        "[...document.querySelectorAll('main button')].find(b => b.textContent === '%s')"
-            .formatted(name);
-    browser.awaitTrue(name, button);
-    browser.eval(button + ".click()");
-    browser.awaitTrue("preview of " + name, "document.querySelector('dialog .main:enabled')");
-    assertThat(browser.eval("document.querySelector('dialog form > div').textContent"))
-        .isNotBlank();
-    browser.eval("document.querySelector('dialog .main').click()");
-    browser.awaitTrue(
-        name + ": " + outcome,
-        "document.querySelector('#told').textContent.includes(" + quoted(outcome) + ")");
-  }
-
-  private void killLeader() {
-    TestNode leader = cluster.awaitLeader();
-    if (leader == home) {
-      TestNode other = cluster.anyFollower();
-      cluster.transferLeadershipTo(other);
-      leader = other;
-    }
-    leader.kill();
-    leader.start();
-    cluster.awaitLeader();
-  }
-
   @Test
-  void shouldShowAndDoAllWhileLeadersAreKilled() throws Exception {
+  void shouldShowEveryPageWhileLeadersAreKilled() throws Exception {
     start(3);
     fill();
 
@@ -222,16 +118,13 @@ class ConsoleTest {
     go("recoveries", "No agent had to come back yet.");
     go("dead", "dies", SCRIPT);
 
-    killLeader();
-    act("Try all again", "submitted again");
+    TestNode other =
+        cluster.nodes().stream().filter(node -> node != home).findFirst().orElseThrow();
+    other.kill();
+    go("overview", "The node does not answer: start it again", "snapshots");
     go("queue?id=idle", "Length");
-    act("Pause", "idle is paused since position");
-    act("Resume", "idle is resumed since position");
-    act("Drain", "idle drains");
     go("schedule?id=daily", SCRIPT);
-    act("Resume", "daily is resumed");
     go("task?id=waits", SCRIPT);
-    act("Cancel", "waits is cancelled");
     assertThat(browser.faults()).isEmpty();
 
     // Nothing changes any more: what is shown is what the command line tells.

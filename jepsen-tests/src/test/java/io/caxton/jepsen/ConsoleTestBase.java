@@ -1,0 +1,115 @@
+package io.caxton.jepsen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.ByteString;
+import io.caxton.client.AgentEpoch;
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.CaxtonException;
+import io.caxton.jepsen.node.TestCluster;
+import io.caxton.jepsen.node.TestNode;
+import io.caxton.v1.Label;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.RegisterAgentRequest;
+import io.caxton.v1.Schedule;
+import io.caxton.v1.ScheduleSpec;
+import java.io.IOException;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A cluster, and a real browser at the console of one of its nodes. */
+abstract class ConsoleTestBase {
+  /** As a user may write it wherever text is free. */
+  static final String SCRIPT = "<script>document.title='taken'</script>";
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  TestCluster cluster;
+  CaxtonClient client;
+  TestNode home;
+  Browser browser;
+
+  void start(int nodes) throws IOException, InterruptedException {
+    if (!Browser.isInstalled()) {
+      Needs.skip("chromium is missing: it shows the console");
+    }
+    cluster = clusters.of(nodes).start();
+    client = clusters.closing(cluster.client());
+    home = nodes == 1 ? cluster.awaitLeader() : cluster.anyFollower();
+    browser = clusters.closing(Browser.start(clusters.folder()));
+  }
+
+  static NewTask.Builder task(String id, String queue) {
+    return NewTask.newBuilder()
+        .setId(id)
+        .setQueue(queue)
+        .setPayload(ByteString.copyFromUtf8(SCRIPT))
+        .addLabels(Label.newBuilder().setKey("note").setValue(SCRIPT));
+  }
+
+  void putDaily(String queue) {
+    ScheduleSpec.Every.Builder day = ScheduleSpec.Every.newBuilder().setEveryMillis(86_400_000);
+    Schedule daily =
+        Schedule.newBuilder()
+            .setId("daily")
+            .setSpec(ScheduleSpec.newBuilder().setEvery(day))
+            .setTask(task("", queue))
+            .build();
+    CaxtonException.join(client.schedules().put(daily, OptionalLong.empty()));
+  }
+
+  AgentEpoch register(String id) {
+    RegisterAgentRequest request =
+        RegisterAgentRequest.newBuilder().setAgentId(id).setLeaseMillis(600_000).build();
+    return AgentEpoch.of(CaxtonException.join(client.agents().register(request)));
+  }
+
+  void go(String page, String... shown) {
+    browser.open("http://" + home.addresses().admin() + "/#/" + page);
+    browser.awaitTrue(page, "document.querySelector('main')?.dataset.page === '#/" + page + "'");
+    for (String text : shown) {
+      browser.awaitTrue(
+          page + " shows " + text,
+          "document.querySelector('main')?.innerText.includes(" + quoted(text) + ")");
+    }
+    assertThat(browser.eval("document.title")).as(page).endsWith("Caxton");
+    assertThat(browser.eval("String(document.querySelectorAll('main script').length)"))
+        .isEqualTo("0");
+    browser.awaitTrue("the position", "document.querySelector('footer')?.dataset.position > 0");
+  }
+
+  static String quoted(String text) {
+    return new JsonPrimitive(text).toString();
+  }
+
+  /** The action says what it will do, and then what it did. */
+  void act(String name, String outcome) {
+    browser.awaitTrue("what was done before", "!document.querySelector('dialog')");
+    String button =
+        "[...document.querySelectorAll('main button')].find(b => b.textContent === '%s')"
+            .formatted(name);
+    browser.awaitTrue(name, button);
+    browser.eval("document.querySelector('#told').replaceChildren()");
+    browser.eval(button + ".click()");
+    browser.awaitTrue("preview of " + name, "document.querySelector('dialog .main:enabled')");
+    assertThat(browser.eval("document.querySelector('dialog form > div').textContent"))
+        .isNotBlank();
+    browser.eval("document.querySelector('dialog .main').click()");
+    browser.awaitTrue(
+        name + ": " + outcome,
+        "document.querySelector('#told').textContent.includes(" + quoted(outcome) + ")");
+  }
+
+  void killLeader() {
+    TestNode leader = cluster.awaitLeader();
+    if (leader == home) {
+      TestNode other = cluster.anyFollower();
+      cluster.transferLeadershipTo(other);
+      leader = other;
+    }
+    leader.kill();
+    leader.start();
+    cluster.awaitLeader();
+  }
+}
