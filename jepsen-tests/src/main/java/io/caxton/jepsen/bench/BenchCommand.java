@@ -1,12 +1,15 @@
 package io.caxton.jepsen.bench;
 
 import io.caxton.client.cli.AddedCommand;
+import io.caxton.jepsen.bench.compare.CompareBench;
+import io.caxton.jepsen.bench.growth.GrowthBench;
 import io.caxton.jepsen.bench.journal.JournalBench;
 import io.caxton.jepsen.bench.journal.RecoveryBench;
 import io.caxton.jepsen.bench.machine.CoreBench;
 import io.caxton.jepsen.bench.machine.MachineBench;
 import io.caxton.jepsen.bench.outage.FailoverBench;
 import io.caxton.jepsen.bench.outage.RestartBench;
+import io.caxton.jepsen.bench.start.StartBench;
 import io.caxton.jepsen.bench.task.ClaimBench;
 import io.caxton.jepsen.bench.task.CycleBench;
 import io.caxton.jepsen.bench.task.ReadBench;
@@ -26,6 +29,9 @@ import picocli.CommandLine.Command;
       ReadBench.class,
       FailoverBench.class,
       RestartBench.class,
+      StartBench.class,
+      GrowthBench.class,
+      CompareBench.class,
       RecoveryBench.class,
       JournalBench.class,
       CoreBench.class,

@@ -38,6 +38,11 @@ public final class Meter {
     return measured.getIntervalHistogram();
   }
 
+  /** As {@link #stop}, and the next measurement begins without a gap. */
+  public Histogram lap() {
+    return measured.getIntervalHistogram();
+  }
+
   public long acked() {
     return acked.sum();
   }

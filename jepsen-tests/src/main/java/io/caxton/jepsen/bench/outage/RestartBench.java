@@ -52,7 +52,7 @@ public final class RestartBench extends Bench {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Range.check("--tasks", tasks, 1, 10_000_000);
+    Range.check("--tasks", tasks, 1, 1_000_000_000);
     Range.check("--batch", batch, 1, 1_000);
     try (BenchHome home = BenchHome.open(options)) {
       home.own();

@@ -70,6 +70,11 @@ public final class BenchHome implements AutoCloseable {
     return own.isPresent();
   }
 
+  /** Of its servers, if they are its own; else none. */
+  public List<Long> pids() {
+    return local() ? costs().nodes().stream().map(NodeCost::pid).toList() : List.of();
+  }
+
   public Costs costs() {
     return Costs.now(client, local());
   }
@@ -80,7 +85,7 @@ public final class BenchHome implements AutoCloseable {
         () ->
             new CommandFailure(
                 ExitCode.USAGE,
-                "this benchmark kills servers: it only does so to its own",
+                "this benchmark needs servers of its own",
                 "Leave --addresses out."));
   }
 

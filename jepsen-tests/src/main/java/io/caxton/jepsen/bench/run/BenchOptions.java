@@ -28,7 +28,7 @@ public final class BenchOptions {
       paramLabel = "N",
       defaultValue = "3",
       description = "Servers of a self-started cluster (default: ${DEFAULT-VALUE}).")
-  int nodes;
+  public int nodes;
 
   @Option(
       names = "--set",

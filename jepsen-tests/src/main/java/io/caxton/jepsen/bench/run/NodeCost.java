@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What one server has used so far.
@@ -42,9 +43,26 @@ public record NodeCost(
         view.getTerm());
   }
 
-  private static long cpuMillis(long pid) {
+  /** Of a process of this machine; 0 once it is gone. */
+  public static long cpuMillis(long pid) {
+    return cpuMillis(Path.of("/proc/" + pid), "");
+  }
+
+  /** The part of {@link #cpuMillis(long)} that a JVM's compilers took. */
+  public static long compilerMillis(long pid) {
+    try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
+      return threads.mapToLong(thread -> cpuMillis(thread, " CompilerThre")).sum();
+    } catch (IOException gone) {
+      return 0;
+    }
+  }
+
+  private static long cpuMillis(Path process, String inName) {
     try {
-      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+      String stat = Files.readString(process.resolve("stat"));
+      if (!stat.contains(inName)) {
+        return 0;
+      }
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
       return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MILLIS;
     } catch (IOException gone) {

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
 /** Submits tasks, has agents complete them, and counts those completes that are answered. */
-final class CycleWork implements Work {
+public final class CycleWork implements Work {
   private final CaxtonClient client;
   private final Tasks tasks;
   private final String queue = Queues.newName();
@@ -32,7 +32,7 @@ final class CycleWork implements Work {
   private final LongAdder submitted = new LongAdder();
   private final Meter grantMeter = new Meter();
 
-  CycleWork(CaxtonClient client, ByteString payload, LoadOptions load, int agentCount) {
+  public CycleWork(CaxtonClient client, ByteString payload, LoadOptions load, int agentCount) {
     this.client = client;
     tasks = client.tasks();
     this.payload = payload;

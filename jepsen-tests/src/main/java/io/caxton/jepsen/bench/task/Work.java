@@ -7,7 +7,7 @@ import io.caxton.jepsen.bench.run.Stored;
 import java.util.List;
 
 /** What a load consists of. */
-interface Work extends AutoCloseable {
+public interface Work extends AutoCloseable {
   /** A call of this work. */
   Slot slot(Loop loop);
 
