@@ -152,6 +152,14 @@ groups:
           action: Leases do not mind, schedules and deadlines do. Mend its time service.
           manual: docs/architecture.md#time
 
+      - alert: CaxtonBackupOld
+        expr: min by (job) (caxton_backup_age_seconds >= 0) > 26 * 3600
+        labels: {severity: ticket}
+        annotations:
+          summary: The newest backup is {{ $value | humanizeDuration }} old
+          action: Run 'caxton backup create' by hand, and see what it says.
+          manual: docs/operating.md#backups
+
       - alert: CaxtonCertificateEnds
         expr: caxton_certificate_expiry_seconds < 14 * 86400
         labels: {severity: ticket}

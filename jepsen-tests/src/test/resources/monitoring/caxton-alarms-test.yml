@@ -50,6 +50,8 @@ tests:
       - {series: 'caxton_failed_recoveries_total{job="caxton-24"}', values: 0x60 1+1x70}
       - {series: 'caxton_recovery_time_seconds_count{job="caxton-25"}', values: 0+1x130}
       - {series: 'caxton_recovery_time_seconds_bucket{job="caxton-25", le="10.0"}', values: 0+1x60 60x70}
+      - {series: 'caxton_backup_age_seconds{job="caxton-26", instance="n1"}', values: 80000x60 99000x70}
+      - {series: 'caxton_backup_age_seconds{job="caxton-26", instance="n2"}', values: -1x130}
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing"}[1h])
         eval_time: 60m
@@ -83,6 +85,7 @@ tests:
           - {labels: '{alertname="CaxtonDataLost", job="caxton-23"}', value: 30}
           - {labels: '{alertname="CaxtonRecoveriesFail", job="caxton-24"}', value: 22}
           - {labels: '{alertname="CaxtonRecoveriesSlow", job="caxton-25"}', value: 24}
+          - {labels: '{alertname="CaxtonBackupOld", job="caxton-26"}', value: 30}
       - expr: ALERTS{alertname="CaxtonAgentLost"}
         eval_time: 125m
         exp_samples: []

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Builds a {@link CaxtonClient}. Only the addresses are needed. */
 public final class ClientBuilder {
@@ -26,6 +27,7 @@ public final class ClientBuilder {
   private boolean blockWhenFull = true;
   private Optional<TlsFiles> tls = Optional.empty();
   private Optional<Executor> callbackExecutor = Optional.empty();
+  private Optional<Supplier<List<String>>> discovery = Optional.empty();
 
   ClientBuilder() {}
 
@@ -40,6 +42,15 @@ public final class ClientBuilder {
   /** See {@link #addresses(String...)}. */
   public ClientBuilder addresses(Collection<String> hostPorts) {
     addresses.addAll(hostPorts);
+    return this;
+  }
+
+  /**
+   * Is asked for further addresses once a second while a call looks for the leader, so that a
+   * program finds a cluster that has moved or was restored elsewhere. It may block and throw.
+   */
+  public ClientBuilder discovery(Supplier<List<String>> hostPorts) {
+    discovery = Optional.of(hostPorts);
     return this;
   }
 
@@ -161,6 +172,7 @@ public final class ClientBuilder {
         itemsWaitingMax,
         blockWhenFull,
         tls.map(files -> new PemFiles(files.trusted(), files.own(), files.ownKey())),
-        callbackExecutor);
+        callbackExecutor,
+        discovery);
   }
 }

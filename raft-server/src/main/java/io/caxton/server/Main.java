@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -44,6 +45,7 @@ public final class Main {
     CommandSpec train = CommandSpec.create().name("train");
     train.usageMessage().hidden(true);
     root.addSubcommand("train", train);
+    root.addSubcommand("seed", new CommandLine(new SeedCommand()));
     CommandLine line = new CommandLine(root);
     line.setExecutionStrategy(Main::run);
     line.setParameterExceptionHandler(Main::refuse);
@@ -116,6 +118,9 @@ public final class Main {
     ParseResult command = result.subcommand();
     if (command.commandSpec().name().equals("train")) {
       return train();
+    }
+    if (command.commandSpec().userObject() instanceof Callable<?>) {
+      return new CommandLine.RunLast().execute(result);
     }
     try {
       Config config = config(command);

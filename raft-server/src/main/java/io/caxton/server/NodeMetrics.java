@@ -3,6 +3,7 @@ package io.caxton.server;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.jvm.GarbageCollectorMetricSet;
 import com.codahale.metrics.jvm.MemoryUsageGaugeSet;
+import io.caxton.server.backup.LastBackup;
 import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.Snapshots;
@@ -132,7 +133,8 @@ final class NodeMetrics {
         () -> replicas.undecided() ? 1 : 0);
   }
 
-  void surroundings(FreeSpace disk, ClockKeeper clocks, Api api) {
+  void surroundings(FreeSpace disk, ClockKeeper clocks, Api api, LastBackup backup) {
+    gauge("backup_age_seconds", "Of the newest whole backup; -1 without one", backup::ageSeconds);
     gauge("disk_free_bytes", "Free space for data", disk::freeBytes);
     gauge(
         "clock_disagreement_millis",

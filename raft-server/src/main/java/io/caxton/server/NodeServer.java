@@ -187,6 +187,7 @@ final class NodeServer implements AutoCloseable {
                 digests,
                 replicas,
                 new FilesCheck(storage.store(), consensus),
+                storage.lastBackup(),
                 threads.replies(),
                 threads.blocking(),
                 wallClock,
@@ -238,7 +239,7 @@ final class NodeServer implements AutoCloseable {
     metrics.leadership(leader);
     metrics.readiness(housekeeping);
     metrics.checks(digests, rebuild, replicas);
-    metrics.surroundings(freeSpace, clockKeeper, api);
+    metrics.surroundings(freeSpace, clockKeeper, api, storage.lastBackup());
     metricsServer =
         adminPort.open(
             metrics,

@@ -1,5 +1,6 @@
 package io.caxton.server;
 
+import io.caxton.server.backup.LastBackup;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.Peer;
 import io.caxton.server.config.Settings;
@@ -161,6 +162,10 @@ final class NodeStorage implements AutoCloseable {
   /** See {@link DataDirectory#reached}. */
   void reached(int featureLevel) throws IOException {
     data.reached(featureLevel);
+  }
+
+  LastBackup lastBackup() {
+    return new LastBackup(config.get(Settings.DATA_DIR).resolve("last-backup"));
   }
 
   SnapshotStore store() {

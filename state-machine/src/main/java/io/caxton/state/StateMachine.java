@@ -337,7 +337,6 @@ public final class StateMachine {
     return stores.replica.feed();
   }
 
-  /** For checks of invariants in tests. */
   Stores stores() {
     return stores;
   }

@@ -74,7 +74,7 @@ final class Failures implements IExecutionExceptionHandler {
       case "NoSuchFileException" -> "no such file or folder: " + failure.getMessage();
       case "AccessDeniedException" -> "access denied: " + failure.getMessage();
       case "NotDirectoryException" -> "not a folder: " + failure.getMessage();
-      case "IOException" -> String.valueOf(failure.getMessage());
+      case "IOException", "DamagedBackupException" -> String.valueOf(failure.getMessage());
       default -> name + ": " + failure.getMessage();
     };
   }

@@ -1,6 +1,7 @@
 package io.caxton.client.cli;
 
 import io.caxton.client.cli.agent.AgentCommand;
+import io.caxton.client.cli.backup.BackupCommand;
 import io.caxton.client.cli.cluster.ClusterCommand;
 import io.caxton.client.cli.cluster.DevCommand;
 import io.caxton.client.cli.conversation.ConversationCommand;
@@ -32,6 +33,7 @@ import picocli.CommandLine.HelpCommand;
     subcommands = {
       DevCommand.class,
       ClusterCommand.class,
+      BackupCommand.class,
       TaskCommand.class,
       QueueCommand.class,
       DeadCommand.class,

@@ -6,10 +6,8 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 
 /**
  * A cluster in a temporary folder that leaves nothing behind: its servers end with this process,
@@ -79,7 +77,7 @@ public final class TemporaryCluster implements AutoCloseable {
     try {
       cluster.killAll();
       if (!keep) {
-        delete(dir);
+        Folders.delete(dir);
       }
     } catch (IOException left) {
       System.err.println("caxton: could not clean up " + dir + ": " + left.getMessage());
@@ -92,19 +90,11 @@ public final class TemporaryCluster implements AutoCloseable {
       for (Path dir : dirs) {
         Path owner = dir.resolve(OWNER);
         if (Files.isRegularFile(owner) && ProcessMark.read(owner).isEmpty()) {
-          delete(dir);
+          Folders.delete(dir);
         }
       }
     } catch (IOException | UncheckedIOException | DirectoryIteratorException left) {
       // Another user's, or its servers are about to end: the next one's work.
-    }
-  }
-
-  private static void delete(Path dir) throws IOException {
-    try (Stream<Path> all = Files.walk(dir)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** How a client behaves; its builder says what each knob is for. */
 public record ClientConfig(
@@ -22,7 +23,8 @@ public record ClientConfig(
     int itemsWaitingMax,
     boolean blockWhenFull,
     Optional<PemFiles> tls,
-    Optional<Executor> callbackExecutor) {
+    Optional<Executor> callbackExecutor,
+    Optional<Supplier<List<String>>> discovery) {
   /** Where a server serves its API unless told otherwise. */
   private static final int PORT = 7_001;
 
@@ -42,12 +44,7 @@ public record ClientConfig(
   static final int ANSWER_BYTES_MAX = 64 << 20;
 
   public ClientConfig {
-    addresses =
-        addresses.stream()
-            .flatMap(some -> Arrays.stream(some.split("[,;]")))
-            .filter(address -> !address.isBlank())
-            .map(ClientConfig::address)
-            .toList();
+    addresses = parse(addresses);
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("no address given: at least one host:port is needed");
     }
@@ -61,6 +58,15 @@ public record ClientConfig(
     if (itemsWaitingMax < 1) {
       throw new IllegalArgumentException("itemsWaitingMax is " + itemsWaitingMax + ", at least 1");
     }
+  }
+
+  /** Addresses as people type them. */
+  static List<String> parse(List<String> typed) {
+    return typed.stream()
+        .flatMap(some -> Arrays.stream(some.split("[,;]")))
+        .filter(address -> !address.isBlank())
+        .map(ClientConfig::address)
+        .toList();
   }
 
   private static void positive(String name, Duration value) {

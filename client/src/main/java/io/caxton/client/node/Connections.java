@@ -1,12 +1,15 @@
 package io.caxton.client.node;
 
 import io.grpc.ManagedChannel;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * The nodes of one cluster, connections to them, who leads, and the timer that looks after them.
@@ -39,6 +42,29 @@ public final class Connections implements AutoCloseable {
     home = new HomeNode(nodes);
     timer.scheduleWithFixedDelay(
         () -> virtual.execute(channels::refreshTls), TLS_SECONDS, TLS_SECONDS, TimeUnit.SECONDS);
+    config.discovery().ifPresent(this::discoverLater);
+  }
+
+  private void discoverLater(Supplier<List<String>> discovery) {
+    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, virtual)
+        .execute(() -> discover(discovery));
+  }
+
+  private void discover(Supplier<List<String>> discovery) {
+    if (closed) {
+      return;
+    }
+    try {
+      if (leader.isSearching()) {
+        ClientConfig.parse(discovery.get()).stream()
+            .takeWhile(address -> !closed)
+            .forEach(nodes::at);
+      }
+    } catch (RuntimeException e) {
+      System.getLogger("io.caxton.client")
+          .log(System.Logger.Level.WARNING, "discovery failed: " + e);
+    }
+    discoverLater(discovery);
   }
 
   private static Thread timerThread(Runnable run) {

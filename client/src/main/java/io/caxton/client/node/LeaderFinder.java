@@ -141,6 +141,10 @@ public final class LeaderFinder implements NodeChoice {
   }
 
   /** By a hint; told from the timer, because this holds the lock. */
+  synchronized boolean isSearching() {
+    return search != null;
+  }
+
   private void lead(Node node) {
     leader = Optional.of(node);
     connections.later(0, () -> announce(node));

@@ -61,6 +61,8 @@ final class LeaderSearch {
   }
 
   private void askAgain(Node node) {
+    // Others may have been discovered meanwhile.
+    askAll();
     boolean patient = System.nanoTime() - startNanos > PATIENCE_NANOS;
     connections.later(patient ? Pauses.longNanos() : Pauses.shortNanos(), () -> ask(node));
   }

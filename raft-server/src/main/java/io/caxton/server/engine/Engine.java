@@ -10,6 +10,8 @@ import io.caxton.state.feed.Feed;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.result.ResultSink;
+import io.caxton.state.snapshot.HeldSnapshot;
+import io.caxton.state.view.State;
 import io.caxton.v1.Command;
 import io.caxton.v1.Record;
 import java.io.UncheckedIOException;
@@ -275,6 +277,30 @@ public final class Engine implements Replicated {
   /** Why the last snapshot was not written; empty if it was. */
   public Optional<String> snapshotFailure() {
     return snapshots.failure();
+  }
+
+  /** A state, and the snapshot of it. */
+  public record Saved(State state, HeldSnapshot snapshot) {}
+
+  /** Writes the state as it is now; empty if that failed, or another snapshot came between. */
+  public Optional<Saved> save() throws InterruptedException {
+    snapshots.awaitWritten();
+    State state;
+    Optional<HeldSnapshot> had;
+    stateLock.lock();
+    try {
+      state = machine.freeze();
+      had = snapshots.hold(state.position());
+      if (had.isEmpty() && !inDoubt) {
+        snapshots.begin(applied, machine);
+      }
+    } finally {
+      stateLock.unlock();
+    }
+    if (had.isEmpty()) {
+      snapshots.awaitWritten();
+    }
+    return had.or(() -> snapshots.hold(state.position())).map(held -> new Saved(state, held));
   }
 
   /** This node serves for the first time since its start. */

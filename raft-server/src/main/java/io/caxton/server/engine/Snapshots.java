@@ -8,6 +8,7 @@ import io.caxton.state.StateMachine;
 import io.caxton.state.body.FrozenBodies;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.pack.PackSection;
+import io.caxton.state.snapshot.HeldSnapshot;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.Whole;
 import io.caxton.state.snapshot.run.Pacer;
@@ -323,6 +324,10 @@ public final class Snapshots {
 
   Optional<String> failure() {
     return failure;
+  }
+
+  Optional<HeldSnapshot> hold(long position) {
+    return HeldSnapshot.at(store, position);
   }
 
   /** Of its rows. */

@@ -1,5 +1,7 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.backup.LastBackup;
+import io.caxton.server.backup.SnapshotExport;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.Engine;
@@ -85,6 +87,7 @@ public final class Api implements AutoCloseable {
       TakenDigests digests,
       ReplicaCheck replicas,
       FilesCheck files,
+      LastBackup lastBackup,
       Executor replies,
       Executor blocking,
       LongSupplier wallClock,
@@ -172,6 +175,8 @@ public final class Api implements AutoCloseable {
                 node.levels(),
                 node.replicas(),
                 node.files(),
+                new SnapshotExport(selfId, node.clusterKey(), node.engine(), node.wallClock()),
+                node.lastBackup(),
                 node.blocking()),
             new NodeService(
                 selfId,

@@ -1,10 +1,13 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.backup.LastBackup;
+import io.caxton.server.backup.SnapshotExport;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.consensus.OutcomeUnknownException;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
@@ -18,6 +21,8 @@ import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ChangeMembersResponse;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.ExportSnapshotRequest;
+import io.caxton.v1.ExportSnapshotResponse;
 import io.caxton.v1.GetDigestRequest;
 import io.caxton.v1.GetDigestResponse;
 import io.caxton.v1.GetNodeRequest;
@@ -26,6 +31,8 @@ import io.caxton.v1.GetStatusRequest;
 import io.caxton.v1.GetStatusResponse;
 import io.caxton.v1.MemberStatus;
 import io.caxton.v1.NodeAddress;
+import io.caxton.v1.NoteBackupRequest;
+import io.caxton.v1.NoteBackupResponse;
 import io.caxton.v1.RaiseFeatureLevelRequest;
 import io.caxton.v1.RaiseFeatureLevelResponse;
 import io.caxton.v1.ReplicaDigest;
@@ -37,11 +44,13 @@ import io.caxton.v1.VerifyFilesRequest;
 import io.caxton.v1.VerifyFilesResponse;
 import io.caxton.v1.VerifyReplicasRequest;
 import io.caxton.v1.VerifyReplicasResponse;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -60,6 +69,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final LevelRaiser levels;
   private final ReplicaCheck replicas;
   private final FilesCheck files;
+  private final SnapshotExport export;
+  private final LastBackup lastBackup;
   private final Executor blocking;
 
   ClusterService(
@@ -70,6 +81,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       LevelRaiser levels,
       ReplicaCheck replicas,
       FilesCheck files,
+      SnapshotExport export,
+      LastBackup lastBackup,
       Executor blocking) {
     this.node = node;
     this.consensus = consensus;
@@ -78,6 +91,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     this.levels = levels;
     this.replicas = replicas;
     this.files = files;
+    this.export = export;
+    this.lastBackup = lastBackup;
     this.blocking = blocking;
   }
 
@@ -233,6 +248,45 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void verifyFiles(VerifyFilesRequest request, StreamObserver<VerifyFilesResponse> call) {
     UnaryReplies.send(call, () -> CompletableFuture.supplyAsync(this::checkFiles, blocking));
+  }
+
+  @Override
+  public void exportSnapshot(
+      ExportSnapshotRequest request, StreamObserver<ExportSnapshotResponse> observer) {
+    ServerCallStreamObserver<ExportSnapshotResponse> call =
+        (ServerCallStreamObserver<ExportSnapshotResponse>) observer;
+    call.setOnCancelHandler(() -> {});
+    blocking.execute(() -> export(request, call));
+  }
+
+  private void export(
+      ExportSnapshotRequest request, ServerCallStreamObserver<ExportSnapshotResponse> call) {
+    try {
+      Reads.check(GetDigestRequest.newBuilder().setMinPosition(request.getMinPosition()).build());
+      views
+          .atPosition(request.getMinPosition())
+          .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
+          .join();
+      export.send(
+          Set.copyOf(request.getKnownFilesList()),
+          part -> {
+            Backpressure.awaitReady(call);
+            call.onNext(part);
+            return !call.isCancelled();
+          });
+      call.onCompleted();
+    } catch (RuntimeException e) {
+      call.onError(GrpcErrors.of(e));
+    }
+  }
+
+  @Override
+  public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
+    UnaryReplies.send(
+        call,
+        () ->
+            CompletableFuture.runAsync(() -> lastBackup.note(request.getAgeMillis()), blocking)
+                .thenApply(noted -> NoteBackupResponse.getDefaultInstance()));
   }
 
   private VerifyFilesResponse checkFiles() {

@@ -62,6 +62,7 @@ public final class DataDirectory implements AutoCloseable {
     if (now.phase() != Identity.Phase.STARTED) {
       write(now.at(Identity.Phase.STARTED));
     }
+    new SeedMark(snapshots()).forget();
   }
 
   /**

@@ -63,6 +63,9 @@ public final class FirstStart {
     if (identity.phase() == Identity.Phase.PREPARED) {
       List<PeerIdentity.Answer> others =
           awaitFounders(deadline, answer -> !answer.clusterId().isEmpty());
+      for (PeerIdentity.Answer other : others) {
+        SeedMark.requireSame(identity.mark(), other);
+      }
       identity = identity.at(Identity.Phase.FORMED).marked(agreed(identity.mark(), others));
       data.write(identity);
     }
@@ -100,6 +103,15 @@ public final class FirstStart {
               + claim.clusterId()
               + ": give it its own directory");
     }
+    if (!identity.bootstrapped()) {
+      // A backup may have been restored here after a first start that failed.
+      Identity seeded =
+          new SeedMark(data.snapshots()).read().map(identity::marked).orElse(identity);
+      if (!seeded.equals(identity)) {
+        throw new DataDirectoryException(
+            data + " got its restored state after a first start: delete its file 'identity'");
+      }
+    }
     if (identity.phase() == Identity.Phase.STARTED && !data.holdsLog()) {
       throw new DataDirectoryException(
           "the log of node " + claim.nodeId() + " in " + data + " is gone. " + lostDisk());
@@ -111,6 +123,14 @@ public final class FirstStart {
     if (data.movingIdentity().isPresent()) {
       throw new DataDirectoryException(
           "a rescue of " + data + " was broken off: give 'caxton rescue' again with --yes");
+    }
+    Optional<String> seed = new SeedMark(data.snapshots()).read();
+    if (seed.isPresent() && !data.holdsLog()) {
+      if (claim.wish() != Wish.BOOTSTRAP) {
+        throw new DataDirectoryException(
+            data + " holds a restored backup: start all nodes of the new cluster with --bootstrap");
+      }
+      return prepare(deadline, seed.get());
     }
     if (data.holdsData()) {
       throw new DataDirectoryException(
@@ -127,7 +147,7 @@ public final class FirstStart {
                   + " this node is to be added to a cluster, start it with --join. If there was"
                   + " data here: "
                   + lostDisk());
-      case BOOTSTRAP -> prepare(deadline);
+      case BOOTSTRAP -> prepare(deadline, Identity.newMark());
       case JOIN -> join();
     };
   }
@@ -137,7 +157,7 @@ public final class FirstStart {
    * has voted, before its disk was lost: after a power cut the node with the new, empty disk may
    * well be the first one up.
    */
-  private Identity prepare(long deadline) throws IOException, InterruptedException {
+  private Identity prepare(long deadline, String mark) throws IOException, InterruptedException {
     awaitFounders(deadline, answer -> true);
     Identity identity =
         new Identity(
@@ -146,7 +166,7 @@ public final class FirstStart {
             true,
             Identity.Phase.PREPARED,
             FeatureLevel.NEWEST,
-            Identity.newMark());
+            mark);
     data.write(identity);
     return identity;
   }

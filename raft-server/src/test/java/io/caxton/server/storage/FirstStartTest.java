@@ -60,6 +60,25 @@ class FirstStartTest {
   }
 
   @Test
+  void shouldRefuseToBootstrapWithNodesThatBeginWithAnotherState() throws Exception {
+    // given two that were restored each by itself, and an empty one
+    for (String node : List.of("n1", "n2")) {
+      Path snapshots = Files.createDirectories(directory.resolve(node).resolve("snapshots"));
+      Files.createFile(snapshots.resolve("any.manifest"));
+      new SeedMark(snapshots).write();
+    }
+
+    // when, then
+    for (CompletableFuture<Identity> start :
+        List.of(
+            admitLater("n1", Wish.BOOTSTRAP),
+            admitLater("n2", Wish.BOOTSTRAP),
+            admitLater("n3", Wish.BOOTSTRAP))) {
+      assertThatThrownBy(start::join).hasMessageContaining("do not begin with the same state");
+    }
+  }
+
+  @Test
   void shouldRefuseToBootstrapWithNodesThatCountOtherFounders() throws Exception {
     // given n2 is told of a fourth
     open("n2");

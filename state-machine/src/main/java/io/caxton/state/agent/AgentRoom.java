@@ -89,6 +89,11 @@ public final class AgentRoom implements Room {
   }
 
   @Override
+  public void restored() {
+    replica.fleets().all().forEach(sweep::loseAll);
+  }
+
+  @Override
   public boolean sweepFirst() {
     return sweep.sweepFirst();
   }

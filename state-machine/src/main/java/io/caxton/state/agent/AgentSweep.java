@@ -11,6 +11,7 @@ import io.caxton.v1.Agent;
 import io.caxton.v1.AgentState;
 import io.caxton.v1.PlannedTask;
 import java.util.List;
+import java.util.TreeSet;
 
 /** Ends agent leases that are due. */
 final class AgentSweep {
@@ -46,6 +47,22 @@ final class AgentSweep {
     moves.end(fleet, agent, stateAfter(fleet, agent));
     replica.output().add(new Effect.EpochEnded(fleet.name(), agent.getId(), agent.getEpoch()));
     return true;
+  }
+
+  /** After a restore each agent is lost by no fault of its own: no task is charged. */
+  void loseAll(Fleet fleet) {
+    for (String id : new TreeSet<>(fleet.agents().rows().keySet())) {
+      Agent agent = fleet.agents().get(id).toBuilder().setFromBackup(true).build();
+      if (RecoveryStore.isRecovering(agent)) {
+        recoveries.left(fleet, id);
+      }
+      if (agent.getLeaseUntilTick() == 0) {
+        moves.putQuietly(fleet, agent);
+      } else {
+        returns.releaseAll(fleet, agent);
+        moves.end(fleet, agent, AgentState.AGENT_STATE_LOST);
+      }
+    }
   }
 
   private AgentState stateAfter(Fleet fleet, Agent agent) {

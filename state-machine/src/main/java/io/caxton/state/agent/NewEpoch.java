@@ -91,7 +91,10 @@ public final class NewEpoch {
     if (before == null) {
       agents.makeRoom(fleet);
     }
-    long epoch = before == null ? replica.progress().firstEpoch() : before.getEpoch() + 1;
+    long epoch =
+        before == null
+            ? replica.progress().firstEpoch()
+            : replica.progress().epochAfter(before.getEpoch());
     Agent agent = agent(request, epoch, state);
     if (before != null && replica.progress().featureLevel() >= FeatureLevel.UPKEEP) {
       agent = agent.toBuilder().setPredecessor(Overlaps.of(before)).build();

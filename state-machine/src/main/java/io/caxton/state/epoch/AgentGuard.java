@@ -22,7 +22,8 @@ public final class AgentGuard {
     if (agent == null) {
       return Optional.of(Refusals.notFound("agent", Fleets.nameOf(fleetGiven), agentId));
     }
-    if (agent.getEpoch() != epoch) {
+    boolean afterBackup = agent.getFromBackup() && epoch > agent.getEpoch();
+    if (agent.getEpoch() != epoch && !afterBackup) {
       return Optional.of(staleEpoch(agent, epoch));
     }
     if (agent.getState() == AgentState.AGENT_STATE_QUARANTINED) {

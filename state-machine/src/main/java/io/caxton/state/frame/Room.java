@@ -12,6 +12,9 @@ public interface Room {
   /** Builds what is derived from the loaded rows of the fleet. */
   default void rebuild(Fleet fleet) {}
 
+  /** The state was restored from a backup: ends what programs of before may still hold. */
+  default void restored() {}
+
   /** Ends what was due first; false if nothing is. */
   default boolean sweepFirst() {
     return false;

@@ -18,7 +18,10 @@ public final class FeatureLevel {
   /** Tasks and messages say which trace they belong to. */
   public static final int TRACES = 4;
 
-  /** Snapshots keep tasks that wait deep in a queue, or have ended, in files that are read late. */
+  /**
+   * Snapshots keep tasks that wait deep in a queue, or have ended, in files that are read late. A
+   * state may be a restored one.
+   */
   public static final int PACKS = 5;
 
   /** The highest that this build knows. */

@@ -19,6 +19,9 @@ public final class Progress {
   /** More are never opened; ids stay below 2^53, which JavaScript counts to. */
   private static final long SESSIONS_A_MILLI = 1_000;
 
+  /** More are never applied; positions stay below 2^53, too. */
+  private static final long COMMANDS_A_MILLI = 1_000;
+
   private long position;
   private long tick;
   private long wallMillis;
@@ -139,6 +142,28 @@ public final class Progress {
     return millis == 0 || leftovers.isEmpty()
         ? TimerHeap.NEVER
         : Math.max(leftovers.first().sinceTick(), upkeepSinceTick) + millis;
+  }
+
+  /**
+   * The state was restored at this time. Positions and epochs go on from the clock, and so above
+   * all that were handed out after the backup: also by an earlier restore of the same one.
+   */
+  public void beginGeneration(long nowWallMillis) {
+    raiseFeatureLevel(FeatureLevel.NEWEST);
+    generation = Math.max(nowWallMillis, position / COMMANDS_A_MILLI + 1);
+    position = generation * COMMANDS_A_MILLI;
+    wallMillis = Math.max(wallMillis, nowWallMillis);
+    forgetEpoch(generation);
+  }
+
+  /** Whether this fence was given before the last restore. */
+  public boolean isFenceBeforeRestore(long fence) {
+    return generation > 0 && fence <= generation * COMMANDS_A_MILLI;
+  }
+
+  /** Of the instance that follows one of this epoch. */
+  public long epochAfter(long epoch) {
+    return Math.max(epoch, generation) + 1;
   }
 
   /** An agent of this epoch is forgotten. */

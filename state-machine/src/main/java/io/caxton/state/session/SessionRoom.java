@@ -35,6 +35,13 @@ public final class SessionRoom implements Room {
   }
 
   @Override
+  public void restored() {
+    while (sessions.size() > 0) {
+      sessions.close(sessions.expiries().first());
+    }
+  }
+
+  @Override
   public boolean sweepFirst() {
     return sessions.expireFirst(replica.progress().tick());
   }

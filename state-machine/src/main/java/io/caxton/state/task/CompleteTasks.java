@@ -46,7 +46,7 @@ public final class CompleteTasks {
           check(fleet, task, request.getAgentId(), request.getEpoch(), completion);
       boolean takes =
           lost.isEmpty()
-              || (task != null && LateResult.isWelcome(task, request.getAgentId(), completion));
+              || (task != null && late.isWelcome(task, request.getAgentId(), completion));
       response.addResults(
           takes
               ? complete(fleet, task, completion)

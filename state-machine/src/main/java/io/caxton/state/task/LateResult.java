@@ -28,9 +28,10 @@ final class LateResult {
   }
 
   /** True if the task, which is not null, is to be completed although the grant is lost. */
-  static boolean isWelcome(Task task, String agentId, Completion completion) {
+  boolean isWelcome(Task task, String agentId, Completion completion) {
     return task.getLateResults() == LateResults.LATE_RESULTS_ACCEPT_IF_UNASSIGNED
         && task.getState() == TaskState.TASK_STATE_PENDING
+        && !replica.progress().isFenceBeforeRestore(completion.getFence())
         && isLastGrant(task, agentId, completion.getFence());
   }
 
@@ -40,6 +41,7 @@ final class LateResult {
     if (task == null
         || task.getLateResults() != LateResults.LATE_RESULTS_PARK
         || (TaskPhase.isFinished(task) && !TaskPhase.isDeadLetter(task))
+        || replica.progress().isFenceBeforeRestore(completion.getFence())
         || !wasGranted(task, agentId, completion.getFence())) {
       return ItemResults.of(lost);
     }

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
       ClusterStatus.class,
       ClusterKill.class,
       ClusterRestart.class,
+      ClusterRoll.class,
       ClusterJoin.class,
       ClusterAdd.class,
       ClusterRemove.class,

@@ -1,0 +1,73 @@
+package io.caxton.client.cli.backup;
+
+import io.caxton.client.cli.backup.store.Backups;
+import io.caxton.client.cli.backup.store.DamagedBackupException;
+import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.Json;
+import io.caxton.client.console.Progress;
+import io.caxton.v1.BackupPiece;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "verify",
+    description = "Reads every byte of the backups, and names what is missing or damaged.",
+    footer = {"", "Exit code 1 if one is damaged."})
+final class BackupVerify extends StoredBackupsCommand {
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "BACKUP",
+      description = "Its id or number (default: all).")
+  private String which;
+
+  @Override
+  int run(Backups backups, List<String> ids) throws IOException {
+    Map<String, List<String>> damages = new LinkedHashMap<>();
+    Map<BackupPiece, List<String>> sharers = new LinkedHashMap<>();
+    for (String id : which == null ? ids : List.of(named(ids, which))) {
+      damages.put(id, new ArrayList<>());
+      try {
+        Backups.pieces(backups.get(id))
+            .distinct()
+            .forEach(piece -> sharers.computeIfAbsent(piece, first -> new ArrayList<>()).add(id));
+      } catch (DamagedBackupException e) {
+        damages.get(id).add(e.getMessage());
+      }
+    }
+    try (Progress progress = Progress.of("files read", sharers.size())) {
+      int read = 0;
+      for (Map.Entry<BackupPiece, List<String>> piece : sharers.entrySet()) {
+        try {
+          backups.read(piece.getKey());
+        } catch (DamagedBackupException e) {
+          piece.getValue().forEach(id -> damages.get(id).add(e.getMessage()));
+        }
+        progress.at(++read);
+      }
+    }
+    return report(damages);
+  }
+
+  private int report(Map<String, List<String>> damages) {
+    List<Object> all = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
+    damages.forEach(
+        (id, found) -> {
+          all.add(Json.object("id", id, "damaged", found));
+          lines.add(
+              id + (found.isEmpty() ? " is whole" : " is DAMAGED: " + String.join("; ", found)));
+        });
+    boolean whole = damages.values().stream().allMatch(List::isEmpty);
+    if (!whole) {
+      lines.add("Backups share files: make the next one with 'caxton backup create --full'.");
+    }
+    print(Json.object("whole", whole, "backups", all), String.join("\n", lines));
+    return whole ? ExitCode.OK : ExitCode.FAILED;
+  }
+}

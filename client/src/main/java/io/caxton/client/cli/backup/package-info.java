@@ -1,0 +1,2 @@
+/** The commands of {@code caxton backup}. */
+package io.caxton.client.cli.backup;

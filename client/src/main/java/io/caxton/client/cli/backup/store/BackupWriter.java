@@ -1,0 +1,95 @@
+package io.caxton.client.cli.backup.store;
+
+import com.google.protobuf.ByteString;
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.Progress;
+import io.caxton.v1.Backup;
+import io.caxton.v1.BackupFile;
+import io.caxton.v1.ExportSnapshotResponse;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Writes one backup of what a node sends; runs that the one before has are not copied again. */
+public final class BackupWriter {
+  private static final int PIECE_BYTES = 16 << 20;
+
+  private final Backups backups;
+  private final Optional<Backup> before;
+  private final Map<String, BackupFile> known = new TreeMap<>();
+  private long copiedBytes;
+
+  /** A backup that is whole in its store. */
+  public record Written(String id, Backup backup, long copiedBytes) {}
+
+  /**
+   * @param full copy everything, which also mends damaged pieces that older backups share
+   */
+  public BackupWriter(Backups backups, boolean full) throws IOException {
+    this.backups = backups;
+    before = backups.newest();
+    if (before.isPresent() && !full) {
+      // Manifests of two nodes differ under one name; runs do not.
+      backups.presentFiles(before.get()).stream()
+          .filter(file -> file.getName().endsWith(".run"))
+          .forEach(file -> known.put(file.getName(), file));
+    }
+  }
+
+  /** Names of the files that need not be sent. */
+  public Set<String> knownFiles() {
+    return known.keySet();
+  }
+
+  public Written write(Iterator<ExportSnapshotResponse> parts) throws IOException {
+    Backup told = parts.next().getBackup();
+    if (before.isPresent() && !before.get().getClusterKey().equals(told.getClusterKey())) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "%s has backups of the cluster %s, and this is %s"
+              .formatted(backups, before.get().getClusterKey(), told.getClusterKey()),
+          "Each cluster needs a place of its own, a restored one too.");
+    }
+    long bytes =
+        told.getFilesList().stream()
+            .filter(file -> !known.containsKey(file.getName()))
+            .mapToLong(BackupFile::getLengthBytes)
+            .sum();
+    Backup.Builder backup = told.toBuilder().clearFiles();
+    try (Progress progress = Progress.of("bytes copied", bytes)) {
+      for (BackupFile file : told.getFilesList()) {
+        backup.addFiles(
+            known.containsKey(file.getName())
+                ? known.get(file.getName())
+                : copy(file, parts, progress));
+      }
+    }
+    return new Written(backups.add(backup.build()), backup.build(), copiedBytes);
+  }
+
+  private BackupFile copy(
+      BackupFile file, Iterator<ExportSnapshotResponse> parts, Progress progress)
+      throws IOException {
+    BackupFile.Builder copied = file.toBuilder();
+    ByteString piece = ByteString.EMPTY;
+    for (long left = file.getLengthBytes(); left > 0; ) {
+      ByteString data = parts.hasNext() ? parts.next().getData() : ByteString.EMPTY;
+      if (data.isEmpty() || data.size() > left) {
+        throw new IOException("the node did not send " + file.getName() + " in its length");
+      }
+      piece = piece.concat(data);
+      left -= data.size();
+      if (left == 0 || piece.size() >= PIECE_BYTES) {
+        copied.addPieces(backups.put(piece.toByteArray()));
+        copiedBytes += piece.size();
+        progress.at(copiedBytes);
+        piece = ByteString.EMPTY;
+      }
+    }
+    return copied.build();
+  }
+}

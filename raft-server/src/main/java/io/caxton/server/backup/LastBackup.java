@@ -1,0 +1,33 @@
+package io.caxton.server.backup;
+
+import io.caxton.server.error.RefusedException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+
+/** When the state was as the newest backup has it: the date of an empty file. Thread-safe. */
+public record LastBackup(Path file) {
+  private static final long AGE_MILLIS_MAX = 31_536_000_000L;
+
+  /** A backup is whole whose state is so old. */
+  public void note(long ageMillis) {
+    if (ageMillis < 0 || ageMillis > AGE_MILLIS_MAX) {
+      throw RefusedException.invalid(
+          "age_millis", Long.toUnsignedString(ageMillis) + " is above the bound " + AGE_MILLIS_MAX);
+    }
+    try {
+      Files.write(file, new byte[0]);
+      Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() - ageMillis));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** -1 if this node has heard of none. */
+  public long ageSeconds() {
+    long millis = file.toFile().lastModified();
+    return millis == 0 ? -1 : Math.max(0, System.currentTimeMillis() - millis) / 1_000;
+  }
+}

@@ -1,0 +1,118 @@
+package io.caxton.server.backup;
+
+import com.google.protobuf.ByteString;
+import io.caxton.server.engine.Engine;
+import io.caxton.server.error.RefusedException;
+import io.caxton.state.snapshot.HeldSnapshot;
+import io.caxton.v1.Backup;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.ExportSnapshotResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Sends the state of this node as the files of a snapshot. Its callers may wait. */
+public final class SnapshotExport {
+  private static final int CHUNK_BYTES = 256 << 10;
+  private static final int TRIES = 20;
+  private static final long RETRY_MILLIS = 1_000;
+
+  private final String nodeId;
+  private final Supplier<String> clusterKey;
+  private final Engine engine;
+  private final LongSupplier wallClock;
+
+  public SnapshotExport(
+      String nodeId, Supplier<String> clusterKey, Engine engine, LongSupplier wallClock) {
+    this.nodeId = nodeId;
+    this.clusterKey = clusterKey;
+    this.engine = engine;
+    this.wallClock = wallClock;
+  }
+
+  /**
+   * @param known names of files that are left out
+   * @param reader false when it has gone
+   */
+  public void send(Set<String> known, Predicate<ExportSnapshotResponse> reader) {
+    try {
+      long wallMillis = wallClock.getAsLong();
+      Engine.Saved saved = save();
+      try (HeldSnapshot snapshot = saved.snapshot()) {
+        boolean reads =
+            reader.test(
+                ExportSnapshotResponse.newBuilder()
+                    .setBackup(describe(saved).setWallMillis(wallMillis))
+                    .build());
+        for (Path file : snapshot.files()) {
+          if (reads && !known.contains(file.getFileName().toString())) {
+            snapshot.verify(file);
+            reads = sendFile(file, reader);
+          }
+        }
+      }
+    } catch (IOException | UncheckedIOException e) {
+      throw notNow(e.getMessage());
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      throw notNow("it stops");
+    }
+  }
+
+  private Engine.Saved save() throws InterruptedException {
+    for (int tried = 1; ; tried++) {
+      Optional<Engine.Saved> saved = engine.save();
+      if (saved.isPresent()) {
+        return saved.get();
+      }
+      if (tried == TRIES || engine.snapshotFailure().isPresent()) {
+        throw notNow(engine.snapshotFailure().orElse("it is busy with other snapshots"));
+      }
+    }
+  }
+
+  private Backup.Builder describe(Engine.Saved saved) throws IOException {
+    Backup.Builder backup =
+        Backup.newBuilder()
+            .setClusterKey(clusterKey.get())
+            .setNodeId(nodeId)
+            .setPosition(saved.state().position())
+            .setDigest(saved.state().digest())
+            .setLogIndex(saved.snapshot().manifest().getIndex());
+    for (Path file : saved.snapshot().files()) {
+      backup
+          .addFilesBuilder()
+          .setName(file.getFileName().toString())
+          .setLengthBytes(Files.size(file));
+    }
+    return backup;
+  }
+
+  private static boolean sendFile(Path file, Predicate<ExportSnapshotResponse> reader)
+      throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] chunk = new byte[CHUNK_BYTES];
+      for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
+        if (!reader.test(
+            ExportSnapshotResponse.newBuilder()
+                .setData(ByteString.copyFrom(chunk, 0, length))
+                .build())) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private RefusedException notNow(String why) {
+    return RefusedException.retryLater(
+        ErrorReason.NOT_READY, nodeId + " cannot send its state: " + why, RETRY_MILLIS);
+  }
+}

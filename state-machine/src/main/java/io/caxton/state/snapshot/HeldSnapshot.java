@@ -1,0 +1,61 @@
+package io.caxton.state.snapshot;
+
+import io.caxton.state.snapshot.run.RunScanner;
+import io.caxton.v1.SnapshotManifest;
+import io.caxton.v1.SnapshotRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A snapshot whose files stay until this is closed, however many newer ones are written. */
+public final class HeldSnapshot implements AutoCloseable {
+  private final SnapshotManifest manifest;
+  private final Path manifestFile;
+  private final Pin pin;
+
+  private HeldSnapshot(SnapshotManifest manifest, Path manifestFile, Pin pin) {
+    this.manifest = manifest;
+    this.manifestFile = manifestFile;
+    this.pin = pin;
+  }
+
+  /** The store's newest one, if it is of this position. */
+  public static Optional<HeldSnapshot> at(SnapshotStore store, long position) {
+    return store
+        .newest()
+        .filter(newest -> newest.getHeader().getPosition() == position)
+        .flatMap(
+            newest ->
+                store.pin(newest).map(pin -> new HeldSnapshot(newest, store.file(newest), pin)));
+  }
+
+  public SnapshotManifest manifest() {
+    return manifest;
+  }
+
+  /** Its runs, then its manifest. */
+  public List<Path> files() {
+    return Stream.concat(
+            Catalogue.runs(manifest).map(run -> manifestFile.resolveSibling(run.getName())),
+            Stream.of(manifestFile))
+        .toList();
+  }
+
+  /** Throws unless each byte of this one of its files is as it was written. */
+  public void verify(Path file) throws IOException {
+    Optional<SnapshotRun> run =
+        Catalogue.runs(manifest).filter(one -> file.endsWith(one.getName())).findFirst();
+    if (run.isPresent()) {
+      RunScanner.verify(file, run.get());
+    } else {
+      ManifestFile.read(file);
+    }
+  }
+
+  @Override
+  public void close() {
+    pin.close();
+  }
+}
