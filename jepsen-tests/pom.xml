@@ -142,6 +142,10 @@
           <systemPropertyVariables>
             <caxton.start.caches>${project.build.directory}/start-caches</caxton.start.caches>
           </systemPropertyVariables>
+          <!-- Servers that commands start live for seconds: optimising them only costs. -->
+          <environmentVariables>
+            <CAXTON_SERVER_FLAGS>-Xmx320m&#10;-XX:+UseSerialGC&#10;-XX:TieredStopAtLevel=1&#10;-XX:+ExitOnOutOfMemoryError&#10;-Dcaxton.log=INFO</CAXTON_SERVER_FLAGS>
+          </environmentVariables>
         </configuration>
       </plugin>
 

@@ -47,6 +47,13 @@ class AddedCommandsTest {
   }
 
   @Test
+  void shouldSayHowToGetRabbitMq() {
+    assertThat(run("bench", "compare", "--rabbitmq-server", dir.toString()))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString()).contains("apt-get install rabbitmq-server");
+  }
+
+  @Test
   void shouldMeasureTheCoreAlone() {
     assertThat(run("bench", "core", "--commands", "1000", "--pending", "10", "--json"))
         .isEqualTo(ExitCode.OK);

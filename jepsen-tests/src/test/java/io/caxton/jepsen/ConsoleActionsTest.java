@@ -208,12 +208,15 @@ class ConsoleActionsTest extends ConsoleTestBase {
                     .setLeaseMillis((int) LEASE.toMillis()))
             .addSchemaIds("sum")
             .build();
-    AgentEpoch dying = first;
+
     for (int death = 0; death < 3; death++) {
-      dying = AgentEpoch.of(CaxtonException.join(client.recoveries().begin(begin)).getAgent());
+      BeginRecoveryRequest.Builder mortal = begin.toBuilder();
+      mortal.getRegistrationBuilder().setLeaseMillis(3_000);
+      AgentEpoch dying =
+          AgentEpoch.of(CaxtonException.join(client.recoveries().begin(mortal.build())).getAgent());
       CaxtonException.join(client.recoveries().report(dying, 2));
     }
-    CaxtonException.join(client.agents().deregister(dying));
+
     go("agent?id=" + id);
     act(action, id + " may recover again");
     return CaxtonException.join(client.recoveries().begin(begin)).getPlan();

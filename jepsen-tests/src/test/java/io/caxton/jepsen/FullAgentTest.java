@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.AgentEpoch;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
+import io.caxton.client.ClusterNode;
 import io.caxton.client.GrantListener;
 import io.caxton.client.GrantStream;
 import io.caxton.client.GrantedTasks;
@@ -15,6 +16,7 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.StreamGrantsResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An agent that takes one task at a time of what it can do, at a real server. */
+/** Which agent's stream is granted a task, and when, at a real server. */
 class FullAgentTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -46,6 +48,28 @@ class FullAgentTest {
         CaxtonException.join(tasks.complete(grant, ByteString.EMPTY));
       }
     }
+  }
+
+  @Test
+  void shouldGrantToWaitingStreamsByTurnsInTheRecordOfTheSubmit() throws InterruptedException {
+    CaxtonClient client = clusters.closing(clusters.of(1).start().client());
+    Ask ask = new Ask(client);
+    OpenGrants open = OpenGrants.newBuilder().setCredit(1_000).setLeaseMillis(600_000).build();
+    for (String id : List.of("a", "b")) {
+      clusters.closing(ask.agent(id, Duration.ofMinutes(10)).stream(open, new Collector()));
+    }
+    ClusterNode node = client.cluster().node(client.cluster().leaderAddress().orElseThrow());
+    long before = node.get().join().getCommitIndex();
+
+    int toA = 0;
+    for (int i = 0; i < 100; i++) {
+      ask.submit("t" + i, "");
+      Grant grant = granted.poll(Clusters.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      toA += ask.task(grant.getTaskId()).getAgentId().equals("a") ? 1 : 0;
+    }
+
+    assertThat(toA).isBetween(25, 75);
+    assertThat(node.get().join().getCommitIndex() - before).as("records").isLessThan(175);
   }
 
   private final class Collector implements GrantListener {

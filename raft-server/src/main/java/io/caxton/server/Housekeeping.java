@@ -15,6 +15,7 @@ import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NodeRole;
 import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
   private static final long LOOK_MILLIS = 20;
+  private static final long QUIET_LOOK_MILLIS = 100;
   private static final long SLOW_LOOK_MILLIS = 1_000;
   private static final long STUCK_LOOK_MILLIS = 30_000;
 
@@ -51,6 +53,10 @@ final class Housekeeping implements AutoCloseable {
   private final ScheduledExecutorService diskTimer = new Timer("caxton-disk");
 
   private volatile boolean ready;
+
+  // Of the timer's thread.
+  private boolean quiet;
+  private long lookedPosition;
 
   Housekeeping(
       Consensus consensus,
@@ -82,8 +88,7 @@ final class Housekeeping implements AutoCloseable {
   }
 
   void start() {
-    timer.scheduleWithFixedDelay(
-        () -> guarded(this::look), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    timer.execute(this::lookAgainAndAgain);
     timer.scheduleWithFixedDelay(
         () -> guarded(this::lookSlowly), 0, SLOW_LOOK_MILLIS, TimeUnit.MILLISECONDS);
     diskTimer.scheduleWithFixedDelay(
@@ -113,6 +118,16 @@ final class Housekeeping implements AutoCloseable {
     run.run();
   }
 
+  private void lookAgainAndAgain() {
+    guarded(this::look);
+    try {
+      timer.schedule(
+          this::lookAgainAndAgain, quiet ? QUIET_LOOK_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("closed: no more looks");
+    }
+  }
+
   private synchronized void look() {
     ConsensusStatus status = consensus.status();
     boolean nowReady = isReady(status);
@@ -124,6 +139,12 @@ final class Housekeeping implements AutoCloseable {
     }
     leader.proposer().expire();
     stateMemory.look();
+    boolean busy = engine.position() != lookedPosition;
+    lookedPosition = engine.position();
+    quiet =
+        nowReady
+            && !(leader.leadership().leading()
+                && (busy || leader.sweeper().isDueWithin(2 * QUIET_LOOK_MILLIS)));
     if (leader.leadership().leading()) {
       if (status.quorumSilenceMillis() > 2 * electionTimeoutMaxMillis) {
         LOG.warn("no majority has answered for {} ms: stepping down", status.quorumSilenceMillis());
@@ -161,6 +182,9 @@ final class Housekeeping implements AutoCloseable {
   synchronized void lookSlowly() {
     stateMemory.keep(consensus.status().members().stream().map(NodeAddress::getNodeId).toList());
     engine.views().forgetAnswered();
+    if (ready) {
+      engine.snapshotIfQuiet();
+    }
     api.look();
     grpc.serving(api.health(ready));
     levels.look(leader.leadership().leading());

@@ -1,24 +1,9 @@
 package io.caxton.server;
 
-import com.google.protobuf.ByteString;
 import io.caxton.server.config.Config;
-import io.caxton.v1.AgentsGrpc;
-import io.caxton.v1.Call;
-import io.caxton.v1.ClaimTasksRequest;
-import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.ClusterGrpc;
-import io.caxton.v1.CompleteTasksRequest;
-import io.caxton.v1.Completion;
-import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.GetNodeRequest;
-import io.caxton.v1.Grant;
-import io.caxton.v1.NewTask;
-import io.caxton.v1.OpenSessionRequest;
-import io.caxton.v1.RegisterAgentRequest;
-import io.caxton.v1.SessionsGrpc;
-import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.TakeSnapshotRequest;
-import io.caxton.v1.TasksGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -32,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,12 +28,10 @@ import java.util.stream.IntStream;
  */
 final class Training {
   private static final int NODES = 3;
-  private static final int TASKS_IN_A_CALL = 20;
   private static final long MILLIS = 6_000;
 
   private final Path directory;
   private final List<Integer> ports;
-  private long sequence;
 
   private Training(Path directory, List<Integer> ports) {
     this.directory = directory;
@@ -70,12 +52,12 @@ final class Training {
   private void live() {
     life(
         channel -> {
-          work(channel, MILLIS);
+          new TrainingLoad(channel).run(MILLIS);
           ClusterGrpc.newBlockingStub(channel)
               .takeSnapshot(TakeSnapshotRequest.getDefaultInstance());
-          work(channel, MILLIS / 6);
+          new TrainingLoad(channel).run(MILLIS / 6);
         });
-    life(channel -> work(channel, MILLIS / 6));
+    life(channel -> new TrainingLoad(channel).run(MILLIS / 6));
   }
 
   private void life(Consumer<ManagedChannel> work) {
@@ -118,6 +100,13 @@ final class Training {
             "127.0.0.1:" + ports.get(node),
             "raft-address",
             "127.0.0.1:" + ports.get(node + NODES),
+            // Three nodes in one cold JVM are slow: no election or time-out shall end the training.
+            "election-timeout-min-millis",
+            "600",
+            "election-timeout-max-millis",
+            "1200",
+            "write-timeout-millis",
+            "30000",
             "bootstrap",
             "true"));
   }
@@ -138,65 +127,6 @@ final class Training {
         channel.shutdownNow();
       }
     }
-  }
-
-  private void work(ManagedChannel channel, long millis) {
-    TasksGrpc.TasksBlockingStub tasks =
-        TasksGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
-    sequence = 0;
-    long session =
-        SessionsGrpc.newBlockingStub(channel)
-            .openSession(OpenSessionRequest.getDefaultInstance())
-            .getSessionId();
-    long epoch =
-        AgentsGrpc.newBlockingStub(channel)
-            .registerAgent(
-                RegisterAgentRequest.newBuilder().setCall(next(session)).setAgentId("a").build())
-            .getAgent()
-            .getEpoch();
-    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-    while (System.nanoTime() < endNanos) {
-      tasks.submitTasks(submit(session));
-      ClaimTasksResponse claimed = tasks.claimTasks(claim(session, epoch));
-      tasks.completeTasks(complete(session, epoch, claimed));
-      tasks.countTasks(CountTasksRequest.getDefaultInstance());
-    }
-  }
-
-  private Call next(long session) {
-    sequence++;
-    return Call.newBuilder()
-        .setSessionId(session)
-        .setSequence(sequence)
-        .setFirstOpen(sequence)
-        .build();
-  }
-
-  private SubmitTasksRequest submit(long session) {
-    SubmitTasksRequest.Builder request = SubmitTasksRequest.newBuilder().setCall(next(session));
-    for (int i = 0; i < TASKS_IN_A_CALL; i++) {
-      request.addTasks(NewTask.newBuilder().setPayload(ByteString.copyFrom(new byte[256])));
-    }
-    return request.build();
-  }
-
-  private ClaimTasksRequest claim(long session, long epoch) {
-    return ClaimTasksRequest.newBuilder()
-        .setCall(next(session))
-        .setAgentId("a")
-        .setEpoch(epoch)
-        .setMaxTasks(TASKS_IN_A_CALL)
-        .build();
-  }
-
-  private CompleteTasksRequest complete(long session, long epoch, ClaimTasksResponse claimed) {
-    CompleteTasksRequest.Builder request =
-        CompleteTasksRequest.newBuilder().setCall(next(session)).setAgentId("a").setEpoch(epoch);
-    for (Grant grant : claimed.getGrantsList()) {
-      request.addCompletions(
-          Completion.newBuilder().setTaskId(grant.getTaskId()).setFence(grant.getFence()));
-    }
-    return request.build();
   }
 
   private static List<Integer> freePorts(int count) throws IOException {

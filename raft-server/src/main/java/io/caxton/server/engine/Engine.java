@@ -45,6 +45,7 @@ public final class Engine implements Replicated {
   private LogPosition stateAt = LogPosition.NONE;
   private final Condition noDoubt;
   private boolean closed;
+  private final QuietLog quietLog = new QuietLog();
 
   // Written under stateLock, read anywhere.
   private volatile int featureLevel = FeatureLevel.FIRST;
@@ -277,6 +278,19 @@ public final class Engine implements Replicated {
   /** Why the last snapshot was not written; empty if it was. */
   public Optional<String> snapshotFailure() {
     return snapshots.failure();
+  }
+
+  /** To be called every second while the node serves. */
+  public void snapshotIfQuiet() {
+    if (stateLock.tryLock()) {
+      try {
+        if (quietLog.wantsSnapshot(snapshots.logBytes()) && !inDoubt) {
+          snapshots.begin(applied, machine);
+        }
+      } finally {
+        stateLock.unlock();
+      }
+    }
   }
 
   /** A state, and the snapshot of it. */

@@ -330,6 +330,11 @@ public final class Snapshots {
     return HeldSnapshot.at(store, position);
   }
 
+  /** Under the state lock. */
+  long logBytes() {
+    return logBytes;
+  }
+
   /** Of its rows. */
   private static long bytes(SnapshotManifest manifest) {
     return manifest.getRunsList().stream().mapToLong(SnapshotRun::getLengthBytes).sum();

@@ -26,6 +26,7 @@ final class CommandCalls implements BindableService {
   /** More is to be done for these than to propose them, so their services have methods. */
   static final Set<RequestCase> SERVED =
       Set.of(
+          RequestCase.SUBMIT_TASKS,
           RequestCase.CLAIM_TASKS,
           RequestCase.RECEIVE_MESSAGES,
           RequestCase.BEGIN_RECOVERY,

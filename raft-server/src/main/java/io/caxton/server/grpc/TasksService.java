@@ -41,6 +41,8 @@ import io.caxton.v1.ListTasksResponse;
 import io.caxton.v1.Queue;
 import io.caxton.v1.StreamGrantsRequest;
 import io.caxton.v1.StreamGrantsResponse;
+import io.caxton.v1.SubmitTasksRequest;
+import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.Task;
 import io.caxton.v1.TasksGrpc;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -77,6 +79,11 @@ final class TasksService extends TasksGrpc.TasksImplBase {
     this.waiters = waiters;
     this.streams = streams;
     this.limit = limit;
+  }
+
+  @Override
+  public void submitTasks(SubmitTasksRequest request, StreamObserver<SubmitTasksResponse> call) {
+    UnaryReplies.send(call, () -> claims.submit(request));
   }
 
   @Override

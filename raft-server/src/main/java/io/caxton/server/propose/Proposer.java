@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Gathers commands into log records, adaptively: while few records are in flight a command leaves
@@ -58,6 +59,7 @@ public final class Proposer {
   private long pendingBytes;
   private boolean open;
   private long term;
+  private int gathering;
 
   public Proposer(
       Consensus consensus,
@@ -123,9 +125,28 @@ public final class Proposer {
       }
       pendingBytes += bytes;
       waiting.addLast(pending);
-      proposeWhileRoom();
+      if (gathering == 0) {
+        proposeWhileRoom();
+      }
     }
     return pending.answer;
+  }
+
+  /**
+   * What {@code proposing} proposes shares a record, if it fits. It holds up all: it must not wait.
+   */
+  public <T> T together(Supplier<T> proposing) {
+    synchronized (this) {
+      gathering++;
+    }
+    try {
+      return proposing.get();
+    } finally {
+      synchronized (this) {
+        gathering--;
+        proposeWhileRoom();
+      }
+    }
   }
 
   /** Ends what took too long; call it regularly. */

@@ -42,6 +42,7 @@ public final class Sweeper {
   private final long silenceMillisMax;
   private final Sweep leftovers;
   private volatile boolean underWay;
+  private LeaderClock.Stamp looked = new LeaderClock.Stamp(0, 0);
 
   /**
    * @param leftovers how long what nothing needs any more is kept
@@ -73,6 +74,7 @@ public final class Sweeper {
       return;
     }
     LeaderClock.Stamp now = clock.advance();
+    looked = now;
     if (underWay) {
       return;
     }
@@ -92,6 +94,12 @@ public final class Sweeper {
         && clock.advance().tick() >= deadlines.nextLeftoverTick(leftovers)) {
       propose(Command.newBuilder().setSweep(leftovers).build());
     }
+  }
+
+  /** Whether a sweep will have something to do so soon after the last look. */
+  public boolean isDueWithin(long millis) {
+    return looked.tick() + millis >= deadlines.nextDeadlineTick()
+        || looked.wallMillis() + millis >= deadlines.nextDeadlineWallMillis();
   }
 
   private void propose(Command command) {

@@ -11,6 +11,9 @@ public final class FreeSpace {
   private final long bytesMin;
   private volatile long freeBytes = Long.MAX_VALUE;
 
+  /** Found at the first look: that reads all mounts. */
+  private FileStore store;
+
   public FreeSpace(Path directory, long bytesMin) {
     this.directory = directory;
     this.bytesMin = bytesMin;
@@ -18,7 +21,9 @@ public final class FreeSpace {
 
   /** Looks again; call it every second or so. */
   public void look() throws IOException {
-    FileStore store = Files.getFileStore(directory);
+    if (store == null) {
+      store = Files.getFileStore(directory);
+    }
     freeBytes = store.getUsableSpace();
   }
 

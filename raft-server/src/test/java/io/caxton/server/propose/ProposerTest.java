@@ -56,6 +56,18 @@ class ProposerTest {
   }
 
   @Test
+  void shouldPutWhatIsProposedTogetherIntoOneRecord() {
+    proposer.together(
+        () ->
+            List.of(
+                proposer.propose(submit(1), Priority.NEW_WORK),
+                proposer.propose(NO_OP, Priority.ORDINARY)));
+
+    assertThat(consensus.log).hasSize(1);
+    assertThat(record(0).getCommandsList()).containsExactly(submit(1), NO_OP);
+  }
+
+  @Test
   void shouldGatherWhatWaitsWhileRecordsAreInFlight() {
     for (int i = 0; i < 12; i++) {
       proposer.propose(NO_OP, Priority.ORDINARY);

@@ -13,6 +13,7 @@ public final class KeyFilter {
   private static final int KEYS_IN_BLOCK = 32;
   private static final int BITS_OF_KEY = 7;
   private static final int BIT_NUMBER_BITS = 9;
+  private static final int DIGITS_MAX = 18;
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   private final long[] words;
@@ -32,6 +33,25 @@ public final class KeyFilter {
     return Hash64.of(key, 0);
   }
 
+  /**
+   * The first number in a key, or 0. Ids mostly count up, those of the cluster always: one above
+   * all numbers on disk is known to be new without a look at any filter.
+   */
+  public static long number(String key) {
+    long number = 0;
+    int digits = 0;
+    for (int i = 0; i < key.length() && digits < DIGITS_MAX; i++) {
+      char c = key.charAt(i);
+      if (c >= '0' && c <= '9') {
+        number = number * 10 + (c - '0');
+        digits++;
+      } else if (digits > 0) {
+        break;
+      }
+    }
+    return number;
+  }
+
   long[] words() {
     return words;
   }
@@ -44,15 +64,15 @@ public final class KeyFilter {
     }
   }
 
+  /** Without a branch, so that the processor waits for the blocks of several filters at once. */
   boolean mayHave(long hash) {
     int block = block(hash);
     long bits = hash * SPREAD;
+    long all = 1;
     for (int i = 0; i < BITS_OF_KEY; i++, bits >>>= BIT_NUMBER_BITS) {
-      if ((words[block + ((int) bits >>> 6 & BLOCK_LONGS - 1)] & 1L << bits) == 0) {
-        return false;
-      }
+      all &= words[block + ((int) bits >>> 6 & BLOCK_LONGS - 1)] >>> bits;
     }
-    return true;
+    return all != 0;
   }
 
   private int block(long hash) {

@@ -90,6 +90,11 @@ public final class PackSection {
     return directory.getRows();
   }
 
+  /** No key in it has a higher {@link KeyFilter#number}. */
+  public long keyNumberMax() {
+    return directory.hasKeyNumberMax() ? directory.getKeyNumberMax() : Long.MAX_VALUE;
+  }
+
   /** What it keeps in memory. */
   public long heapBytes() {
     return (long) filter.words().length * Long.BYTES + directory.getSerializedSize() * 2L;

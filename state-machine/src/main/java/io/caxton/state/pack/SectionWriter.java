@@ -21,6 +21,7 @@ public final class SectionWriter {
   private final Map<String, Map<Integer, GroupRows>> groups = new TreeMap<>();
   private int rows;
   private long digestSum;
+  private long keyNumberMax;
 
   private SectionWriter(PackOutput out, RowOrder order, RowDigest digest, int rowsMax) {
     this.out = out;
@@ -54,6 +55,7 @@ public final class SectionWriter {
     long hash = Hash64.ofAscii(row.array(), row.keyFrom(), keyTo, 0);
     ids[rows] = (hash & -PackSection.ROWS_MAX) | rows;
     filter.add(hash);
+    keyNumberMax = Math.max(keyNumberMax, KeyFilter.number(row.key()));
     out.writeInt(row.keyBytes());
     out.writeInt(row.length());
     out.write(row.array(), row.keyFrom(), row.keyBytes());
@@ -70,7 +72,7 @@ public final class SectionWriter {
   private PackedSection finish(String fleet) throws IOException, InterruptedException {
     PackedDirectory.Builder directory =
         PackedDirectory.newBuilder().setRows(rows).setDigest(digestSum);
-    directory.setRowsAt(rowsAt);
+    directory.setRowsAt(rowsAt).setKeyNumberMax(keyNumberMax);
     out.align();
     directory.setPlacesAt(out.at());
     for (int i = 0; i < rows; i++) {

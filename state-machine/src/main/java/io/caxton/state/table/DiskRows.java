@@ -21,6 +21,7 @@ final class DiskRows {
   private final List<DiskSegment> segments = new ArrayList<>();
   private int nextNumber = ON_DISK;
   private int live;
+  private long keyNumberMax;
   // A new task's id is looked for several times.
   private String lastAbsent;
 
@@ -59,6 +60,7 @@ final class DiskRows {
       segments.add(segment);
       live += segment.live();
     }
+    keyNumberMax = segments.stream().mapToLong(one -> one.section().keyNumberMax()).max().orElse(0);
     return segment;
   }
 
@@ -79,11 +81,16 @@ final class DiskRows {
     if (segments.isEmpty() || key == lastAbsent) {
       return -1;
     }
+    long number = KeyFilter.number(key);
+    if (number > keyNumberMax) {
+      return -1;
+    }
     long hash = KeyFilter.hash(key);
     for (int i = 0; i < segments.size(); i++) {
-      int row = segments.get(i).find(key, hash);
+      DiskSegment segment = segments.get(i);
+      int row = number > segment.section().keyNumberMax() ? -1 : segment.find(key, hash);
       if (row >= 0) {
-        return (long) segments.get(i).number() << 32 | row;
+        return (long) segment.number() << 32 | row;
       }
     }
     lastAbsent = key;

@@ -137,6 +137,6 @@ public final class CompareBench extends Bench {
         name,
         who,
         BenchReport.rounded(value),
-        "█".repeat((int) Math.ceil(BAR_WIDTH * value / most)));
+        "█".repeat((int) Math.ceil(value / most * BAR_WIDTH)));
   }
 }

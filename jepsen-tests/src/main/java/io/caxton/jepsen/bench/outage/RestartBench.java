@@ -1,6 +1,7 @@
 package io.caxton.jepsen.bench.outage;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.CaxtonException;
 import io.caxton.client.console.Progress;
 import io.caxton.client.console.Range;
 import io.caxton.client.console.Text;
@@ -15,6 +16,7 @@ import io.caxton.jepsen.bench.run.NodeCost;
 import io.caxton.jepsen.bench.run.Stored;
 import io.caxton.jepsen.bench.task.Queues;
 import io.caxton.jepsen.bench.task.SubmitWork;
+import io.caxton.v1.Queue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +60,11 @@ public final class RestartBench extends Bench {
       home.own();
       Costs start = home.costs();
       SubmitWork work = new SubmitWork(home.client(), options.payload(5), batch);
+      CaxtonException.join(
+          home.client()
+              .queues()
+              .put(
+                  Queue.newBuilder().setName(work.queue()).setTasksMax(Integer.MAX_VALUE).build()));
       Meter meter = load(work);
       Histogram latency = meter.stop();
       Costs loaded = home.costs();
@@ -67,6 +74,7 @@ public final class RestartBench extends Bench {
               + Text.millis(loaded.secondsSince(start) * 1e3)
               + "; kills all servers");
 
+      List<Long> peaks = home.pids().stream().map(NodeCost::peakRssBytes).toList();
       home.cluster().killAll();
       long diskBytes = size(home.cluster().nodes().getFirst().dataDir());
       long began = System.nanoTime();
@@ -92,6 +100,7 @@ public final class RestartBench extends Bench {
               .costs(start, loaded, latency.getTotalCount())
               .nodes(after.nodes())
               .put("loaded_rss_bytes", loaded.nodes().stream().map(NodeCost::rssBytes).toList())
+              .put("peak_rss_bytes", peaks)
               .stored(stored)
               .put("failed", meter.failed())
               .put("elections", loaded.electionsSince(start));

@@ -64,6 +64,18 @@ public final class Writes {
     return submit(withFingerprint(checked), priority);
   }
 
+  /** The same; what {@code after} proposes follows it in its record, unless it was refused. */
+  public CompletableFuture<Result> proposeBefore(Command checked, Runnable after) {
+    return proposer.together(
+        () -> {
+          CompletableFuture<Result> result = propose(checked);
+          if (!result.isDone()) {
+            after.run();
+          }
+          return result;
+        });
+  }
+
   /** Only calls of a session are ever recognised as sent again. */
   private static Command withFingerprint(Command request) {
     return Commands.call(request).getSessionId() == 0

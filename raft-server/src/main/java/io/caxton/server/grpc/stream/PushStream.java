@@ -132,7 +132,14 @@ public final class PushStream<R> {
    * under one lock: whoever closed this knows that it proposes nothing more, and who is woken finds
    * where he waited.
    */
-  private synchronized void pump() {
+  private void pump() {
+    pump(false);
+  }
+
+  /**
+   * @param expected something will be there when the take is applied
+   */
+  private synchronized void pump(boolean expected) {
     if (closed || source == null || delivering || credit == 0 || !call.isReady()) {
       return;
     }
@@ -141,22 +148,22 @@ public final class PushStream<R> {
       waiter = null;
     }
     List<WaitingLines.Key> places = source.places();
-    if (lines.any(places)) {
+    if (expected || lines.any(places)) {
       delivering = true;
       take(source, Math.min(credit, TAKE_MAX));
     } else {
-      waiter = lines.park(places, this::woken);
+      waiter = lines.park(places, told -> woken(told, false), told -> woken(told, true));
     }
   }
 
   /** One that was woken and cannot take wakes the next, also when this has ended meanwhile. */
-  private void woken(WaitingLines.Waiter served) {
+  private void woken(WaitingLines.Waiter served, boolean early) {
     synchronized (this) {
       if (waiter == served) {
         waiter = null;
       }
     }
-    pump();
+    pump(early);
     if (!canTake()) {
       lines.wakeNext(served);
     }

@@ -6,6 +6,9 @@ import io.caxton.state.result.Result;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.Command;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.SubmitTasksRequest;
+import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.Task;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +82,23 @@ public final class WaitingClaims {
             });
   }
 
+  /**
+   * Submits tasks. The claim of a stream that waits for the first one goes into the same record,
+   * which spares the task a round through the log.
+   */
+  public CompletableFuture<SubmitTasksResponse> submit(SubmitTasksRequest request) {
+    Command command = Command.newBuilder().setSubmitTasks(request).build();
+    writes.check(command);
+    NewTask first = request.getTasks(0);
+    String queue = first.getQueue().isEmpty() ? DEFAULT_QUEUE : first.getQueue();
+    WaitingLines.Key place = key(Fleets.nameOf(request.getFleet()), queue, first.getCapability());
+    boolean awaited = first.getDelayMillis() == 0 && lines.waitingAt(place) > 0;
+    return (awaited
+            ? writes.proposeBefore(command, () -> lines.expect(place))
+            : writes.propose(command))
+        .thenApply(result -> result.reply().getSubmitTasks());
+  }
+
   /** A claim on behalf of a stream. */
   public CompletableFuture<Result> claimForStream(ClaimTasksRequest request) {
     return writes
@@ -93,7 +113,8 @@ public final class WaitingClaims {
 
   /** Something became ready that asks for this capability, or for none. */
   public void queueReady(String fleet, String queue, String capability) {
-    lines.ready(key(fleet, queue, capability));
+    // Its own record may have granted it: then nobody shall lose his place in the line.
+    lines.wakeLeftOver(List.of(key(fleet, queue, capability)));
   }
 
   /** The agent has a place again for something that it can do. */

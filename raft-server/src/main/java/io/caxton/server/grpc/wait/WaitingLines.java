@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -36,9 +37,11 @@ public final class WaitingLines {
   public static final class Waiter {
     private final List<Key> keys;
     private final Consumer<Waiter> wake;
+    private final Optional<Consumer<Waiter>> early;
     private boolean parked;
 
-    private Waiter(List<Key> keys, Consumer<Waiter> wake) {
+    private Waiter(List<Key> keys, Consumer<Waiter> wake, Optional<Consumer<Waiter>> early) {
+      this.early = early;
       this.keys = keys;
       this.wake = wake;
     }
@@ -67,15 +70,23 @@ public final class WaitingLines {
 
   /** Waits until there may be something; {@code wake} is told on a reply thread, once. */
   public Waiter park(List<Key> keys, Consumer<Waiter> wake) {
-    Waiter waiter = new Waiter(keys, wake);
+    return park(new Waiter(keys, wake, Optional.empty()));
+  }
+
+  /** The same for one whom a take in vain does no harm: it may be told {@code early} instead. */
+  public Waiter park(List<Key> keys, Consumer<Waiter> wake, Consumer<Waiter> early) {
+    return park(new Waiter(keys, wake, Optional.of(early)));
+  }
+
+  private Waiter park(Waiter waiter) {
     synchronized (this) {
       waiter.parked = true;
       for (Key key : waiter.keys) {
         waiting.computeIfAbsent(key, k -> new ArrayDeque<>()).addLast(waiter);
       }
     }
-    if (any(keys)) {
-      wakeLeftOver(keys);
+    if (any(waiter.keys)) {
+      wakeLeftOver(waiter.keys);
     }
     return waiter;
   }
@@ -126,6 +137,22 @@ public final class WaitingLines {
               return taking.get().whenComplete((taken, failure) -> wakeNext(waiter));
             },
             replies);
+  }
+
+  /**
+   * Something was proposed for this place: tells the first in line on this thread, if it asked to.
+   */
+  void expect(Key key) {
+    Waiter first;
+    synchronized (this) {
+      Deque<Waiter> line = waiting.get(key);
+      if (line == null || line.getFirst().early.isEmpty()) {
+        return;
+      }
+      first = line.getFirst();
+      unpark(first);
+    }
+    first.early.orElseThrow().accept(first);
   }
 
   /** Something came to this place. */

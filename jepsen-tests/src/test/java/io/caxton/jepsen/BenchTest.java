@@ -1,0 +1,36 @@
+package io.caxton.jepsen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Benchmarks at their smallest: they run, and all that they count is stored. */
+@Tag("slow")
+class BenchTest {
+  private static JsonObject bench(String line) {
+    return JsonParser.parseString(
+            Cli.run(("bench " + line + " --nodes=1 --json").split(" ")).succeeded().output())
+        .getAsJsonObject();
+  }
+
+  @Test
+  void shouldMeasureAStart() {
+    JsonObject report = bench("start --rate=100 --seconds=2 --idle-seconds=1");
+
+    assertThat(report.get("stored").getAsLong()).isPositive();
+    assertThat(report.getAsJsonObject("cold").get("server_cores").getAsDouble()).isPositive();
+  }
+
+  @Test
+  void shouldMeasureGrowthAndABurst() {
+    JsonObject report =
+        bench("growth --agents=20 --conversations=10 --tasks=2000 --burst=1000 --seconds=1");
+
+    assertThat(report.get("burst_messages").getAsLong()).isPositive();
+    assertThat(report.get("submits_stored").getAsLong()).isEqualTo(2_000);
+    assertThat(report.get("failed").getAsLong()).isZero();
+  }
+}
