@@ -10,15 +10,20 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What holds for the main code of every module: this one sees them all. */
 class PackagesTest {
   private static final int CLASSES_MAX = 30;
+  private static final int LINES_MAX = 350;
 
   /** Larger than that, since it was released so: programs import its classes by these names. */
   private static final String RELEASED = "io.caxton.client";
@@ -57,6 +62,20 @@ class PackagesTest {
         .removeIf(size -> size.getValue() <= CLASSES_MAX || size.getKey().equals(RELEASED));
 
     assertThat(tooLarge).as("packages of more than %d classes", CLASSES_MAX).isEmpty();
+  }
+
+  @Test
+  void shouldHaveNoLongFile() throws IOException {
+    for (String module :
+        List.of("proto", "state-machine", "raft-server", "client", "jepsen-tests")) {
+      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          assertThat(Files.readAllLines(file).size())
+              .as("lines of %s", file)
+              .isLessThanOrEqualTo(LINES_MAX);
+        }
+      }
+    }
   }
 
   @Test

@@ -12,7 +12,6 @@ import io.caxton.state.limit.Limits;
 import io.caxton.state.result.ResultSink;
 import io.caxton.state.snapshot.HeldSnapshot;
 import io.caxton.state.view.State;
-import io.caxton.v1.Command;
 import io.caxton.v1.Record;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -212,7 +211,7 @@ public final class Engine implements Replicated {
       }
       stateAt = at;
       applied = at;
-      verify(record, before);
+      digests.applied(record, before, machine);
       showTime();
       views.applied(at);
       if (snapshots.isDue(record, machine.unsavedBytes())) {
@@ -244,20 +243,6 @@ public final class Engine implements Replicated {
           throw damaged;
         }
         LOG.error("a record could not be applied", damaged);
-      }
-    }
-  }
-
-  /** What the record asks of each replica besides changing its state. */
-  private void verify(Record record, long before) {
-    for (int i = 0; i < record.getCommandsCount(); i++) {
-      Command command = record.getCommands(i);
-      switch (command.getRequestCase()) {
-        case TAKE_DIGEST -> digests.take(before + i + 1, machine.freeze());
-        case CONFIRM_DIGEST ->
-            digests.confirm(
-                command.getConfirmDigest().getPosition(), command.getConfirmDigest().getDigest());
-        default -> {}
       }
     }
   }

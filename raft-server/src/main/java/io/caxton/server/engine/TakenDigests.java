@@ -1,8 +1,11 @@
 package io.caxton.server.engine;
 
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.StateMachine;
 import io.caxton.state.view.State;
+import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.Record;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -104,5 +107,21 @@ public final class TakenDigests {
   /** What the last digest took of a processor. */
   public long costNanos() {
     return costNanos;
+  }
+
+  /**
+   * Does what a record asks of each replica; it was just applied to the state at {@code before}.
+   */
+  void applied(Record record, long before, StateMachine machine) {
+    for (int i = 0; i < record.getCommandsCount(); i++) {
+      Command command = record.getCommands(i);
+      switch (command.getRequestCase()) {
+        case TAKE_DIGEST -> take(before + i + 1, machine.freeze());
+        case CONFIRM_DIGEST ->
+            confirm(
+                command.getConfirmDigest().getPosition(), command.getConfirmDigest().getDigest());
+        default -> {}
+      }
+    }
   }
 }

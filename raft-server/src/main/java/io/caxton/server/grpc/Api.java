@@ -175,8 +175,11 @@ public final class Api implements AutoCloseable {
                 node.levels(),
                 node.replicas(),
                 node.files(),
-                new SnapshotExport(selfId, node.clusterKey(), node.engine(), node.wallClock()),
-                node.lastBackup(),
+                new BackupCalls(
+                    node.engine().views(),
+                    new SnapshotExport(selfId, node.clusterKey(), node.engine(), node.wallClock()),
+                    node.lastBackup(),
+                    node.blocking()),
                 node.blocking()),
             new NodeService(
                 selfId,

@@ -1,13 +1,10 @@
 package io.caxton.server.grpc;
 
-import io.caxton.server.backup.LastBackup;
-import io.caxton.server.backup.SnapshotExport;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.consensus.OutcomeUnknownException;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
-import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
@@ -44,13 +41,11 @@ import io.caxton.v1.VerifyFilesRequest;
 import io.caxton.v1.VerifyFilesResponse;
 import io.caxton.v1.VerifyReplicasRequest;
 import io.caxton.v1.VerifyReplicasResponse;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -69,8 +64,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final LevelRaiser levels;
   private final ReplicaCheck replicas;
   private final FilesCheck files;
-  private final SnapshotExport export;
-  private final LastBackup lastBackup;
+  private final BackupCalls backups;
   private final Executor blocking;
 
   ClusterService(
@@ -81,8 +75,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       LevelRaiser levels,
       ReplicaCheck replicas,
       FilesCheck files,
-      SnapshotExport export,
-      LastBackup lastBackup,
+      BackupCalls backups,
       Executor blocking) {
     this.node = node;
     this.consensus = consensus;
@@ -91,8 +84,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     this.levels = levels;
     this.replicas = replicas;
     this.files = files;
-    this.export = export;
-    this.lastBackup = lastBackup;
+    this.backups = backups;
     this.blocking = blocking;
   }
 
@@ -252,41 +244,13 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void exportSnapshot(
-      ExportSnapshotRequest request, StreamObserver<ExportSnapshotResponse> observer) {
-    ServerCallStreamObserver<ExportSnapshotResponse> call =
-        (ServerCallStreamObserver<ExportSnapshotResponse>) observer;
-    call.setOnCancelHandler(() -> {});
-    blocking.execute(() -> export(request, call));
-  }
-
-  private void export(
-      ExportSnapshotRequest request, ServerCallStreamObserver<ExportSnapshotResponse> call) {
-    try {
-      Reads.check(GetDigestRequest.newBuilder().setMinPosition(request.getMinPosition()).build());
-      views
-          .atPosition(request.getMinPosition())
-          .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
-          .join();
-      export.send(
-          Set.copyOf(request.getKnownFilesList()),
-          part -> {
-            Backpressure.awaitReady(call);
-            call.onNext(part);
-            return !call.isCancelled();
-          });
-      call.onCompleted();
-    } catch (RuntimeException e) {
-      call.onError(GrpcErrors.of(e));
-    }
+      ExportSnapshotRequest request, StreamObserver<ExportSnapshotResponse> call) {
+    backups.exportSnapshot(request, call);
   }
 
   @Override
   public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
-    UnaryReplies.send(
-        call,
-        () ->
-            CompletableFuture.runAsync(() -> lastBackup.note(request.getAgeMillis()), blocking)
-                .thenApply(noted -> NoteBackupResponse.getDefaultInstance()));
+    backups.noteBackup(request, call);
   }
 
   private VerifyFilesResponse checkFiles() {

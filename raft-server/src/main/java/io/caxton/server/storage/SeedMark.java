@@ -55,7 +55,8 @@ public record SeedMark(Path snapshots) {
       throw new DataDirectoryException(
           "node "
               + other.nodeId()
-              + " and this one do not begin with the same state: restore the backup once, and give each node a copy of that data directory");
+              + " and this one do not begin with the same state: restore the backup once, and give"
+              + " each node a copy of that data directory");
     }
   }
 }

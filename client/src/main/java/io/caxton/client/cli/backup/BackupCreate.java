@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "create",
     description =
-        "Copies all fleets of a running cluster as they are at one position, with all that was acknowledged before. Only what is new is copied.")
+        "Copies all fleets of a running cluster as they are at one position, with all that was"
+            + " acknowledged before. Only what is new is copied.")
 final class BackupCreate extends ClientCommand {
   @Mixin private BackupPlace place;
 

@@ -19,7 +19,8 @@ final class BackupPlace {
       paramLabel = "URL",
       defaultValue = "${env:AWS_ENDPOINT_URL}",
       description =
-          "Of a store that is not AWS's (default: $AWS_ENDPOINT_URL). Credentials are found as by AWS's tools, such as in $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY.")
+          "Of a store that is not AWS's (default: $AWS_ENDPOINT_URL). Credentials are found as by"
+              + " AWS's tools, such as in $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY.")
   private String endpoint;
 
   Backups open() throws IOException {

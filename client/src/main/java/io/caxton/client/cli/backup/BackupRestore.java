@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
         "Founds a new cluster from a backup. What was acknowledged after the backup is not in it.",
     footer = {
       "",
-      "Every session, epoch, fence and watch of before is refused; agents begin anew by themselves, and tasks that ran are granted again."
+      "Every session, epoch, fence and watch of before is refused; agents begin anew by themselves,"
+          + " and tasks that ran are granted again."
     })
 final class BackupRestore extends StoredBackupsCommand {
   private static final Duration START = Duration.ofMinutes(5);
@@ -50,7 +51,8 @@ final class BackupRestore extends StoredBackupsCommand {
       paramLabel = "DIR",
       defaultValue = ".caxton",
       description =
-          "Start it on this machine, in this folder (default: ${DEFAULT-VALUE}). One whose nodes have lost their data keeps its addresses.")
+          "Start it on this machine, in this folder (default: ${DEFAULT-VALUE}). One whose nodes"
+              + " have lost their data keeps its addresses.")
   private Path dir;
 
   @Option(

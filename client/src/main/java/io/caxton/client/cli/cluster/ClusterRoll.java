@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "roll",
     description =
-        "Restarts or upgrades one node after the other, the leader last. Goes on only while every member has caught up.",
+        "Restarts or upgrades one node after the other, the leader last. Goes on only while every"
+            + " member has caught up.",
     footer = {
       "",
       "Examples:",

@@ -27,10 +27,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "compare",
     description =
-        "Runs the same task cycles on new clusters of Caxton and of RabbitMQ's quorum queues, alternately.",
+        "Runs the same task cycles on new clusters of Caxton and of RabbitMQ's quorum queues,"
+            + " alternately.",
     footer = {
       "",
-      "Ratios are Caxton's figure by RabbitMQ's. RabbitMQ answers no ack: its cycle ends when the ack is sent.",
+      "Ratios are Caxton's figure by RabbitMQ's. RabbitMQ answers no ack: its cycle ends when the"
+          + " ack is sent.",
       "",
       "Examples:",
       "  caxton bench compare",

@@ -57,11 +57,11 @@ final class RabbitCluster {
         Files.writeString(
             home.resolve("rabbitmq.conf"),
             """
-        listeners.tcp.1 = 127.0.0.1:%d
-        cluster_formation.peer_discovery_backend = classic_config
-        cluster_formation.classic_config.nodes.1 = r0@localhost
-        cluster_formation.classic_config.nodes.2 = r%d@localhost
-        """
+            listeners.tcp.1 = 127.0.0.1:%d
+            cluster_formation.peer_discovery_backend = classic_config
+            cluster_formation.classic_config.nodes.1 = r0@localhost
+            cluster_formation.classic_config.nodes.2 = r%d@localhost
+            """
                 .formatted(ports.get(node), node));
     ProcessBuilder builder =
         new ProcessBuilder(program.toString())

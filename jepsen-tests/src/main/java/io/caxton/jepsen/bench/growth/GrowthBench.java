@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "growth",
     description =
-        "Fills a cluster with agents, conversations and tasks, first a tenth and then the rest, and tells time and heap for each item. Then comes a burst of messages.",
+        "Fills a cluster with agents, conversations and tasks, first a tenth and then the rest, and"
+            + " tells time and heap for each item. Then comes a burst of messages.",
     footer = {
       "",
       "The heap is a follower's, with its caches of the log and of changes.",

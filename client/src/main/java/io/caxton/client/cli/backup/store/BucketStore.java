@@ -100,7 +100,8 @@ final class BucketStore implements ObjectStore {
       // The library lists every place where it looked, in some thousand characters.
       String why =
           said.startsWith("Unable to load")
-              ? "no credentials or no region: set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION"
+              ? "no credentials or no region: set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and"
+                    + " AWS_REGION"
               : said;
       throw new IOException(SCHEME + bucket + "/" + prefix + ": " + why, e);
     }
