@@ -15,6 +15,8 @@ import io.caxton.jepsen.node.TestNode;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,10 +95,21 @@ class BackupTest {
       long restoredMillis = System.currentTimeMillis();
 
       // when
+      Path lost =
+          cluster
+              .node(
+                  client
+                      .cluster()
+                      .node(client.cluster().leaderAddress().orElseThrow())
+                      .get()
+                      .join()
+                      .getNodeId())
+              .dataDir();
       cluster.killAll();
       found("restored" + round, "backup", "restore", path("backups" + round));
 
       // then
+      assertThat(inspect(lost, "--after=0")).contains("\"agent_id\":\"holder\"");
       Awaitility.await()
           .until(
               () ->
@@ -116,6 +129,14 @@ class BackupTest {
     }
     rollsWithoutAFailedCall();
     Cli.run("cluster", "verify", "--deep", "--dir=" + cluster.dir()).succeeded();
+  }
+
+  private static String inspect(Path dataDir, String option) {
+    StringWriter said = new StringWriter();
+    io.caxton.server.Main.commandLine()
+        .setOut(new PrintWriter(said))
+        .execute("inspect", dataDir.toString(), option);
+    return said.toString();
   }
 
   private void rollsWithoutAFailedCall() {
@@ -147,13 +168,7 @@ class BackupTest {
             Cli.run("backup", "restore", path("backups"), "--data-dir=" + node.dataDir()).output())
         .contains("has the data of a node");
 
-    Path piece;
-    try (Stream<Path> files = Files.list(Path.of(path("backups")))) {
-      piece = files.filter(file -> file.toString().endsWith(".piece")).findFirst().orElseThrow();
-    }
-    byte[] bytes = Files.readAllBytes(piece);
-    bytes[clusters.random().nextInt(bytes.length)] ^= 1;
-    Files.write(piece, bytes);
+    Path piece = flipABit(Path.of(path("backups")), ".piece");
 
     for (Cli.Result refused :
         List.of(
@@ -165,6 +180,21 @@ class BackupTest {
     node.kill();
     assertThat(node.startRefused(Map.of("data-dir", path("new")))).isEqualTo(3);
     assertThat(node.lastWords(3)).contains("is not complete");
+
+    // and of the node's own files damage is named, too
+    assertThat(inspect(node.dataDir(), "--json")).contains("\"damaged\":[]");
+    Path run = flipABit(node.dataDir().resolve("snapshots"), ".run");
+    assertThat(inspect(node.dataDir(), "--json"))
+        .contains(run.getFileName().toString(), "\"usable\":true");
+  }
+
+  private Path flipABit(Path folder, String ending) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      Path file = files.filter(one -> one.toString().endsWith(ending)).findFirst().orElseThrow();
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[clusters.random().nextInt(bytes.length)] ^= 1;
+      return Files.write(file, bytes);
+    }
   }
 
   @Test

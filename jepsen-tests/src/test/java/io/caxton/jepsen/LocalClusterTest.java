@@ -108,7 +108,8 @@ class LocalClusterTest {
     assertThat(members()).containsExactlyInAnyOrder("n1", "n2", "n3");
 
     // when two of them are gone for good
-    assertThat(caxton("cluster", "rescue", "n1").exitCode()).isEqualTo(USAGE);
+    assertThat(caxton("cluster", "rescue", "n1", "--yes").exitCode()).isEqualTo(USAGE);
+    assertThat(caxton("cluster", "status").output()).doesNotContain("not running");
     caxton("cluster", "kill", "n2", "n3").succeeded();
     Files.move(dir.resolve("n2"), dir.resolve("gone2"));
     Files.move(dir.resolve("n3"), dir.resolve("gone3"));
@@ -116,10 +117,9 @@ class LocalClusterTest {
     Cli.Result told = caxton("cluster", "rescue", "n1");
     assertThat(told.exitCode()).isEqualTo(USAGE);
     assertThat(told.output()).contains("Lost is what n2 and n3 acknowledged");
-    caxton("cluster", "rescue", "n1", "--yes").succeeded();
+    caxton("cluster", "rescue", "--yes", "--start").succeeded();
 
     // then the third goes on, and others may join it
-    caxton("cluster", "start").succeeded();
     assertThat(caxton("task", "get", "kept").succeeded().output()).contains("kept");
     caxton("cluster", "join", "n4").succeeded();
     assertThat(members()).containsExactlyInAnyOrder("n1", "n4");

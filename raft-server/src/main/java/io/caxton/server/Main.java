@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The server's own commands: {@code server}, {@code config} and {@code rescue}. */
+/** The server's own commands: {@code server}, {@code config}, {@code rescue}, {@code inspect}. */
 public final class Main {
   private static final int EXIT_CONFIG = 2;
   private static final String FILE_OPTION = "--config";
@@ -42,6 +42,9 @@ public final class Main {
         settings("config", "Prints the effective configuration, each value with its source.")
             .addOption(OptionSpec.builder(JSON_OPTION).description("One JSON object.").build()));
     root.addSubcommand("rescue", rescue());
+    root.addSubcommand(
+        "inspect",
+        CommandSpec.forAnnotatedObject(new InspectCommand()).version("caxton " + Version.text()));
     CommandSpec train = CommandSpec.create().name("train");
     train.usageMessage().hidden(true);
     root.addSubcommand("train", train);

@@ -61,6 +61,7 @@ public final class Main {
           ServerCommands.Server.class,
           ServerCommands.Config.class,
           ServerCommands.Rescue.class,
+          ServerCommands.Inspect.class,
           CompletionCommand.class,
           TrainCommand.class,
           HelpCommand.class);

@@ -56,4 +56,10 @@ abstract class ServerCommands implements Callable<Integer> {
           "Founds a new cluster from one server's data, when most of the others are gone.",
       footer = {"", "Its settings: caxton rescue --help"})
   static final class Rescue extends ServerCommands {}
+
+  @Command(
+      name = "inspect",
+      description = "Says what the data directories of stopped servers hold; changes nothing.",
+      footer = {"", "Its options: caxton inspect --help"})
+  static final class Inspect extends ServerCommands {}
 }

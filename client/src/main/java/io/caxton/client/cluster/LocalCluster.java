@@ -272,6 +272,22 @@ public final class LocalCluster {
     return node;
   }
 
+  /** A rescue may lose data: it is for nothing less. */
+  public void requireMajorityLost() throws IOException {
+    List<String> whole = new ArrayList<>();
+    for (LocalNode one : nodes()) {
+      if (one.data() == NodeData.MEMBER) {
+        whole.add(one.id());
+      }
+    }
+    if (2 * whole.size() > nodes.size()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          String.join(", ", whole) + " have their data: that is a majority, and nothing is lost",
+          "Start them: caxton cluster start --dir " + dir);
+    }
+  }
+
   /**
    * Leaves the cluster to one stopped node, as the only member of a new one.
    *
@@ -279,18 +295,6 @@ public final class LocalCluster {
    * @param copy the folder is a copy, and the other cluster may live on
    */
   public String rescue(LocalNode node, boolean yes, boolean copy) throws IOException {
-    List<String> whole = new ArrayList<>();
-    for (LocalNode one : nodes()) {
-      if (one.data() == NodeData.MEMBER) {
-        whole.add(one.id());
-      }
-    }
-    if (2 * whole.size() > nodes.size() && !copy) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          String.join(", ", whole) + " have their data: that is a majority, and nothing is lost",
-          "Start them: caxton cluster start --dir " + dir);
-    }
     List<String> arguments = new ArrayList<>(file.options());
     if (yes) {
       arguments.add("--yes");

@@ -63,6 +63,10 @@ public final class StoppedLog {
         new LogFiles(current()), MembershipFile.in(current()), StorageRepair.newestManifest(group));
   }
 
+  public StoredRecords records() {
+    return new StoredRecords(new LogFiles(current()));
+  }
+
   /** The members when it was last applied; empty if it does not say. */
   public List<NodeAddress> lastMembers() throws IOException {
     return LogEnd.members(MembershipFile.in(current()).entry());

@@ -41,6 +41,11 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Of a directory that is only looked at: neither made nor locked. */
+  public static Optional<Identity> identityOf(Path directory) throws IOException {
+    return new IdentityFile(directory.resolve("identity")).read();
+  }
+
   /** Empty until the node has prepared its first start. Any thread. */
   public Optional<Identity> identity() {
     return identity;

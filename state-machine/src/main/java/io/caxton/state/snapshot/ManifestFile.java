@@ -2,6 +2,7 @@ package io.caxton.state.snapshot;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.caxton.state.snapshot.run.DamagedFileException;
+import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
@@ -72,6 +73,15 @@ public final class ManifestFile {
       if (!RUN_NAME.matcher(run.getName()).matches()) {
         throw new DamagedFileException(file, "names a run " + run.getName());
       }
+    }
+    return manifest;
+  }
+
+  /** As {@link #read}, and checks every byte of the runs beside it. */
+  public static SnapshotManifest readWhole(Path file) throws IOException {
+    SnapshotManifest manifest = read(file);
+    for (SnapshotRun run : Catalogue.runs(manifest).toList()) {
+      RunScanner.verify(file.resolveSibling(run.getName()), run);
     }
     return manifest;
   }

@@ -33,7 +33,7 @@ public record EntryHead(
   }
 
   /** Not a change of the membership or a mark of Ratis's own. */
-  boolean isRecord() {
+  public boolean isRecord() {
     return bodyTag == RECORD_TAG;
   }
 

@@ -101,7 +101,7 @@ final class BucketStore implements ObjectStore {
       String why =
           said.startsWith("Unable to load")
               ? "no credentials or no region: set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and"
-                    + " AWS_REGION"
+                  + " AWS_REGION"
               : said;
       throw new IOException(SCHEME + bucket + "/" + prefix + ": " + why, e);
     }
