@@ -181,7 +181,7 @@ groups:
           action: >-
             'caxton task explain ID' says why one waits: no agent for the queue or the capability, a
             pause, a limit.
-          manual: docs/operating.md#queues
+          manual: docs/api.md#tasks-and-queues
 
       - alert: CaxtonDeadLetters
         expr: max by (job, fleet, queue) (increase(caxton_tasks_dead_total[1h])) > 0
@@ -191,7 +191,7 @@ groups:
           action: >-
             'caxton dead list --queue {{ $labels.queue }}' has the causes. Mend them, then 'caxton dead
             redrive'.
-          manual: docs/operating.md#queues
+          manual: docs/api.md#tasks-and-queues
 
       - alert: CaxtonTasksForgotten
         expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused"}) > 0

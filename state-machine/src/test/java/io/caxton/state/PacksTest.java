@@ -171,6 +171,58 @@ class PacksTest {
   }
 
   @Test
+  void shouldListAndCountFromTheFilesAsFromMemory() throws Exception {
+    // given tasks of two ages, of which many ended against the order of their submission
+    submit(0, TASKS);
+    replica.wallMillis += 10_000;
+    submit(TASKS, 2 * TASKS);
+    for (int i = TASKS - 100; i >= 0; i--) {
+      replica.apply(
+          Command.newBuilder()
+              .setCancelTasks(
+                  CancelTasksRequest.newBuilder().addTaskIds("t" + i).setCall(replica.call())));
+    }
+    List<Object> inMemory = listsAndCounts();
+
+    // when
+    snapshot();
+    restart();
+
+    // then
+    assertThat(listsAndCounts()).isEqualTo(inMemory);
+    for (int i = 0; i < 2 * TASKS; i++) {
+      assertThat(
+              replica
+                  .submit(NewTask.newBuilder().setId("t" + i))
+                  .getFirst()
+                  .getSubmitted()
+                  .getCreated())
+          .as("t%d is new", i)
+          .isFalse();
+    }
+  }
+
+  private List<Object> listsAndCounts() {
+    List<Object> all = new ArrayList<>();
+    for (TaskState state :
+        List.of(
+            TaskState.TASK_STATE_PENDING,
+            TaskState.TASK_STATE_CANCELLED,
+            TaskState.TASK_STATE_DEAD)) {
+      for (int ageMillis : List.of(0, 5_000, 20_000)) {
+        TaskFilter filter =
+            TaskFilter.newBuilder().addStates(state).setAgeMinMillis(ageMillis).build();
+        all.add(
+            TaskReads.list(replica.machine.freeze(), "", filter).stream()
+                .map(Task::getId)
+                .toList());
+        all.add(TaskReads.count(replica.machine.freeze(), "", filter));
+      }
+    }
+    return all;
+  }
+
+  @Test
   void shouldMoveWhatIsLeftOfAFileIntoTheNextOne() throws Exception {
     // given
     Agent worker = replica.register("worker");

@@ -34,7 +34,7 @@ public record SeedMark(Path snapshots) {
       throw new DataDirectoryException(
           "a restore into "
               + snapshots.getParent()
-              + " is not complete: give 'caxton backup restore' again");
+              + " is not complete: give 'caxton backup restore' again, or empty it");
     }
     return marked ? Optional.of(Files.readString(file())) : Optional.empty();
   }

@@ -44,4 +44,9 @@ public final class TaskOrder implements RowOrder {
   public long submittedWallMillis() {
     return glance.submittedWallMillis();
   }
+
+  @Override
+  public int stateNumber() {
+    return glance.stateNumber();
+  }
 }

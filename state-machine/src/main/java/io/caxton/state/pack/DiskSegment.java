@@ -144,18 +144,26 @@ public final class DiskSegment implements PackPart.Segment {
 
     @Override
     public void forEach(Predicate<PackGroup> groups, Visitor rows) {
+      forEach(groups, rows, group -> false);
+    }
+
+    @Override
+    public void forEach(Predicate<PackGroup> groups, Visitor rows, Predicate<PackGroup> enough) {
       for (PackGroup group : section.groups()) {
         if (groups.test(group)) {
-          forEach(group, rows);
+          forEach(group, rows, enough);
         }
       }
     }
 
-    private void forEach(PackGroup group, Visitor rows) {
+    private void forEach(PackGroup group, Visitor rows, Predicate<PackGroup> enough) {
       for (int i = 0; i < group.size(); i++) {
         int row = group.row(i);
         if (!gone.has(row)) {
           rows.row(row, section.at(row));
+          if (enough.test(group)) {
+            return;
+          }
         }
       }
     }

@@ -11,6 +11,9 @@ final class GroupRows {
   private int[] rows = new int[16];
   private int size;
   private boolean sorted = true;
+  private boolean bySubmission = true;
+  private int states;
+  private long submittedWallMillisMax;
   private long submittedPositionMin = Long.MAX_VALUE;
   private long submittedPositionMax;
   private long submittedWallMillisMin = Long.MAX_VALUE;
@@ -23,23 +26,27 @@ final class GroupRows {
       rows = Arrays.copyOf(rows, size * 2);
     }
     sorted &= size == 0 || orders[size - 1] < order;
+    bySubmission &= at.submittedPosition() >= submittedPositionMax;
+    states |= 1 << at.stateNumber();
     orders[size] = order;
     ticks[size] = at.tick();
     submittedPositionMin = Math.min(submittedPositionMin, at.submittedPosition());
     submittedPositionMax = Math.max(submittedPositionMax, at.submittedPosition());
     submittedWallMillisMin = Math.min(submittedWallMillisMin, at.submittedWallMillis());
+    submittedWallMillisMax = Math.max(submittedWallMillisMax, at.submittedWallMillis());
     rows[size++] = row;
   }
 
   void writeTo(PackOutput out, PackedGroup.Builder group) throws IOException, InterruptedException {
     int[] numbers = byOrder();
     out.align();
-    group.setAt(out.at()).setTasks(size);
+    group.setAt(out.at()).setTasks(size).setStates(states).setBySubmission(sorted && bySubmission);
     group.setFirstOrder(orders[numbers[0]]).setLastOrder(orders[numbers[size - 1]]);
     group
         .setSubmittedPositionMin(submittedPositionMin)
         .setSubmittedPositionMax(submittedPositionMax)
-        .setSubmittedWallMillisMin(submittedWallMillisMin);
+        .setSubmittedWallMillisMin(submittedWallMillisMin)
+        .setSubmittedWallMillisMax(submittedWallMillisMax);
     for (int number : numbers) {
       out.writeLong(orders[number]);
     }

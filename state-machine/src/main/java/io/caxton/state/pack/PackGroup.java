@@ -1,6 +1,7 @@
 package io.caxton.state.pack;
 
 import io.caxton.v1.PackedGroup;
+import java.util.OptionalInt;
 
 /** The rows of one queue and kind in a section, by rising order. Any thread. */
 public final class PackGroup {
@@ -49,6 +50,26 @@ public final class PackGroup {
 
   public long submittedWallMillisMin() {
     return group.getSubmittedWallMillisMin();
+  }
+
+  public long submittedWallMillisMax() {
+    return group.getSubmittedWallMillisMax();
+  }
+
+  /** Its number, if all have the same one. */
+  public OptionalInt onlyState() {
+    return Integer.bitCount(group.getStates()) == 1
+        ? OptionalInt.of(Integer.numberOfTrailingZeros(group.getStates()))
+        : OptionalInt.empty();
+  }
+
+  public boolean mayHaveState(int number) {
+    return group.getStates() == 0 || (group.getStates() & 1 << number) != 0;
+  }
+
+  /** Whether its order is that of their submission, too. */
+  public boolean isBySubmission() {
+    return group.getBySubmission();
   }
 
   public long order(int index) {

@@ -19,4 +19,7 @@ public interface RowOrder {
   long submittedPosition();
 
   long submittedWallMillis();
+
+  /** Below 32. */
+  int stateNumber();
 }

@@ -28,6 +28,13 @@ public interface RowsView {
     }
   }
 
+  /**
+   * The same; the rest of a group is left out once {@code enough} says so after one of its rows.
+   */
+  default void forEach(Predicate<PackGroup> groups, Visitor rows, Predicate<PackGroup> enough) {
+    forEach(groups, rows);
+  }
+
   /** What all of them add to the digest of a state. */
   default long digest(RowDigest digest) {
     long[] sum = {0};

@@ -1,7 +1,6 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.order.TaskGlance;
-import io.caxton.state.order.TaskOrder;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.pack.DiskSegment;
 import io.caxton.state.pack.PackGroup;
@@ -84,7 +83,8 @@ public final class TaskScan {
     for (RowsView rows : packed) {
       rows.forEach(
           group -> mayMatch(group) && first.mayTake(group),
-          (number, row) -> addPacked(rows, number, row, first));
+          (number, row) -> addPacked(rows, number, row, first),
+          group -> group.isBySubmission() && !first.mayTake(glance.submittedPosition()));
     }
   }
 
@@ -139,14 +139,14 @@ public final class TaskScan {
     return counts;
   }
 
-  /** A group that waits is counted without a look at its rows, if nothing else is asked. */
+  /** A group of one state is counted without a look at its rows, if all of them match. */
   private boolean isCounted(RowsView rows, PackGroup group, long[] counts) {
-    if (group.kind() == TaskOrder.ENDED
+    if (group.onlyState().isEmpty()
         || !glanceTells()
-        || submittedWallMillisMax != Long.MAX_VALUE) {
+        || group.submittedWallMillisMax() > submittedWallMillisMax) {
       return false;
     }
-    counts[TaskState.TASK_STATE_PENDING_VALUE] += ((DiskSegment.View) rows).live(group);
+    counts[group.onlyState().getAsInt()] += ((DiskSegment.View) rows).live(group);
     return true;
   }
 
@@ -165,7 +165,8 @@ public final class TaskScan {
             if (mayMatch(row)) {
               oldest[0] = Math.min(oldest[0], glance.submittedWallMillis());
             }
-          });
+          },
+          group -> group.submittedWallMillisMin() >= oldest[0]);
     }
     return oldest[0];
   }
@@ -174,8 +175,7 @@ public final class TaskScan {
     return group.submittedWallMillisMin() <= submittedWallMillisMax
         && (filter.getQueue().isEmpty() || filter.getQueue().equals(group.queue()))
         && (filter.getStatesCount() == 0
-            || group.kind() == TaskOrder.ENDED
-            || filter.getStatesList().contains(TaskState.TASK_STATE_PENDING));
+            || filter.getStatesValueList().stream().anyMatch(group::mayHaveState));
   }
 
   private boolean mayMatch(RowBytes row) {
