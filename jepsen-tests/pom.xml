@@ -214,6 +214,11 @@
                   <include>io.caxton.client.agent</include>
                   <include>io.caxton.client.agent.state</include>
                 </includes>
+                <!-- Public only as members of package-private interfaces: no user can name them. -->
+                <excludes>
+                  <exclude>io.caxton.client.Aim$*</exclude>
+                  <exclude>io.caxton.client.agent.Outcome$*</exclude>
+                </excludes>
                 <!-- Such as one more method in an interface that users implement. -->
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
