@@ -285,3 +285,31 @@ groups:
             'caxton agent explain ID' says what is slow: many events since the last checkpoint, or a
             large one. Let them save checkpoints more often.
           manual: docs/agents.md#checkpoints
+
+      - alert: CaxtonAgentMissedObjective
+        expr: max by (job, fleet) (caxton_agents_slow) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: Agents of {{ $labels.fleet }} came back later than their own objective
+          action: >-
+            'caxton agent list --slow' names them, 'caxton agent explain ID' what took long.
+          manual: docs/agents.md#checkpoints
+
+      - alert: CaxtonIncidentMissedObjective
+        expr: max by (job, kind) (increase(caxton_incidents_missed_total[1h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} was slow to come back: {{ $labels.kind }}"
+          action: >-
+            'caxton cluster recoveries' shows which phase took long.
+          manual: docs/operating.md#incidents-and-drills
+
+      - alert: CaxtonDegraded
+        expr: max by (job) (max_over_time(caxton_degraded[1m])) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: Work of low criticality has been waiting in {{ $labels.job }} for ten minutes
+          action: >-
+            'caxton cluster recoveries' names the cause. Send less, or free the disks.
+          manual: docs/operating.md#overload

@@ -52,6 +52,9 @@ tests:
       - {series: 'caxton_recovery_time_seconds_bucket{job="caxton-25", le="10.0"}', values: 0+1x60 60x70}
       - {series: 'caxton_backup_age_seconds{job="caxton-26", instance="n1"}', values: 80000x60 99000x70}
       - {series: 'caxton_backup_age_seconds{job="caxton-26", instance="n2"}', values: -1x130}
+      - {series: 'caxton_agents_slow{job="caxton-27", fleet="default"}', values: 0x60 1x70}
+      - {series: 'caxton_incidents_missed_total{job="caxton-28", kind="leader_lost"}', values: 0x60 1x70}
+      - {series: 'caxton_degraded{job="caxton-29"}', values: 0x60 1x70}
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing"}[1h])
         eval_time: 60m
@@ -86,6 +89,9 @@ tests:
           - {labels: '{alertname="CaxtonRecoveriesFail", job="caxton-24"}', value: 22}
           - {labels: '{alertname="CaxtonRecoveriesSlow", job="caxton-25"}', value: 24}
           - {labels: '{alertname="CaxtonBackupOld", job="caxton-26"}', value: 30}
+          - {labels: '{alertname="CaxtonAgentMissedObjective", job="caxton-27"}', value: 30}
+          - {labels: '{alertname="CaxtonIncidentMissedObjective", job="caxton-28"}', value: 30}
+          - {labels: '{alertname="CaxtonDegraded", job="caxton-29"}', value: 20}
       - expr: ALERTS{alertname="CaxtonAgentLost"}
         eval_time: 125m
         exp_samples: []

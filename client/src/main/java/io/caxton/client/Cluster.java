@@ -5,8 +5,14 @@ import io.caxton.client.node.Node;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ChangeMembersResponse;
 import io.caxton.v1.ClusterGrpc;
+import io.caxton.v1.IncidentsGrpc;
+import io.caxton.v1.ListIncidentsRequest;
+import io.caxton.v1.ListIncidentsResponse;
+import io.caxton.v1.NoteDrillRequest;
+import io.caxton.v1.NoteDrillResponse;
 import io.caxton.v1.RaiseFeatureLevelRequest;
 import io.caxton.v1.RaiseFeatureLevelResponse;
+import io.caxton.v1.ReadOptions;
 import io.caxton.v1.TransferLeadershipRequest;
 import io.caxton.v1.TransferLeadershipResponse;
 import io.caxton.v1.VerifyReplicasRequest;
@@ -110,5 +116,18 @@ public final class Cluster {
         ClusterGrpc.getChangeMembersMethod(),
         request,
         calls.config().callTimeout().toNanos());
+  }
+
+  /** What befell the cluster and how it came back, the newest first. */
+  public CompletableFuture<ListIncidentsResponse> incidents(ReadOptions read) {
+    return calls.read(
+        IncidentsGrpc.getListIncidentsMethod(),
+        ListIncidentsRequest.newBuilder().setRead(read).build(),
+        read);
+  }
+
+  /** Marks incidents as those of a drill. */
+  public CompletableFuture<NoteDrillResponse> noteDrill(NoteDrillRequest request) {
+    return calls.ask(calls.leader(), ClusterGrpc.getNoteDrillMethod(), request, 0);
   }
 }

@@ -7,6 +7,8 @@ import io.caxton.client.failure.GrpcErrors;
 import io.caxton.client.node.Node;
 import io.caxton.client.node.NodeChoice;
 import io.caxton.v1.ClusterGrpc;
+import io.caxton.v1.CutOffRequest;
+import io.caxton.v1.CutOffResponse;
 import io.caxton.v1.ExportSnapshotRequest;
 import io.caxton.v1.ExportSnapshotResponse;
 import io.caxton.v1.GetDigestRequest;
@@ -24,6 +26,7 @@ import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -127,5 +130,17 @@ public final class ClusterNode {
         ClusterGrpc.getGetDigestMethod(),
         GetDigestRequest.newBuilder().setMinPosition(minPosition).build(),
         calls.config().callTimeout().toNanos());
+  }
+
+  /** For a drill: it takes no Raft traffic from these nodes for so long, a minute at most. */
+  public CompletableFuture<CutOffResponse> cutOff(List<String> nodeIds, Duration time) {
+    return calls.ask(
+        new NodeChoice.At(node),
+        ClusterGrpc.getCutOffMethod(),
+        CutOffRequest.newBuilder()
+            .addAllNodeIds(nodeIds)
+            .setMillis(Math.toIntExact(time.toMillis()))
+            .build(),
+        0);
   }
 }

@@ -22,11 +22,23 @@ public final class Watch implements AutoCloseable {
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
 
   private final CompletableFuture<Long> started = new CompletableFuture<>();
-  private final CursorStream<WatchRequest, WatchResponse> stream;
+  private final Calls calls;
   private volatile long position;
 
+  // Guarded by this.
+  private CursorStream<WatchRequest, WatchResponse> stream;
+  private boolean closed;
+
   Watch(Calls calls, WatchRequest request, WatchListener listener) {
+    this.calls = calls;
     position = request.getFromPosition();
+    open(request, listener);
+  }
+
+  private synchronized void open(WatchRequest request, WatchListener listener) {
+    if (closed) {
+      return;
+    }
     stream =
         new CursorStream<>(
             calls,
@@ -49,7 +61,10 @@ public final class Watch implements AutoCloseable {
 
   @Override
   public void close() {
-    stream.close();
+    synchronized (this) {
+      closed = true;
+      stream.close();
+    }
     started.cancel(false);
   }
 
@@ -113,6 +128,14 @@ public final class Watch implements AutoCloseable {
     @Override
     public void ended(Optional<RuntimeException> failure) {
       DefiniteFailure last = (DefiniteFailure) failure.orElseThrow();
+      if (last.details().containsKey("restored")) {
+        long from = Long.parseLong(last.details().get("first_position")) - 1;
+        if (listener.onRestored(from)) {
+          position = from;
+          open(request, listener);
+          return;
+        }
+      }
       started.completeExceptionally(last);
       listener.onEnd(last);
     }

@@ -16,4 +16,13 @@ public interface WatchListener {
    * last position are lost to this watch: list, then watch from the position of the list.
    */
   void onEnd(CaxtonException failure);
+
+  /**
+   * The cluster was restored from a backup: changes that were given may be undone. True lets the
+   * watch go on above this position; who keeps a copy of the state lists again first. False ends it
+   * with COMPACTED.
+   */
+  default boolean onRestored(long position) {
+    return false;
+  }
 }

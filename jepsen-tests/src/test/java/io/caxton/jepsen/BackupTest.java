@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.CaxtonException;
 import io.caxton.client.GrantedTasks;
+import io.caxton.client.Watch;
+import io.caxton.client.WatchListener;
 import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.StatefulAgent;
 import io.caxton.client.agent.state.Step;
 import io.caxton.client.cluster.LocalCluster;
+import io.caxton.jepsen.host.Shell;
 import io.caxton.jepsen.node.FreePorts;
 import io.caxton.jepsen.node.TestNode;
+import io.caxton.v1.Change;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.Noun;
+import io.caxton.v1.WatchRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -82,11 +90,21 @@ class BackupTest {
     StatefulAgent<String> writer =
         TextAgent.builder(client, TextAgent.WHOLE).lease(Duration.ofSeconds(10)).start();
 
+    Watch watch =
+        clusters.closing(
+            client.watch(
+                WatchRequest.newBuilder().addNouns(Noun.NOUN_AGENT).build(), new GoingOn()));
     for (int round = 1; round <= ROUNDS; round++) {
       // given a backup made under load, and more that was acknowledged after it
       writer.step(text -> new Step().event("kept"));
       submit("deep", DEEP_TASKS).join();
       CompletableFuture<?> load = submit("work", 2_000);
+      brokenOff(
+          Path.of(path("backups" + round)),
+          "backup",
+          "create",
+          path("backups" + round),
+          "--dir=" + cluster.dir());
       Cli.run("backup", "create", path("backups" + round), "--dir=" + cluster.dir()).succeeded();
       load.join();
       writer.step(text -> new Step().event("lost"));
@@ -106,6 +124,12 @@ class BackupTest {
                       .getNodeId())
               .dataDir();
       cluster.killAll();
+      brokenOff(
+          Path.of(path("restored" + round), "n1/data/restoring"),
+          "backup",
+          "restore",
+          path("backups" + round),
+          "--dir=" + path("restored" + round));
       found("restored" + round, "backup", "restore", path("backups" + round));
 
       // then
@@ -121,6 +145,7 @@ class BackupTest {
       assertThat(next.getTaskId()).isEqualTo(old.getTaskId());
       assertThat(next.getFence()).isGreaterThan(old.getFence());
       assertThatThrownBy(() -> Ask.complete(zombie, old)).hasMessageContaining("STALE_EPOCH");
+      Awaitility.await().until(() -> watch.position() > restoredMillis * 1_000);
       submit("work", 100).join();
       Awaitility.await()
           .until(
@@ -129,6 +154,43 @@ class BackupTest {
     }
     rollsWithoutAFailedCall();
     Cli.run("cluster", "verify", "--deep", "--dir=" + cluster.dir()).succeeded();
+  }
+
+  private static final class GoingOn implements WatchListener {
+    @Override
+    public void onChanges(List<Change> changes, long position) {}
+
+    @Override
+    public boolean onRestored(long position) {
+      return true;
+    }
+
+    @Override
+    public void onEnd(CaxtonException failure) {
+      System.out.println("the watch ended: " + failure);
+    }
+  }
+
+  /** Runs a command, and kills it soon after it has begun to write into the folder. */
+  private void brokenOff(Path folder, String... command) throws IOException, InterruptedException {
+    Process process =
+        Shell.start(
+            Stream.concat(
+                    Stream.of(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "io.caxton.client.cli.Main"),
+                    Stream.of(command))
+                .toList());
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(2))
+        .until(() -> Files.isDirectory(folder) && folder.toFile().list().length > 0);
+    process.waitFor(clusters.random().nextInt(100), TimeUnit.MILLISECONDS);
+    List<ProcessHandle> helpers = process.descendants().toList();
+    process.destroyForcibly().waitFor();
+    helpers.forEach(ProcessHandle::destroyForcibly);
   }
 
   private static String inspect(Path dataDir, String option) {

@@ -10,6 +10,7 @@ import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.CountTasksRequest;
+import io.caxton.v1.CutOffRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExplainRecoveryRequest;
 import io.caxton.v1.ExplainRouteRequest;
@@ -37,6 +38,7 @@ import io.caxton.v1.ListSagasRequest;
 import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.NodeAddress;
+import io.caxton.v1.NoteDrillRequest;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.ResolveRouteRequest;
@@ -259,6 +261,8 @@ final class BadReads {
 
   private void cluster() {
     var change = ClusterGrpc.getChangeMembersMethod();
+    invalid(ClusterGrpc.getCutOffMethod(), CutOffRequest.newBuilder().setMillis(60_001), "millis");
+    invalid(ClusterGrpc.getNoteDrillMethod(), NoteDrillRequest.newBuilder().setDrill(BAD), "drill");
     invalid(change, ChangeMembersRequest.newBuilder(), "change");
     invalid(change, ChangeMembersRequest.newBuilder().setPromote(BAD), "promote");
     invalid(change, ChangeMembersRequest.newBuilder().setRemove(""), "remove");

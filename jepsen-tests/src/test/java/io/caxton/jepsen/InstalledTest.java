@@ -39,7 +39,7 @@ class InstalledTest {
   void shouldDoAFirstTaskAndFindItAgain() throws Exception {
     // given an installed folder with a space in its name, reached by a link
     Path installed = dir.resolve("in stalled/caxton");
-    install(installed);
+    install(dir, installed);
     Files.createSymbolicLink(dir.resolve("caxton"), installed.resolve("bin/caxton"));
 
     // when a server runs, then what is typed beside it finds it
@@ -69,7 +69,7 @@ class InstalledTest {
   }
 
   /** The folder without the long training; its jars are those that are tested here. */
-  private void install(Path installed) throws IOException, InterruptedException {
+  static void install(Path dir, Path installed) throws IOException, InterruptedException {
     Path lib = Files.createDirectory(dir.resolve("lib"));
     int folders = 0;
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

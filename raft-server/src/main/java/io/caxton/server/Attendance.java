@@ -130,7 +130,8 @@ final class Attendance {
                 queue.getDeadRetentionMillis() == 0
                     ? RETENTION_MILLIS
                     : queue.getDeadRetentionMillis())
-            .setDeadTasksMax(queue.getDeadTasksMax());
+            .setDeadTasksMax(queue.getDeadTasksMax())
+            .setCriticality(queue.getCriticality());
     if (queue.hasRetry()) {
       kept.setRetry(queue.getRetry());
     }

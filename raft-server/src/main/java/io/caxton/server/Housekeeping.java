@@ -36,6 +36,7 @@ final class Housekeeping implements AutoCloseable {
 
   private final Consensus consensus;
   private final LeaderWork leader;
+  private final Lookouts lookouts;
   private final Engine engine;
   private final FreeSpace freeSpace;
   private final StateMemory stateMemory;
@@ -59,28 +60,25 @@ final class Housekeeping implements AutoCloseable {
   private long lookedPosition;
 
   Housekeeping(
-      Consensus consensus,
+      Api.Node node,
       LeaderWork leader,
-      Engine engine,
-      FreeSpace freeSpace,
-      StateMemory stateMemory,
+      Lookouts lookouts,
       ClockKeeper clocks,
       StuckTaskWatch stuckTasks,
-      LevelRaiser levels,
-      ReplicaCheck replicas,
       NodeStorage storage,
       Api api,
       GrpcServer grpc,
       long electionTimeoutMaxMillis) {
-    this.consensus = consensus;
+    this.consensus = node.consensus();
     this.leader = leader;
-    this.engine = engine;
-    this.freeSpace = freeSpace;
-    this.stateMemory = stateMemory;
+    this.lookouts = lookouts;
+    this.engine = node.engine();
+    this.freeSpace = node.freeSpace();
+    this.stateMemory = node.stateMemory();
     this.clocks = clocks;
     this.stuckTasks = stuckTasks;
-    this.levels = levels;
-    this.replicas = replicas;
+    this.levels = node.levels();
+    this.replicas = node.replicas();
     this.storage = storage;
     this.api = api;
     this.grpc = grpc;
@@ -139,10 +137,12 @@ final class Housekeeping implements AutoCloseable {
     }
     leader.proposer().expire();
     stateMemory.look();
+    lookouts.look(status, leader.leadership().leading(), engine.featureLevel());
     boolean busy = engine.position() != lookedPosition;
     lookedPosition = engine.position();
     quiet =
         nowReady
+            && status.leaderSilenceMillis() < electionTimeoutMaxMillis / 3
             && !(leader.leadership().leading()
                 && (busy || leader.sweeper().isDueWithin(2 * QUIET_LOOK_MILLIS)));
     if (leader.leadership().leading()) {
@@ -190,6 +190,7 @@ final class Housekeeping implements AutoCloseable {
     levels.look(leader.leadership().leading());
     if (leader.leadership().leading()) {
       clocks.look(consensus.status());
+      lookouts.lookSlowly();
       if (engine.featureLevel() >= FeatureLevel.DIGESTS) {
         replicas.look();
       }
@@ -221,5 +222,6 @@ final class Housekeeping implements AutoCloseable {
   public void close() {
     timer.shutdownNow();
     diskTimer.shutdownNow();
+    lookouts.incidents().close();
   }
 }

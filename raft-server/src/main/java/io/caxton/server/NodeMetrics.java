@@ -12,6 +12,7 @@ import io.caxton.server.engine.TakenDigests;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.grpc.call.RefusedCalls;
 import io.caxton.server.metrics.AgentMetrics;
+import io.caxton.server.metrics.IncidentMetrics;
 import io.caxton.server.metrics.QueueMetrics;
 import io.caxton.server.peer.ClockKeeper;
 import io.caxton.server.storage.FreeSpace;
@@ -23,6 +24,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -71,10 +73,12 @@ final class NodeMetrics {
     Supplier<State> newest = engine.views()::newest;
     MultiCollector queues =
         new QueueMetrics(newest, engine.live()::headSubmittedWallMillis, wallClock);
-    MultiCollector agents = new AgentMetrics(newest);
+
     // Totals of a state that is still replayed would look as if they had begun anew.
-    counters.register(() -> snapshots.isCaughtUp() ? queues.collect() : MetricSnapshots.of());
-    counters.register(() -> snapshots.isCaughtUp() ? agents.collect() : MetricSnapshots.of());
+    for (MultiCollector one :
+        List.of(queues, new AgentMetrics(newest), new IncidentMetrics(newest))) {
+      counters.register(() -> snapshots.isCaughtUp() ? one.collect() : MetricSnapshots.of());
+    }
     GaugeWithCallback.builder()
         .name("caxton_snapshot_age_seconds")
         .help("Since the state was as the newest snapshot has it; 0 without one")

@@ -6,6 +6,7 @@ import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.consensus.Halt;
 import io.caxton.server.consensus.SoloConsensus;
+import io.caxton.server.degrade.LowLane;
 import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.Snapshots;
@@ -62,6 +63,7 @@ final class NodeServer implements AutoCloseable {
   private final Consensus consensus;
   private final LeaderWork leader;
   private final Api api;
+  private final Lookouts lookouts;
   private final StateRebuild rebuild;
   private final GrpcServer grpc;
   private final Optional<CertificateWatch> certificates;
@@ -166,34 +168,35 @@ final class NodeServer implements AutoCloseable {
             digests,
             this::ready,
             wallClock);
-    api =
-        new Api(
-            new Api.Node(
-                selfId,
-                storage::clusterKey,
-                this::identity,
-                consensus,
-                engine,
-                proposer,
-                barrier,
-                freeSpace,
-                stateMemory,
-                bodyMemory,
-                peerSnapshots,
-                new PeerBodies(selfId, storage::clusterKey, channels, this::status),
-                new PeerViews(channels),
-                description::get,
-                levels,
-                digests,
-                replicas,
-                new FilesCheck(storage.store(), consensus),
-                storage.lastBackup(),
-                threads.replies(),
-                threads.blocking(),
-                wallClock,
-                new RecoveryMetrics(metrics.counters())::count,
-                TaskTraces.of(System.getenv(), selfId)),
-            new Api.Bounds(config.get(Settings.STREAMS_MAX), silenceMillisMax));
+    Api.Node node =
+        new Api.Node(
+            selfId,
+            storage::clusterKey,
+            this::identity,
+            consensus,
+            engine,
+            proposer,
+            new LowLane(engine.live()::isDegraded, engine.views()::newest, threads.replies()),
+            barrier,
+            freeSpace,
+            stateMemory,
+            bodyMemory,
+            peerSnapshots,
+            new PeerBodies(selfId, storage::clusterKey, channels, this::status),
+            new PeerViews(channels),
+            description::get,
+            levels,
+            digests,
+            replicas,
+            new FilesCheck(storage.store(), consensus),
+            storage.lastBackup(),
+            threads.replies(),
+            threads.blocking(),
+            wallClock,
+            new RecoveryMetrics(metrics.counters())::count,
+            TaskTraces.of(System.getenv(), selfId));
+    api = new Api(node, new Api.Bounds(config.get(Settings.STREAMS_MAX), silenceMillisMax));
+    lookouts = Lookouts.of(config, node, api);
     members =
         new MemberFinder(
             NodeStorage.self(config),
@@ -221,15 +224,11 @@ final class NodeServer implements AutoCloseable {
     ClockKeeper clockKeeper = new ClockKeeper(leader.clock(), peerClocks, probe, selfId);
     housekeeping =
         new Housekeeping(
-            consensus,
+            node,
             leader,
-            engine,
-            freeSpace,
-            stateMemory,
+            lookouts,
             clockKeeper,
             new StuckTaskWatch(engine.views()::newest, threads.blocking(), metrics.counters()),
-            levels,
-            replicas,
             storage,
             api,
             grpc,
@@ -276,6 +275,7 @@ final class NodeServer implements AutoCloseable {
 
   private void perform(Effect effect) {
     api.perform(effect);
+    lookouts.perform(effect);
   }
 
   private StateRebuild rebuild() {

@@ -53,6 +53,7 @@ final class NodeStorage implements AutoCloseable {
   private final Config config;
   private final DataDirectory data;
   private final SnapshotStore store;
+  private final LastBackup lastBackup;
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(
           task -> Thread.ofPlatform().name("caxton-snapshot").daemon().unstarted(task));
@@ -65,6 +66,7 @@ final class NodeStorage implements AutoCloseable {
     this.config = config;
     this.data = data;
     this.store = store;
+    lastBackup = new LastBackup(config.get(Settings.DATA_DIR).resolve("last-backup"));
   }
 
   static NodeStorage open(Config config) {
@@ -165,7 +167,7 @@ final class NodeStorage implements AutoCloseable {
   }
 
   LastBackup lastBackup() {
-    return new LastBackup(config.get(Settings.DATA_DIR).resolve("last-backup"));
+    return lastBackup;
   }
 
   SnapshotStore store() {

@@ -8,6 +8,7 @@ import io.caxton.state.deadletter.DeadLetterRoom;
 import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Handler;
 import io.caxton.state.frame.Room;
+import io.caxton.state.incident.IncidentRoom;
 import io.caxton.state.journal.JournalRoom;
 import io.caxton.state.message.MessageRoom;
 import io.caxton.state.queue.QueueRoom;
@@ -90,6 +91,7 @@ final class Rooms {
           new Noun<>(
               DeadLetterRoom.COMMANDS,
               stores -> new DeadLetterRoom(stores.replica, stores.queues, stores.tasks)),
+          new Noun<>(IncidentRoom.COMMANDS, stores -> new IncidentRoom(stores.replica)),
           new Noun<>(
               CommitRoom.COMMANDS,
               stores ->

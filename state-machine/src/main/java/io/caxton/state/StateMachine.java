@@ -83,6 +83,7 @@ public final class StateMachine {
     stores.sessions.rebuild();
     stores.replica.output().begin();
     stores.replica.feed().restart(stores.replica.progress().position());
+    stores.replica.feed().restored(stores.replica.progress().restoredPosition());
   }
 
   /** Applies the commands in order; gives {@code results} one result for each. */
@@ -223,9 +224,7 @@ public final class StateMachine {
   public boolean hasReady(String fleet, String queue, String capability) {
     Fleet known = stores.replica.fleets().get(fleet);
     QueueState state = known == null ? null : FleetQueues.of(known).get(queue);
-    return state != null
-        && state.hasReady(capability)
-        && state.isOpen(stores.replica.progress().tick());
+    return state != null && state.hasReady(capability) && state.isOpen(stores.replica.progress());
   }
 
   /**
@@ -339,5 +338,10 @@ public final class StateMachine {
 
   Stores stores() {
     return stores;
+  }
+
+  /** Whether what is of low criticality waits. */
+  public boolean isDegraded() {
+    return stores.replica.progress().isDegraded();
   }
 }

@@ -32,6 +32,7 @@ final class Batch<I, Q, R, V> implements Answer<R> {
 
   @Override
   public void answered(R response) {
+    batcher.heed(response);
     batcher.settle(this, items.size(), () -> settleAll(response));
   }
 

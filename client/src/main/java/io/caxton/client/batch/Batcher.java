@@ -4,6 +4,7 @@ import io.caxton.client.call.Calls;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.node.ClientConfig;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.SubmitTasksResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,9 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   private final BatchKind<I, Q, R, V> kind;
   private final int callsMax;
   private final int itemsMax;
+
+  /** How many items the last answer advised a call to have at most. */
+  private volatile int itemsAdvised = Integer.MAX_VALUE;
 
   /** Items in reverse order of arrival; callers push, the drainer takes all. */
   private final AtomicReference<BatchItem<I, V>> arrived = new AtomicReference<>();
@@ -67,6 +71,14 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
 
   BatchKind<I, Q, R, V> kind() {
     return kind;
+  }
+
+  /** An overloaded cluster asks for small calls of what has to give way. */
+  void heed(R response) {
+    if (response instanceof SubmitTasksResponse submitted) {
+      itemsAdvised =
+          submitted.getTasksAdvised() > 0 ? submitted.getTasksAdvised() : Integer.MAX_VALUE;
+    }
   }
 
   /** Takes an item; its future completes with its own result, whatever befalls the others. */
@@ -169,7 +181,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
     int bytes = 0;
     int taken = 0;
     int dropped = 0;
-    while (hasItems() && items.size() < itemsMax) {
+    while (hasItems() && items.size() < Math.min(itemsMax, itemsAdvised)) {
       BatchItem<I, V> item = first;
       if (!items.isEmpty() && bytes + item.bytes > ClientConfig.BATCH_BYTES_MAX) {
         break;

@@ -6,6 +6,7 @@ import io.caxton.client.cli.cluster.ClusterCommand;
 import io.caxton.client.cli.cluster.DevCommand;
 import io.caxton.client.cli.conversation.ConversationCommand;
 import io.caxton.client.cli.dead.DeadCommand;
+import io.caxton.client.cli.drill.DrillCommand;
 import io.caxton.client.cli.queue.QueueCommand;
 import io.caxton.client.cli.route.RouteCommand;
 import io.caxton.client.cli.saga.SagaCommand;
@@ -34,6 +35,7 @@ import picocli.CommandLine.HelpCommand;
       DevCommand.class,
       ClusterCommand.class,
       BackupCommand.class,
+      DrillCommand.class,
       TaskCommand.class,
       QueueCommand.class,
       DeadCommand.class,

@@ -130,6 +130,12 @@ final class WatchCommand extends ClientCommand {
     }
 
     @Override
+    public boolean onRestored(long position) {
+      err().println("the cluster was restored from a backup: going on from position " + position);
+      return true;
+    }
+
+    @Override
     public void onEnd(CaxtonException failure) {
       end.completeExceptionally(failure);
     }

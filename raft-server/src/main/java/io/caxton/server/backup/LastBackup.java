@@ -8,8 +8,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 
 /** When the state was as the newest backup has it: the date of an empty file. Thread-safe. */
-public record LastBackup(Path file) {
+public final class LastBackup {
   private static final long AGE_MILLIS_MAX = 31_536_000_000L;
+
+  private final Path file;
+  // Kept here, so that who asks never waits for the disk.
+  private volatile long wallMillis;
+
+  public LastBackup(Path file) {
+    this.file = file;
+    wallMillis = file.toFile().lastModified();
+  }
 
   /** A backup is whole whose state is so old. */
   public void note(long ageMillis) {
@@ -17,9 +26,10 @@ public record LastBackup(Path file) {
       throw RefusedException.invalid(
           "age_millis", Long.toUnsignedString(ageMillis) + " is above the bound " + AGE_MILLIS_MAX);
     }
+    wallMillis = System.currentTimeMillis() - ageMillis;
     try {
       Files.write(file, new byte[0]);
-      Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis() - ageMillis));
+      Files.setLastModifiedTime(file, FileTime.fromMillis(wallMillis));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -27,7 +37,6 @@ public record LastBackup(Path file) {
 
   /** -1 if this node has heard of none. */
   public long ageSeconds() {
-    long millis = file.toFile().lastModified();
-    return millis == 0 ? -1 : Math.max(0, System.currentTimeMillis() - millis) / 1_000;
+    return wallMillis == 0 ? -1 : Math.max(0, System.currentTimeMillis() - wallMillis) / 1_000;
   }
 }

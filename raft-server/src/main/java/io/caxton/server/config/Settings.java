@@ -204,6 +204,32 @@ public final class Settings {
           "Below this free space the leader refuses new work with DISK_LOW; completions, renewals"
               + " and reads go on.");
 
+  public static final Setting<Long> OVERLOAD_ITEMS =
+      Setting.number(
+          "overload-items",
+          1_500,
+          1,
+          1_000_000_000,
+          "The leader is overloaded while so many items or kilobytes keep waiting for the log. Too"
+              + " small: queues and agents of low criticality wait for nothing; too big: the others"
+              + " wait with them.");
+
+  public static final Setting<Long> FAILOVER_OBJECTIVE_MILLIS =
+      Setting.number(
+          "failover-objective-millis",
+          3_000,
+          1,
+          86_400_000,
+          "What the loss of a leader may take; incidents are held against it.");
+
+  public static final Setting<Long> RECOVERY_OBJECTIVE_MILLIS =
+      Setting.number(
+          "recovery-objective-millis",
+          30_000,
+          1,
+          86_400_000,
+          "What every other kind of incident may take.");
+
   public static final Setting<Long> STREAMS_MAX =
       Setting.number(
           "streams-max",

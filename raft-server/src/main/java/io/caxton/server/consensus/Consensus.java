@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -34,6 +35,14 @@ public interface Consensus extends AutoCloseable {
    * what the log would refuse. Nothing may be proven with it.
    */
   ConsensusStatus recentStatus();
+
+  /** On the leader: the other members by their ids. */
+  default Map<String, Follower> followers() {
+    return Map.of();
+  }
+
+  /** For a drill: takes nothing from these members for so long. */
+  default void cutOff(Set<String> nodeIds, long millis) {}
 
   /** Gives up leadership at once, for example because the quorum is gone. No-op on a follower. */
   void stepDown();

@@ -24,6 +24,7 @@ public final class LiveState
 
   // Written under the state lock, read anywhere.
   private volatile long appliedTick;
+  private volatile boolean degraded;
   private volatile long nextDeadlineTick = Long.MAX_VALUE;
   private volatile long nextDeadlineWallMillis = Long.MAX_VALUE;
   private volatile long nextScheduleWallMillis = Long.MAX_VALUE;
@@ -36,6 +37,7 @@ public final class LiveState
   /** After each record, under the state lock. */
   void applied(StateMachine now) {
     appliedTick = now.tick();
+    degraded = now.isDegraded();
     nextDeadlineTick = now.nextDeadlineTick();
     nextDeadlineWallMillis = now.nextDeadlineWallMillis();
     nextScheduleWallMillis = now.nextScheduleWallMillis();
@@ -48,6 +50,11 @@ public final class LiveState
     } finally {
       stateLock.unlock();
     }
+  }
+
+  /** Whether what is of low criticality waits. */
+  public boolean isDegraded() {
+    return degraded;
   }
 
   /** About what of the heap the state takes. */

@@ -3,6 +3,7 @@ package io.caxton.server.grpc;
 import io.caxton.server.backup.LastBackup;
 import io.caxton.server.backup.SnapshotExport;
 import io.caxton.server.consensus.Consensus;
+import io.caxton.server.degrade.LowLane;
 import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.LiveState;
@@ -75,6 +76,7 @@ public final class Api implements AutoCloseable {
       Consensus consensus,
       Engine engine,
       Proposer proposer,
+      LowLane lane,
       ReadBarrier barrier,
       FreeSpace freeSpace,
       StateMemory stateMemory,
@@ -121,6 +123,7 @@ public final class Api implements AutoCloseable {
             node.consensus(),
             node.proposer(),
             admission,
+            node.lane(),
             selfId,
             bounds.quorumSilenceMillisMax(),
             node.traces());
@@ -166,9 +169,10 @@ public final class Api implements AutoCloseable {
             new RecoveriesService(reads, recoveries),
             new SchedulesService(writes, reads),
             new SagasService(reads),
+            new IncidentsService(reads),
             new WatchService(watches, streams),
             new ClusterService(
-                () -> withHealth(node.description().get()),
+                () -> describe(node),
                 node.consensus(),
                 node.peers(),
                 node.engine().views(),
@@ -196,8 +200,16 @@ public final class Api implements AutoCloseable {
         own.stream().<BindableService>map(service -> new CommandCalls(service, writes)).toList();
   }
 
-  private GetNodeResponse withHealth(GetNodeResponse node) {
-    return node.toBuilder().addAllHealth(health(node.getReady())).build();
+  private GetNodeResponse describe(Node node) {
+    GetNodeResponse.Builder view = node.description().get().toBuilder();
+    long backupAge = node.lastBackup().ageSeconds();
+    if (backupAge >= 0) {
+      view.setBackupAgeSeconds(backupAge);
+    }
+    return view.setClusterKey(node.clusterKey().get())
+        .setDiskHasRoom(node.freeSpace().hasRoom())
+        .addAllHealth(health(view.getReady()))
+        .build();
   }
 
   /** Of each service, at a node that is ready or not. */
@@ -255,6 +267,8 @@ public final class Api implements AutoCloseable {
           claims.queueReady(ready.fleet(), ready.queue(), ready.capability());
       case Effect.AgentFree free -> claims.agentFree(free.fleet(), free.agentId());
       case Effect.TaskEnded ended -> waiters.ended(ended.fleet(), ended.taskId());
+      case Effect.Resumed resumed -> claims.lines().lookEverywhere();
+      case Effect.AgentLost nothingForCallers -> {}
       case Effect.TaskMoved moved -> traces.moved(moved);
       case Effect.Measured measured -> {
         measures.accept(measured);

@@ -17,6 +17,8 @@ import io.caxton.state.view.State;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ChangeMembersResponse;
 import io.caxton.v1.ClusterGrpc;
+import io.caxton.v1.CutOffRequest;
+import io.caxton.v1.CutOffResponse;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExportSnapshotRequest;
 import io.caxton.v1.ExportSnapshotResponse;
@@ -46,6 +48,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -251,6 +254,17 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
     backups.noteBackup(request, call);
+  }
+
+  @Override
+  public void cutOff(CutOffRequest request, StreamObserver<CutOffResponse> call) {
+    UnaryReplies.send(
+        call,
+        () -> {
+          RefusedException.throwIf(ClusterChecks.check(request));
+          consensus.cutOff(Set.copyOf(request.getNodeIdsList()), request.getMillis());
+          return CompletableFuture.completedFuture(CutOffResponse.getDefaultInstance());
+        });
   }
 
   private VerifyFilesResponse checkFiles() {

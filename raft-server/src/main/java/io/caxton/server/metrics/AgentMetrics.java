@@ -1,5 +1,6 @@
 package io.caxton.server.metrics;
 
+import io.caxton.state.agent.Objectives;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
@@ -33,6 +34,8 @@ public final class AgentMetrics implements MultiCollector {
   public MetricSnapshots collect() {
     State state = newest.get();
     GaugeSnapshot.Builder agents = gauge("caxton_agents", "Agents, by how they are");
+    GaugeSnapshot.Builder slow =
+        gauge("caxton_agents_slow", "Living agents whose last recovery missed their objective");
     GaugeSnapshot.Builder owed = gauge("caxton_answers_owed", "Questions without an answer yet");
     GaugeSnapshot.Builder longest =
         gauge("caxton_answer_owed_seconds_max", "Since the oldest of these questions was asked");
@@ -46,10 +49,11 @@ public final class AgentMetrics implements MultiCollector {
                   agents.dataPoint(point(count, Labels.of("fleet", fleet, "state", name(how)))));
       Collection<Obligation> questions = state.obligations(fleet).values();
       Labels labels = Labels.of("fleet", fleet);
+      slow.dataPoint(point(slow(state, fleet), labels));
       owed.dataPoint(point(questions.size(), labels));
       longest.dataPoint(point((state.tick() - oldest(questions, state.tick())) / 1e3, labels));
     }
-    return MetricSnapshots.of(agents.build(), owed.build(), longest.build());
+    return MetricSnapshots.of(agents.build(), slow.build(), owed.build(), longest.build());
   }
 
   private static GaugeSnapshot.Builder gauge(String name, String help) {
@@ -69,6 +73,14 @@ public final class AgentMetrics implements MultiCollector {
     }
     agents.forEach(agent -> counts.merge(agent.getState(), 1, Integer::sum));
     return counts;
+  }
+
+  private static int slow(State state, String fleet) {
+    return (int)
+        state.agents(fleet).values().stream()
+            .filter(
+                agent -> agent.getLeaseUntilTick() > 0 && Objectives.used(state, fleet, agent) > 1)
+            .count();
   }
 
   private static String name(AgentState state) {

@@ -69,4 +69,8 @@ public final class Batch implements Proposal, ResultSink {
       command.answer.completeExceptionally(cause);
     }
   }
+
+  int weight() {
+    return commands.stream().mapToInt(PendingCommand::weight).sum();
+  }
 }

@@ -19,4 +19,14 @@ final class PendingCommand {
     this.bytes = bytes;
     this.admittedNanos = admittedNanos;
   }
+
+  /** About what it costs to apply: its items, and its kilobytes. */
+  int weight() {
+    return 1
+        + command.getSubmitTasks().getTasksCount()
+        + command.getCompleteTasks().getCompletionsCount()
+        + command.getSendMessages().getMessagesCount()
+        + command.getAppendEvents().getEventsCount()
+        + (bytes >> 10);
+  }
 }

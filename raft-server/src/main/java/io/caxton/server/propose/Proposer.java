@@ -15,6 +15,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Record;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -176,6 +177,15 @@ public final class Proposer {
 
   public synchronized long pendingBytes() {
     return pendingBytes;
+  }
+
+  /** Whether items and kilobytes that wait or are under way come to so many. */
+  public synchronized boolean hasPending(long weight) {
+    long left = weight - inFlight.stream().mapToLong(Batch::weight).sum();
+    for (Iterator<PendingCommand> next = waiting.iterator(); left > 0 && next.hasNext(); ) {
+      left -= next.next().weight();
+    }
+    return left <= 0;
   }
 
   /** Proposes in log order: the stamp and the append happen under this lock. */

@@ -2,6 +2,7 @@ package io.caxton.server.ratis;
 
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
+import io.caxton.server.consensus.Follower;
 import io.caxton.server.consensus.Halt;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.consensus.NotAppendedException;
@@ -10,6 +11,7 @@ import io.caxton.server.consensus.Replicated;
 import io.caxton.server.consensus.SnapshotFetcher;
 import io.caxton.server.ratis.disk.DirectorySync;
 import io.caxton.server.ratis.leader.LeaderCommit;
+import io.caxton.server.ratis.peer.Cut;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NodeRole;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -52,6 +55,7 @@ public final class RatisConsensus implements Consensus {
   private final SnapshotFetcher fetcher;
   private final DirectorySync directorySync;
   private final Halt halt;
+  private final Cut cut = new Cut();
 
   /** Null until started. */
   private volatile RatisNode node;
@@ -83,7 +87,7 @@ public final class RatisConsensus implements Consensus {
   public void start() {
     RatisOptions now = options.get();
     try {
-      node = RatisNode.start(now, replicated, fetcher, directorySync, halt);
+      node = RatisNode.start(now, replicated, fetcher, directorySync, cut, halt);
     } catch (IOException | RuntimeException e) {
       throw StartFailures.of(now, e);
     }
@@ -113,6 +117,16 @@ public final class RatisConsensus implements Consensus {
       seen = last;
     }
     return last.status;
+  }
+
+  @Override
+  public Map<String, Follower> followers() {
+    return started().reader().followers();
+  }
+
+  @Override
+  public void cutOff(Set<String> nodeIds, long millis) {
+    cut.begin(nodeIds, millis);
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.caxton.server.ratis.leader.ProgressWatch;
 import io.caxton.server.ratis.leader.StatusReader;
 import io.caxton.server.ratis.leader.Transfers;
 import io.caxton.server.ratis.leader.VoteReturn;
+import io.caxton.server.ratis.peer.Cut;
 import io.caxton.server.ratis.peer.Peers;
 import io.caxton.server.ratis.peer.RaftPort;
 import io.caxton.server.ratis.peer.Redial;
@@ -69,6 +70,7 @@ record RatisNode(
       Replicated replicated,
       SnapshotFetcher fetcher,
       DirectorySync directorySync,
+      Cut cut,
       Halt halt)
       throws IOException {
     RatisProcess.prepare();
@@ -96,7 +98,8 @@ record RatisNode(
             .setProperties(RatisProperties.of(options, gate.isOpen()))
             .setParameters(
                 parameters(
-                    options, new RaftPort(options.self().getNodeId(), votes, gate, options.tls())))
+                    options,
+                    new RaftPort(options.self().getNodeId(), votes, gate, cut, options.tls())))
             .setThreadGroup(new RatisThreads(options.self().getNodeId(), halt))
             // The other choice refuses a directory that exists. A directory that is missing is
             // formatted silently: DataDirectory has refused that before we come here.

@@ -31,6 +31,11 @@ public final class FreeSpace {
     return freeBytes < bytesMin;
   }
 
+  /** Far from low: twice the bound is free. */
+  public boolean hasRoom() {
+    return freeBytes / 2 >= bytesMin;
+  }
+
   public long freeBytes() {
     return freeBytes;
   }

@@ -1,10 +1,11 @@
 import {call, HERE} from '../api.js';
 import {h, link, table} from '../dom.js';
-import {clock, count, state, wall} from '../format.js';
+import {clock, count, duration, state, wall} from '../format.js';
 import {heading, pages} from '../parts.js';
 import {recovered} from './agent.js';
 
 const SHOWN_MAX = 20;
+const PHASES = ['discovery', 'election', 'reconciliation', 'redistribution', 'resumption'];
 const TROUBLED = ['RECOVERING', 'QUARANTINED', 'LOST'];
 
 async function load({fleet, token}) {
@@ -14,10 +15,17 @@ async function load({fleet, token}) {
     ({agent, ...await call('recoveries/explain', {fleet, agent_id: agent.id, read: HERE})})));
   const rows = explained.filter(({agent, last}) => Number(last?.took_millis) > 0 || TROUBLED.includes(agent.state.slice(12)))
     .map(({agent, last, remarks}) => ({id: agent.id, state: agent.state, last, remark: last?.quarantine || remarks.at(-1)}));
-  return {info: others.info, rows, next: others.next_page_token};
+  // A cluster in the middle of an upgrade has none.
+  const {incidents} = await call('incidents/list', {read: HERE}).catch(() => ({incidents: []}));
+  return {info: others.info, incidents: incidents.slice(0, SHOWN_MAX), rows, next: others.next_page_token};
 }
 
-function view({info, rows, next}, query) {
+function verdict(row) {
+  return row.open ? 'under way' : [(row.missed ? 'missed ' : 'within ') + duration(row.objective_millis), row.drill && 'a drill', row.remark]
+    .filter(Boolean).join('; ');
+}
+
+function view({info, incidents, rows, next}, query) {
   const {fleet} = query;
   return [
     heading('Recoveries'),
@@ -26,6 +34,10 @@ function view({info, rows, next}, query) {
       recovered(last, true) ?? h('span.soft', {}, 'never had to'), last && Number(last.committed_tick) > 0 ? clock(wall(info, last.committed_tick)) : '',
       count(last?.recovered_total)]), 'No agent had to come back yet.'),
     pages('recoveries', query, next),
+    h('h2', {}, 'Of the cluster'),
+    table(['when', 'what', ...PHASES.map(phase => '#' + phase), 'objective'], incidents.map(row => [
+      clock(row.began_wall_millis), row.kind.replace('INCIDENT_KIND_', '').replace('_', ' ').toLowerCase() + ' ' + row.subject,
+      ...PHASES.map(phase => duration(row.phases?.[phase + '_millis'] ?? 0)), verdict(row)]), 'Nothing has befallen it yet.'),
   ];
 }
 

@@ -8,12 +8,16 @@ import io.caxton.v1.ListAgentsRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 
 /** Lists of agents. */
 public final class AgentReads {
   private AgentReads() {}
 
-  /** The matching agents, sorted by id; page and read options are not looked at. */
+  /**
+   * The matching agents, sorted by id or the slowest first; page and read options are not looked
+   * at.
+   */
   public static List<Agent> list(State state, ListAgentsRequest request) {
     List<Agent> agents = new ArrayList<>();
     for (Agent agent : state.agents(request.getFleet()).values()) {
@@ -22,6 +26,11 @@ public final class AgentReads {
       }
     }
     agents.sort(Comparator.comparing(Agent::getId));
+    if (request.getSlow()) {
+      ToDoubleFunction<Agent> used = agent -> Objectives.used(state, request.getFleet(), agent);
+      agents.removeIf(agent -> used.applyAsDouble(agent) <= 1);
+      agents.sort(Comparator.comparingDouble(used).reversed());
+    }
     return agents;
   }
 

@@ -46,6 +46,11 @@ final class AgentSweep {
     recoveries.lost(fleet, agent.getId(), returned);
     moves.end(fleet, agent, stateAfter(fleet, agent));
     replica.output().add(new Effect.EpochEnded(fleet.name(), agent.getId(), agent.getEpoch()));
+    if (replica.progress().hasIncidents()) {
+      replica
+          .output()
+          .add(new Effect.AgentLost(fleet.name(), agent, returned, replica.progress().position()));
+    }
     return true;
   }
 

@@ -46,6 +46,7 @@ public final class Feed {
   private final AtomicLong publishedFirst = new AtomicLong();
   private final AtomicLong publishedEnd = new AtomicLong();
   private final AtomicLong publishedPosition = new AtomicLong();
+  private final AtomicLong restoredPosition = new AtomicLong();
 
   public Feed(int changesMax, long bytesMax) {
     int length = Integer.highestOneBit(Math.max(2, changesMax) * 2 - 1);
@@ -58,13 +59,23 @@ public final class Feed {
   }
 
   /** Begins anew at a restored position. Writer. */
-  public void restart(long restoredPosition) {
+  public void restart(long loadedPosition) {
     while (firstSerial < nextSerial) {
       dropFirst();
     }
-    position = restoredPosition;
-    compactedTo.setRelease(restoredPosition);
+    position = loadedPosition;
+    compactedTo.setRelease(loadedPosition);
     publish();
+  }
+
+  /** The state went on here when it came from a backup. Writer. */
+  public void restored(long at) {
+    restoredPosition.setRelease(at);
+  }
+
+  /** Whether this position is of the cluster that the backup was made of. Any thread. */
+  public boolean isBeforeRestore(long at) {
+    return at < restoredPosition.getAcquire();
   }
 
   /** What follows belongs to the command of this position. Writer. */

@@ -24,8 +24,11 @@ public final class FeatureLevel {
    */
   public static final int PACKS = 5;
 
+  /** Incidents are kept, and what is of low criticality can be made to wait. */
+  public static final int INCIDENTS = 6;
+
   /** The highest that this build knows. */
-  public static final int NEWEST = PACKS;
+  public static final int NEWEST = INCIDENTS;
 
   private FeatureLevel() {}
 

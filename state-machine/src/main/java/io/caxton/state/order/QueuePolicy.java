@@ -1,5 +1,6 @@
 package io.caxton.state.order;
 
+import io.caxton.v1.Criticality;
 import io.caxton.v1.Queue;
 import io.caxton.v1.RetryPolicy;
 
@@ -59,6 +60,10 @@ public final class QueuePolicy {
     return orBuiltIn(row.getRunningMax(), Integer.MAX_VALUE);
   }
 
+  public Criticality criticality() {
+    return row.getCriticality();
+  }
+
   public boolean isPaused() {
     return row.getPaused();
   }
@@ -96,6 +101,7 @@ public final class QueuePolicy {
             .setRatePeriodMillis(row.getRatePeriodMillis())
             .setDeadRetentionMillis(row.getDeadRetentionMillis())
             .setDeadTasksMax(row.getDeadTasksMax())
+            .setCriticality(row.getCriticality())
             .setPaused(row.getPaused())
             .setDraining(row.getDraining());
     if (row.hasRetry()) {

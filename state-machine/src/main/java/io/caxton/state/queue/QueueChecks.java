@@ -3,6 +3,7 @@ package io.caxton.state.queue;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
+import io.caxton.v1.Criticality;
 import io.caxton.v1.DeleteQueueRequest;
 import io.caxton.v1.PurgeQueueRequest;
 import io.caxton.v1.PutQueueRequest;
@@ -57,6 +58,8 @@ public final class QueueChecks {
     checks.range(
         path, "dead_retention_millis", queue.getDeadRetentionMillis(), 0, RETENTION_MILLIS_MAX);
     checks.range(path, "dead_tasks_max", queue.getDeadTasksMax(), 0, DEAD_TASKS_MAX);
+    checks.range(
+        path, "criticality", queue.getCriticalityValue(), 0, Criticality.CRITICALITY_HIGH_VALUE);
     totals(checks, path, queue);
   }
 

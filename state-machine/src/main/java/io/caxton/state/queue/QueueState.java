@@ -10,6 +10,7 @@ import io.caxton.state.order.TaskOrder;
 import io.caxton.state.order.TokenBucket;
 import io.caxton.state.pack.DiskSegment;
 import io.caxton.state.pack.PackGroup;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.time.Timer;
 import io.caxton.v1.Queue;
 import io.caxton.v1.Task;
@@ -128,10 +129,11 @@ public final class QueueState extends Timer {
   }
 
   /** Whether its policy lets it grant a task now, if it has one. */
-  public boolean isOpen(long tick) {
+  public boolean isOpen(Progress now) {
     return !policy.isPaused()
+        && !now.holdsBack(policy.criticality())
         && runningTasks < policy.runningMax()
-        && (bucket == null || bucket.hasOne(tick));
+        && (bucket == null || bucket.hasOne(now.tick()));
   }
 
   /** Whether there is a ready task that asks for this capability; "" for one that asks for none. */

@@ -169,7 +169,7 @@ public final class QueueStore {
   void tell(QueueState queue, String capability) {
     long position = replica.progress().position();
     boolean told = capability.isEmpty() && queue.readyToldPosition == position;
-    if (!told && queue.isOpen(replica.progress().tick())) {
+    if (!told && queue.isOpen(replica.progress())) {
       if (capability.isEmpty()) {
         queue.readyToldPosition = position;
       }
@@ -179,7 +179,7 @@ public final class QueueStore {
 
   /** The queue may have begun to grant: whoever waits for what is in it. */
   void tellAll(QueueState queue) {
-    if (queue.ready.isEmpty() || !queue.isOpen(replica.progress().tick())) {
+    if (queue.ready.isEmpty() || !queue.isOpen(replica.progress())) {
       return;
     }
     if (queue.ready.has("")) {

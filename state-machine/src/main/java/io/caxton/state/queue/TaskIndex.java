@@ -84,7 +84,7 @@ public final class TaskIndex {
   }
 
   void replace(QueueState queue, Task before, Task after, long place) {
-    boolean wasOpen = queue.isOpen(replica.progress().tick());
+    boolean wasOpen = queue.isOpen(replica.progress());
     take(queue, before);
     put(queue, after, place);
     settle(queue, after);

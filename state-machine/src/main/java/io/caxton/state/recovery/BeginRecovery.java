@@ -151,6 +151,7 @@ final class BeginRecovery {
     return Reply.newBuilder()
         .setBeginRecovery(
             BeginRecoveryResponse.newBuilder()
+                .setTakesObjective(replica.progress().hasIncidents())
                 .setApplied(replica.applied())
                 .setAgent(agent)
                 .setPlan(plan))

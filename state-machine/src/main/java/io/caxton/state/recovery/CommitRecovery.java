@@ -136,6 +136,7 @@ final class CommitRecovery {
             .setFailuresInRow(0)
             .setCommittedTick(replica.progress().tick())
             .setTookMillis(request.getTookMillis())
+            .setObjectiveMillis(request.getObjectiveMillis())
             .setEventsApplied(request.getEventsApplied())
             .setReplayMillis(request.getReplayMillis())
             .setCheckpointVersion(request.getCheckpointVersion())

@@ -1,5 +1,6 @@
 package io.caxton.state.recovery;
 
+import io.caxton.state.agent.Objectives;
 import io.caxton.state.checkpoint.Restorable;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.view.State;
@@ -101,13 +102,15 @@ final class RecoveryRemarks {
         : "; it last reported event " + recovery.getReportedSeq();
   }
 
-  /** Within what an agent of this criticality is to be back, as the SDK's checkpoint policies. */
   private long targetMillis() {
-    return switch (agent.getCriticality()) {
-      case CRITICALITY_HIGH -> 500;
-      case CRITICALITY_LOW -> 10_000;
-      default -> 2_000;
-    };
+    return Objectives.millis(agent, rows.recovery());
+  }
+
+  private String target() {
+    return targetMillis()
+        + (rows.recovery().getObjectiveMillis() == 0
+            ? " as its criticality asks"
+            : " as its objective asks");
   }
 
   private void places() {
@@ -133,10 +136,10 @@ final class RecoveryRemarks {
       remarks.add(
           String.format(
                   Locale.ROOT,
-                  "It would take about %d ms, not %d as its criticality asks, for %d events of %d"
+                  "It would take about %d ms, not %s, for %d events of %d"
                       + " bytes: save checkpoints more often, or",
                   plan.getEstimatedMillis(),
-                  targetMillis(),
+                  target(),
                   events,
                   plan.getReplayBytes())
               + " replay by partitions.");
@@ -183,10 +186,9 @@ final class RecoveryRemarks {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "The last recovery took %d ms, not %d as its criticality asks; %d of it to apply %d"
-                  + " events.",
+              "The last recovery took %d ms, not %s; %d of it to apply %d" + " events.",
               recovery.getTookMillis(),
-              targetMillis(),
+              target(),
               recovery.getReplayMillis(),
               recovery.getEventsApplied()));
     }

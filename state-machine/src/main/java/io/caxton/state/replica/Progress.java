@@ -3,6 +3,9 @@ package io.caxton.state.replica;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.NewerLevelException;
 import io.caxton.state.time.TimerHeap;
+import io.caxton.v1.Criticality;
+import io.caxton.v1.Degradation;
+import io.caxton.v1.IncidentLog;
 import io.caxton.v1.Record;
 import io.caxton.v1.StateHeader;
 
@@ -31,6 +34,8 @@ public final class Progress {
   private int featureLevel = FeatureLevel.FIRST;
   private long upkeepSinceTick;
   private long forgottenEpoch;
+  private IncidentLog incidents = IncidentLog.getDefaultInstance();
+  private Degradation degradation = Degradation.getDefaultInstance();
 
   public void load(StateHeader header) {
     if (header.getVersion() != VERSION && header.getVersion() != VERSION_WITH_LEVEL) {
@@ -45,11 +50,20 @@ public final class Progress {
     lastOrder = header.getLastOrder();
     upkeepSinceTick = header.getUpkeepSinceTick();
     forgottenEpoch = header.getForgottenEpoch();
+    incidents = header.getIncidentLog();
+    degradation = header.getDegradation();
   }
 
   public StateHeader header() {
     boolean levelled = featureLevel > FeatureLevel.FIRST;
-    return StateHeader.newBuilder()
+    StateHeader.Builder header = StateHeader.newBuilder();
+    if (incidents.getIncidentsCount() > 0) {
+      header.setIncidentLog(incidents);
+    }
+    if (isDegraded()) {
+      header.setDegradation(degradation);
+    }
+    return header
         .setVersion(levelled ? VERSION_WITH_LEVEL : VERSION)
         .setFeatureLevel(levelled ? featureLevel : 0)
         .setPosition(position)
@@ -122,6 +136,42 @@ public final class Progress {
   /** Whether snapshots keep packed rows in files of their own. */
   public boolean hasPacks() {
     return featureLevel >= FeatureLevel.PACKS;
+  }
+
+  /** Whether incidents and objectives are kept. */
+  public boolean hasIncidents() {
+    return featureLevel >= FeatureLevel.INCIDENTS;
+  }
+
+  public IncidentLog incidents() {
+    return incidents;
+  }
+
+  public void incidents(IncidentLog changed) {
+    incidents = changed;
+  }
+
+  public void degrade(Degradation now) {
+    degradation = now;
+  }
+
+  public boolean isDegraded() {
+    return !degradation.getCause().isEmpty();
+  }
+
+  /** Whether a queue or an agent of this criticality has to wait now. */
+  public boolean holdsBack(Criticality criticality) {
+    return criticality == Criticality.CRITICALITY_LOW && isDegraded();
+  }
+
+  /** When the state was last restored; 0 if never. */
+  public long generation() {
+    return generation;
+  }
+
+  /** The position at which the state went on after that; 0 if it was never restored. */
+  public long restoredPosition() {
+    return generation * COMMANDS_A_MILLI;
   }
 
   /** Since when something is idle that becomes so now: 0, nobody knows, below its feature level. */

@@ -4,6 +4,7 @@ import io.caxton.state.check.Characters;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.Path;
 import io.caxton.v1.ChangeMembersRequest;
+import io.caxton.v1.CutOffRequest;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.TransferLeadershipRequest;
@@ -17,6 +18,8 @@ public final class ClusterChecks {
   static final int ADDRESS_BYTES_MAX = 261;
 
   private static final int PORT_MAX = 65_535;
+  private static final int CUT_NODES_MAX = 100;
+  private static final int CUT_MILLIS_MAX = 60_000;
 
   private ClusterChecks() {}
 
@@ -43,6 +46,14 @@ public final class ClusterChecks {
           checks.fail(
               Path.ROOT, "change", "not given", "one of add_listener, promote and remove must be");
     }
+    return checks.refusal();
+  }
+
+  public static Optional<Refusal> check(CutOffRequest request) {
+    Checks checks = new Checks();
+    checks.countMax(Path.ROOT, "node_ids", request.getNodeIdsCount(), CUT_NODES_MAX);
+    request.getNodeIdsList().forEach(id -> node(checks, Path.ROOT, "node_ids", id));
+    checks.range(Path.ROOT, "millis", request.getMillis(), 0, CUT_MILLIS_MAX);
     return checks.refusal();
   }
 

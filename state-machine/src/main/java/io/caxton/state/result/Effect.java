@@ -1,6 +1,9 @@
 package io.caxton.state.result;
 
+import io.caxton.v1.Agent;
+import io.caxton.v1.PlannedTask;
 import io.caxton.v1.Task;
+import java.util.List;
 
 /** What the leader has to do after a command was applied. Losing one loses time, never data. */
 public sealed interface Effect {
@@ -32,6 +35,13 @@ public sealed interface Effect {
    * @param tick when it was, by both clocks
    */
   record TaskMoved(Task before, Task after, long tick, long wallMillis) implements Effect {}
+
+  /** What is of low criticality goes on: wake whoever waits to claim. */
+  record Resumed() implements Effect {}
+
+  /** The agent's lease ended, and these tasks were taken from it. */
+  record AgentLost(String fleet, Agent agent, List<PlannedTask> tasks, long position)
+      implements Effect {}
 
   /** To be counted, nothing more. Counted by the leader that answered it, so each about once. */
   sealed interface Measured extends Effect {}

@@ -57,7 +57,10 @@ final class ClaimTasks {
     ClaimTasksResponse.Builder response =
         ClaimTasksResponse.newBuilder().setApplied(replica.applied());
     GrantBudget budget = new GrantBudget();
-    int left = Math.max(1, request.getMaxTasks());
+    int left =
+        replica.progress().holdsBack(agent.getCriticality())
+            ? 0
+            : Math.max(1, request.getMaxTasks());
     int queues = Math.max(1, request.getQueuesCount());
     for (int i = 0; i < queues && left > 0 && !budget.isSpent(); i++) {
       String name = request.getQueuesCount() == 0 ? "" : request.getQueues(i);
@@ -78,10 +81,13 @@ final class ClaimTasks {
       ClaimTasksResponse.Builder into) {
     int left = max;
     int overdue = 0;
-    long tick = replica.progress().tick();
+
     AgentTasks running = FleetTasks.of(queue.fleet()).at(agent.getId());
     Set<String> capabilities = queue.asksForCapabilities() ? running.freeCapabilities() : Set.of();
-    while (left > 0 && !budget.isSpent() && overdue < OVERDUE_MAX && queue.isOpen(tick)) {
+    while (left > 0
+        && !budget.isSpent()
+        && overdue < OVERDUE_MAX
+        && queue.isOpen(replica.progress())) {
       Task task = queue.firstReady(capabilities);
       if (task == null) {
         break;

@@ -57,6 +57,7 @@ public final class Recovery<S> {
   private final RecoverySpeed speed = new RecoverySpeed();
   private final List<SkippedCheckpoint> damaged = new ArrayList<>();
   private final long startedNanos = System.nanoTime();
+  private int objectiveMillis;
 
   public Recovery(
       AgentConfig config, TaskWork work, StatefulConfig<S> state, Optional<AgentLife> before) {
@@ -71,6 +72,11 @@ public final class Recovery<S> {
     for (int begins = 1; ; begins++) {
       long sentNanos = config.clock().nanoTime();
       BeginRecoveryResponse begun = begin();
+      if (begun.getTakesObjective()) {
+        objectiveMillis =
+            Math.clamp(
+                state.policy().objective().orElse(Duration.ZERO).toMillis(), 0, Integer.MAX_VALUE);
+      }
       AgentLife agent = AgentLife.begin(config, work, begun.getAgent(), sentNanos, before);
       try {
         state.at(Milestone.RECOVERY_BEGUN);
@@ -182,6 +188,7 @@ public final class Recovery<S> {
             .setCheckpointVersion(plan.getCheckpoint().getVersion())
             .setTookMillis((System.nanoTime() - startedNanos) / 1_000_000)
             .setEventsApplied(replay.events())
+            .setObjectiveMillis(objectiveMillis)
             .setReplayMillis(replay.nanos() / 1_000_000)
             .build();
     boolean unknown = false;

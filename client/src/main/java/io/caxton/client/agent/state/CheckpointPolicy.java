@@ -2,6 +2,7 @@ package io.caxton.client.agent.state;
 
 import io.caxton.v1.Criticality;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * When an agent saves a checkpoint. Asked after every step and a few times a second; never answered
@@ -13,7 +14,12 @@ public interface CheckpointPolicy {
 
   /** Whichever asks first. */
   default CheckpointPolicy or(CheckpointPolicy other) {
-    return since -> due(since) || other.due(since);
+    return new EitherPolicy(this, other);
+  }
+
+  /** Within what the agent means to be back; the cluster holds its recoveries against that. */
+  default Optional<Duration> objective() {
+    return Optional.empty();
   }
 
   /** Only when a step or the program asks. */

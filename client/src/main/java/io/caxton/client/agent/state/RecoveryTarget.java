@@ -1,6 +1,7 @@
 package io.caxton.client.agent.state;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /** Asks for a checkpoint before a recovery gets longer than its target. */
 record RecoveryTarget(Duration target) implements CheckpointPolicy {
@@ -17,5 +18,10 @@ record RecoveryTarget(Duration target) implements CheckpointPolicy {
   public boolean due(Progress since) {
     return since.recovery().compareTo(target) > 0
         && since.replay().compareTo(target.dividedBy(10)) > 0;
+  }
+
+  @Override
+  public Optional<Duration> objective() {
+    return Optional.of(target);
   }
 }

@@ -59,6 +59,11 @@ public final class AgentCommand {
     @Option(names = "--capability", paramLabel = "NAME", description = "Only those that can do it.")
     private String capability = "";
 
+    @Option(
+        names = "--slow",
+        description = "Only those whose last recovery missed their objective, the worst first.")
+    private boolean slow;
+
     @Override
     public int run(CaxtonClient client) {
       ListAgentsRequest.Builder request =
@@ -66,6 +71,7 @@ public final class AgentCommand {
               .addAllLabels(list.labels())
               .addAllStates(Names.agentStates(states))
               .setCapability(capability)
+              .setSlow(slow)
               .setRead(list.read());
       Pages.Items<Agent> agents =
           Pages.all(

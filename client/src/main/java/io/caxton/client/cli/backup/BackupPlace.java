@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Where backups are: the same options everywhere. */
-final class BackupPlace {
+public final class BackupPlace {
   @Parameters(index = "0", paramLabel = "PLACE", description = "A folder, or s3://BUCKET/FOLDER.")
   private String place;
 
@@ -23,7 +23,7 @@ final class BackupPlace {
               + " AWS's tools, such as in $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY.")
   private String endpoint;
 
-  Backups open() throws IOException {
+  public Backups open() throws IOException {
     if (endpoint != null && !endpoint.matches("https?://[\\w.:\\[\\]-]+[\\w./-]*")) {
       throw new CommandFailure(
           ExitCode.USAGE, "--s3-endpoint is '" + endpoint + "'", "Give it as https://HOST:PORT.");

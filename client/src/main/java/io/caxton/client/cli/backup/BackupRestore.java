@@ -2,21 +2,15 @@ package io.caxton.client.cli.backup;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.backup.store.Backups;
-import io.caxton.client.cluster.Folders;
 import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.cluster.Readiness;
 import io.caxton.client.cluster.RestoredData;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
-import io.caxton.client.console.Progress;
 import io.caxton.client.console.Range;
 import io.caxton.v1.Backup;
-import io.caxton.v1.BackupFile;
-import io.caxton.v1.BackupPiece;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -84,7 +78,7 @@ final class BackupRestore extends StoredBackupsCommand {
     String next;
     if (dataDir == null) {
       LocalCluster cluster = cluster();
-      object.put("new_position", restore(backups, backup, data(cluster)));
+      object.put("new_position", Restoring.restore(backups, backup, Restoring.data(cluster)));
       cluster.startAll();
       try (CaxtonClient client = CaxtonClient.builder().addresses(cluster.addresses()).build()) {
         new Readiness(cluster, client).awaitLeader(START);
@@ -92,7 +86,8 @@ final class BackupRestore extends StoredBackupsCommand {
       object.put("addresses", cluster.addresses());
       next = "The new cluster serves at " + String.join(",", cluster.addresses());
     } else {
-      object.put("new_position", restore(backups, backup, List.of(new RestoredData(dataDir))));
+      object.put(
+          "new_position", Restoring.restore(backups, backup, List.of(new RestoredData(dataDir))));
       next = "Next: give each node a copy of " + dataDir + ", then start all with --bootstrap.";
     }
     print(
@@ -127,7 +122,7 @@ final class BackupRestore extends StoredBackupsCommand {
   private LocalCluster cluster() throws IOException {
     Optional<LocalCluster> lost = LocalCluster.open(dir);
     if (lost.isPresent()) {
-      for (RestoredData data : data(lost.get())) {
+      for (RestoredData data : Restoring.data(lost.get())) {
         data.requireFree();
       }
       lost.get().killAll();
@@ -142,48 +137,5 @@ final class BackupRestore extends StoredBackupsCommand {
         basePort == null ? OptionalInt.empty() : OptionalInt.of(basePort),
         false,
         lost.map(LocalCluster::options).orElse(List.of()));
-  }
-
-  private static List<RestoredData> data(LocalCluster cluster) {
-    return cluster.nodes().stream().map(node -> new RestoredData(node.dataDir())).toList();
-  }
-
-  private static long restore(Backups backups, Backup backup, List<RestoredData> all)
-      throws IOException, InterruptedException {
-    for (RestoredData data : all) {
-      data.begin();
-    }
-    try {
-      fetch(backups, backup, all.getFirst().aside());
-      long position = all.getFirst().seed(backup.getDigest());
-      for (RestoredData other : all.subList(1, all.size())) {
-        other.copy(all.getFirst());
-      }
-      for (RestoredData data : all) {
-        data.finish();
-      }
-      return position;
-    } catch (IOException e) {
-      throw new IOException("not restored: " + e.getMessage(), e);
-    } finally {
-      for (RestoredData data : all) {
-        data.discard();
-      }
-    }
-  }
-
-  private static void fetch(Backups backups, Backup backup, Path folder) throws IOException {
-    try (Progress progress = Progress.of("bytes restored", Backups.bytes(backup))) {
-      long bytes = 0;
-      for (BackupFile file : backup.getFilesList()) {
-        Path to = Files.createFile(folder.resolve(file.getName()));
-        for (BackupPiece piece : file.getPiecesList()) {
-          Files.write(to, backups.read(piece), StandardOpenOption.APPEND);
-          bytes += piece.getLengthBytes();
-          progress.at(bytes);
-        }
-        Folders.sync(to);
-      }
-    }
   }
 }

@@ -17,6 +17,8 @@ import picocli.CommandLine.Command;
       ClusterJoin.class,
       ClusterAdd.class,
       ClusterRemove.class,
+      ClusterReplace.class,
+      ClusterRecoveries.class,
       ClusterRescue.class,
       ClusterRaiseLevel.class,
       ClusterTransfer.class,

@@ -57,7 +57,7 @@ final class ClusterJoin extends LocalCommand {
     return ExitCode.OK;
   }
 
-  private static void requireAlive(LocalNode node) {
+  static void requireAlive(LocalNode node) {
     try {
       if (node.process().isEmpty()) {
         throw new CommandFailure(

@@ -127,20 +127,9 @@ final class ClusterRoll extends ClientCommand {
       cluster.start(node);
       return;
     }
-    // Standard output is for the result alone.
-    ProcessBuilder shell =
-        new ProcessBuilder("sh", "-c", "exec >&2; " + command)
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
-    shell.environment().put("NODE", member.getNodeId());
-    shell.environment().put("HOST", member.getClientAddress().replaceAll(":[0-9]+$|[\\[\\]]", ""));
-    Process process = shell.start();
-    process.getOutputStream().close();
-    if (!process.waitFor(wait.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw doubt(
-          "the command for " + member.getNodeId() + " still runs, as process " + process.pid());
-    }
-    if (process.exitValue() != 0) {
-      throw doubt("the command for " + member.getNodeId() + " ended with " + process.exitValue());
+    Optional<String> failure = NodeShell.run(command, member, wait);
+    if (failure.isPresent()) {
+      throw doubt(failure.get());
     }
   }
 

@@ -108,6 +108,11 @@ final class Members {
     }
   }
 
+  /** As the leader knows them. */
+  List<NodeAddress> all() {
+    return repeat(leader -> Optional.empty());
+  }
+
   private Optional<GetNodeResponse> leader() {
     return Readiness.leader(
         CaxtonException.join(client.cluster().status()).stream()

@@ -135,6 +135,11 @@ public final class QueueCommand {
     return new Sheet()
         .line("name", queue.getName())
         .line("mode", mode(queue))
+        .line(
+            "criticality",
+            queue.getCriticalityValue() == 0
+                ? ""
+                : Names.of(queue.getCriticality().getValueDescriptor()))
         .line("pending", queue.getPendingTasks())
         .line("running", queue.getRunningTasks())
         .line("ready", queue.getReadyTasks())

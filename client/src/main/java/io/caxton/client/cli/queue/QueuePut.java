@@ -6,6 +6,7 @@ import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
 import io.caxton.client.console.Range;
+import io.caxton.v1.Criticality;
 import io.caxton.v1.Queue;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -78,6 +79,19 @@ final class QueuePut extends ClientCommand {
       description = "The period of --rate (default: 1s).")
   private Duration ratePeriod = Duration.ofSeconds(1);
 
+  /** As it is typed. */
+  enum Level {
+    LOW,
+    NORMAL,
+    HIGH
+  }
+
+  @Option(
+      names = "--criticality",
+      paramLabel = "LEVEL",
+      description = "low, normal or high: a low one waits under overload (built in: normal).")
+  private Level criticality;
+
   @Override
   public int run(CaxtonClient client) {
     Queue queue =
@@ -94,6 +108,10 @@ final class QueuePut extends ClientCommand {
                         .setDeadRetentionMillis(deadRetention.toMillis())
                         .setDeadTasksMax(deadTasksMax)
                         .setRunningMax(runningMax)
+                        .setCriticality(
+                            criticality == null
+                                ? Criticality.CRITICALITY_UNSPECIFIED
+                                : Criticality.valueOf("CRITICALITY_" + criticality))
                         .setRateTasks(rate)
                         .setRatePeriodMillis(
                             rate == 0

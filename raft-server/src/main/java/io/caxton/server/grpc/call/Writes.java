@@ -2,6 +2,7 @@ package io.caxton.server.grpc.call;
 
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
+import io.caxton.server.degrade.LowLane;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.propose.Proposer;
 import io.caxton.server.trace.TaskTraces;
@@ -22,6 +23,7 @@ public final class Writes {
   private final Consensus consensus;
   private final Proposer proposer;
   private final Admission admission;
+  private final LowLane lane;
   private final String selfId;
   private final long quorumSilenceMillisMax;
   private final TaskTraces traces;
@@ -30,12 +32,14 @@ public final class Writes {
       Consensus consensus,
       Proposer proposer,
       Admission admission,
+      LowLane lane,
       String selfId,
       long quorumSilenceMillisMax,
       TaskTraces traces) {
     this.consensus = consensus;
     this.proposer = proposer;
     this.admission = admission;
+    this.lane = lane;
     this.selfId = selfId;
     this.quorumSilenceMillisMax = quorumSilenceMillisMax;
     this.traces = traces;
@@ -61,15 +65,20 @@ public final class Writes {
   public CompletableFuture<Result> propose(Command checked) {
     Priority priority = Commands.priority(checked);
     admission.check(checked, priority);
-    return submit(withFingerprint(checked), priority);
+    return lane.isFor(checked)
+        ? lane.enter(checked, () -> submit(withFingerprint(checked), priority))
+        : submit(withFingerprint(checked), priority);
   }
 
-  /** The same; what {@code after} proposes follows it in its record, unless it was refused. */
+  /**
+   * The same; what {@code after} proposes follows it in its record, unless it has to wait or was
+   * refused.
+   */
   public CompletableFuture<Result> proposeBefore(Command checked, Runnable after) {
     return proposer.together(
         () -> {
           CompletableFuture<Result> result = propose(checked);
-          if (!result.isDone()) {
+          if (!result.isDone() && !lane.isFor(checked)) {
             after.run();
           }
           return result;
@@ -98,6 +107,11 @@ public final class Writes {
 
   private CompletableFuture<Result> submit(Command command, Priority priority) {
     return proposer.propose(command, priority).thenApply(this::unlessRefused);
+  }
+
+  /** Whether this agent is granted nothing now, for its low criticality. */
+  public boolean holdsBack(String fleet, String agentId) {
+    return lane.holdsBack(fleet, agentId);
   }
 
   public boolean leads() {

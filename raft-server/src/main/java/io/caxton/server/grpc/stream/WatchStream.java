@@ -83,7 +83,11 @@ public final class WatchStream implements WatchHub.Pumped {
     while (call.isReady()) {
       switch (current.read(cursor, CHANGES_MAX)) {
         case FeedRead.Compacted compacted -> {
-          call.onError(GrpcErrors.of(compacted(compacted.firstPosition())));
+          call.onError(
+              GrpcErrors.of(
+                  current.isBeforeRestore(cursor)
+                      ? restored(compacted.firstPosition())
+                      : compacted(compacted.firstPosition())));
           return false;
         }
         case FeedRead.Batch batch -> {
@@ -210,6 +214,15 @@ public final class WatchStream implements WatchHub.Pumped {
     return changesGone(
         "the changes there are not kept any more; the first kept position is " + firstPosition,
         firstPosition);
+  }
+
+  private static RefusedException restored(long firstPosition) {
+    return RefusedException.of(
+        changesGone("the cluster was restored from a backup since", firstPosition)
+            .refusal()
+            .toBuilder()
+            .addDetails(Detail.newBuilder().setKey("restored").setValue("true"))
+            .build());
   }
 
   private static RefusedException neverWas(long newest) {

@@ -24,6 +24,9 @@ import java.util.function.BooleanSupplier;
 public final class WaitingClaims {
   private static final String DEFAULT_QUEUE = "default";
 
+  /** The name of no queue: there agents wait for the end of a degradation. */
+  private static final String HELD_BACK = " ";
+
   /** What is ready, and for whom. */
   public interface Ready {
     /** Whether a task that asks for this capability, "" for none, would be granted now. */
@@ -46,6 +49,9 @@ public final class WaitingClaims {
   }
 
   private boolean hasReady(WaitingLines.Key place) {
+    if (place.name().equals(HELD_BACK)) {
+      return !writes.holdsBack(place.fleet(), place.agentId());
+    }
     return !place.name().isEmpty()
         && ready.has(place.fleet(), place.name(), place.capability())
         && (place.agentId().isEmpty()
@@ -141,6 +147,9 @@ public final class WaitingClaims {
   public List<WaitingLines.Key> places(ClaimTasksRequest request) {
     String fleet = Fleets.nameOf(request.getFleet());
     String agentId = request.getAgentId();
+    if (writes.holdsBack(fleet, agentId)) {
+      return List.of(new WaitingLines.Key(fleet, HELD_BACK, "", agentId));
+    }
     Set<String> all = ready.capabilities(fleet, agentId);
     Set<String> free = all.isEmpty() ? all : ready.freeCapabilities(fleet, agentId);
     List<WaitingLines.Key> places = new ArrayList<>();

@@ -218,6 +218,15 @@ public final class WaitingLines {
     replies.execute(() -> waiter.wake.accept(waiter));
   }
 
+  /** Any place may have got something. */
+  public void lookEverywhere() {
+    List<Key> awaited;
+    synchronized (this) {
+      awaited = List.copyOf(waiting.keySet());
+    }
+    wakeLeftOver(awaited);
+  }
+
   /** Nothing more comes here: everybody is woken. */
   public void wakeAll() {
     Set<Waiter> waiters;

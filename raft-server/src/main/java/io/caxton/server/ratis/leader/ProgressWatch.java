@@ -39,6 +39,7 @@ public final class ProgressWatch implements AutoCloseable {
   private final Halt halt;
   private final long silenceMillisMax;
   private final Stall stall;
+  private final DiskLag diskLag = new DiskLag();
   private final LogThread logThread;
   private final AtomicLong handOvers = new AtomicLong();
   private final ScheduledExecutorService worker = new Timer("raft-progress");
@@ -96,6 +97,11 @@ public final class ProgressWatch implements AutoCloseable {
     if (lacksState.getAsBoolean() && term != unfitTerm && haveAll(info)) {
       unfitTerm = term;
       giveUp("this leader has yet to fetch its state, and others have all of the log");
+    }
+    long flushed = division.getRaftLog().getFlushIndex();
+    if (diskLag.look(
+        flushed, isAheadOf(flushed, info) && flushed == division.getRaftLog().getFlushIndex())) {
+      giveUp("this leader's disk is slower than those of the others");
     }
     Stall.Look look =
         new Stall.Look(

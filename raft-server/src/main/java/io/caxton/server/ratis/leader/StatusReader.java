@@ -1,15 +1,19 @@
 package io.caxton.server.ratis.leader;
 
 import io.caxton.server.consensus.ConsensusStatus;
+import io.caxton.server.consensus.Follower;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.ratis.disk.VoteGate;
 import io.caxton.server.ratis.peer.Peers;
 import io.caxton.server.ratis.peer.Whereabouts;
 import io.caxton.v1.NodeAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
@@ -66,6 +70,24 @@ public final class StatusReader {
         gate.isOpen() && configuration.getPeer(self(), RaftPeerRole.FOLLOWER) != null,
         configuration.getPreviousPeers().isEmpty()
             && configuration.getLogEntryIndex() <= commitIndex);
+  }
+
+  /** Empty unless this node leads. */
+  public Map<String, Follower> followers() {
+    Map<String, Follower> followers = new HashMap<>();
+    try {
+      Map<RaftPeerId, Long> matches = FollowerMatches.of(division.getInfo());
+      RoleInfoProto role = division.getInfo().getRoleInfoProto();
+      for (ServerRpcProto one : role.getLeaderInfo().getFollowerInfoList()) {
+        RaftPeerId id = RaftPeerId.valueOf(one.getId().getId());
+        followers.put(
+            id.toString(),
+            new Follower(one.getLastRpcElapsedTimeMs(), matches.getOrDefault(id, -1L)));
+      }
+    } catch (IllegalStateException steppingDown) {
+      followers.clear();
+    }
+    return followers;
   }
 
   private RaftPeerId self() {

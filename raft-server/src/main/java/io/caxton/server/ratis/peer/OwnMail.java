@@ -2,6 +2,7 @@ package io.caxton.server.ratis.peer;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -17,29 +18,36 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class OwnMail<Q> extends SimpleForwardingServerCallListener<Q> {
   private final ByteString self;
+  private final Cut cut;
   private final ServerCall<Q, ?> call;
   private boolean refused;
 
-  OwnMail(ByteString self, ServerCall<Q, ?> call, ServerCall.Listener<Q> next) {
+  OwnMail(ByteString self, Cut cut, ServerCall<Q, ?> call, ServerCall.Listener<Q> next) {
     super(next);
     this.self = self;
+    this.cut = cut;
     this.call = call;
   }
 
   @Override
   public void onMessage(Q message) {
-    ByteString receiver = receiver(message);
-    if (refused || receiver.isEmpty() || receiver.equals(self)) {
-      if (!refused) {
-        super.onMessage(message);
-      }
+    if (refused) {
       return;
     }
+    RaftRpcRequestProto envelope = envelope(message);
+    ByteString receiver = envelope.getReplyId();
+    if (!receiver.isEmpty() && !receiver.equals(self)) {
+      refuse("this is " + self.toStringUtf8() + ", not " + receiver.toStringUtf8());
+    } else if (cut.stops(envelope)) {
+      refuse("cut off by a drill");
+    } else {
+      super.onMessage(message);
+    }
+  }
+
+  private void refuse(String why) {
     refused = true;
-    call.close(
-        Status.UNAVAILABLE.withDescription(
-            "this is " + self.toStringUtf8() + ", not " + receiver.toStringUtf8()),
-        new Metadata());
+    call.close(Status.UNAVAILABLE.withDescription(why), new Metadata());
   }
 
   @Override
@@ -49,14 +57,14 @@ final class OwnMail<Q> extends SimpleForwardingServerCallListener<Q> {
     }
   }
 
-  private static ByteString receiver(Object message) {
+  private static RaftRpcRequestProto envelope(Object message) {
     return switch (message) {
-      case AppendEntriesRequestProto append -> append.getServerRequest().getReplyId();
-      case RequestVoteRequestProto vote -> vote.getServerRequest().getReplyId();
-      case StartLeaderElectionRequestProto stand -> stand.getServerRequest().getReplyId();
-      case InstallSnapshotRequestProto install -> install.getServerRequest().getReplyId();
-      case ReadIndexRequestProto read -> read.getServerRequest().getReplyId();
-      default -> ByteString.EMPTY;
+      case AppendEntriesRequestProto append -> append.getServerRequest();
+      case RequestVoteRequestProto vote -> vote.getServerRequest();
+      case StartLeaderElectionRequestProto stand -> stand.getServerRequest();
+      case InstallSnapshotRequestProto install -> install.getServerRequest();
+      case ReadIndexRequestProto read -> read.getServerRequest();
+      default -> RaftRpcRequestProto.getDefaultInstance();
     };
   }
 }

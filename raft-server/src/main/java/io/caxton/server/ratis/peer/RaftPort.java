@@ -41,14 +41,17 @@ public final class RaftPort implements GrpcServices.Customizer, ServerIntercepto
   private final ByteString self;
   private final DurableVotes votes;
   private final VoteGate gate;
+  private final Cut cut;
   private final Optional<RatisTls> tls;
   private final Callers callers;
   private final AtomicLong complainedNanos = new AtomicLong(System.nanoTime() - COMPLAINT_NANOS);
 
-  public RaftPort(String nodeId, DurableVotes votes, VoteGate gate, Optional<RatisTls> tls) {
+  public RaftPort(
+      String nodeId, DurableVotes votes, VoteGate gate, Cut cut, Optional<RatisTls> tls) {
     self = ByteString.copyFromUtf8(nodeId);
     this.votes = votes;
     this.gate = gate;
+    this.cut = cut;
     this.tls = tls;
     callers = tls.map(RatisTls::callers).orElse(Callers.ALL_ALIKE);
   }
@@ -77,7 +80,10 @@ public final class RaftPort implements GrpcServices.Customizer, ServerIntercepto
           call, Status.UNAVAILABLE.withDescription("this node has not caught up: it has no vote"));
     }
     return new OwnMail<>(
-        self, call, next.startCall(VOTE.equals(method) ? new DurableReply<>(call) : call, headers));
+        self,
+        cut,
+        call,
+        next.startCall(VOTE.equals(method) ? new DurableReply<>(call) : call, headers));
   }
 
   /** Also in the log, now and then: it may be a node whose certificate lacks the name. */

@@ -54,7 +54,7 @@ public final class TaskExplanation {
   }
 
   /** The running agents that have the capability, if one is asked for, sorted by id. */
-  private static List<String> able(State state, String fleet, String capability) {
+  static List<String> able(State state, String fleet, String capability) {
     List<String> able = new ArrayList<>();
     for (Agent agent : state.agents(fleet).values()) {
       if (agent.getState() == AgentState.AGENT_STATE_RUNNING

@@ -122,6 +122,7 @@ final class TaskRemarks {
     if (queue.getPaused()) {
       say(Kind.KIND_QUEUE_PAUSED, "Queue \"%s\" is paused: it grants nothing.", queue.getName());
     }
+    DegradedRemark.of(state, fleet, task, queue).ifPresent(remarks::add);
     if (queue.getRunningMax() != 0 && queue.getRunningTasks() >= queue.getRunningMax()) {
       say(
           Kind.KIND_QUEUE_BUSY,

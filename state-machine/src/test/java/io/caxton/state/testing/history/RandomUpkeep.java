@@ -7,9 +7,15 @@ import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.CloseConversationRequest;
 import io.caxton.v1.Command;
 import io.caxton.v1.ConfirmDigest;
+import io.caxton.v1.Criticality;
+import io.caxton.v1.Degradation;
 import io.caxton.v1.DeleteAgentRequest;
 import io.caxton.v1.DeleteConversationRequest;
 import io.caxton.v1.DeleteQueueRequest;
+import io.caxton.v1.Incident;
+import io.caxton.v1.NoteDrillRequest;
+import io.caxton.v1.PutQueueRequest;
+import io.caxton.v1.Queue;
 import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.Sweep;
 import io.caxton.v1.TakeDigest;
@@ -38,6 +44,11 @@ final class RandomUpkeep {
   void fill(Command.Builder command) {
     if (history.state().header().getFeatureLevel() < FeatureLevel.UPKEEP) {
       beforeIt(command);
+      return;
+    }
+    if (history.state().header().getFeatureLevel() >= FeatureLevel.INCIDENTS
+        && random.nextInt(4) == 0) {
+      trouble(command);
       return;
     }
     switch (random.nextInt(8)) {
@@ -83,6 +94,31 @@ final class RandomUpkeep {
               RaiseFeatureLevel.newBuilder().setLevel(1 + random.nextInt(FeatureLevel.NEWEST)));
       case 1 -> command.setConfirmDigest(ConfirmDigest.newBuilder().setPosition(1));
       default -> command.setTakeDigest(TakeDigest.getDefaultInstance());
+    }
+  }
+
+  private void trouble(Command.Builder command) {
+    switch (random.nextInt(4)) {
+      case 0 ->
+          command.setDegrade(
+              Degradation.newBuilder().setCause(random.nextBoolean() ? "" : "overload"));
+      case 1 ->
+          command.setNoteDrill(
+              NoteDrillRequest.newBuilder().setDrill("node").addIncidentIds(random.nextInt(5)));
+      case 2 ->
+          command.setPutQueue(
+              PutQueueRequest.newBuilder()
+                  .setCall(history.call())
+                  .setQueue(
+                      Queue.newBuilder()
+                          .setName(history.queueName())
+                          .setCriticality(Criticality.CRITICALITY_LOW)));
+      default ->
+          command.setRecordIncident(
+              Incident.newBuilder()
+                  .setKindValue(1 + random.nextInt(6))
+                  .setBeganWallMillis(random.nextInt(3))
+                  .setOpen(random.nextBoolean()));
     }
   }
 

@@ -1,0 +1,133 @@
+package io.caxton.client.cli.cluster;
+
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cluster.LocalCluster;
+import io.caxton.client.cluster.LocalNode;
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.DurationConverter;
+import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.Json;
+import io.caxton.client.console.ProtoJson;
+import io.caxton.v1.NodeAddress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "replace",
+    description =
+        "Lets a new node take the place of an old one, which goes only when the new one has caught"
+            + " up.",
+    footer = {
+      "",
+      "On several machines start the new one with --join first. May be broken off and given again.",
+      "",
+      "Examples:",
+      "  caxton cluster replace n1 n4",
+      "  caxton cluster replace n1 n4 --at 10.0.0.4:7001/10.0.0.4:7101"
+    })
+final class ClusterReplace extends ClientCommand {
+  @Parameters(
+      index = "0",
+      paramLabel = "OLD",
+      description = "The member that goes; it may be dead.")
+  private String old;
+
+  @Parameters(index = "1", paramLabel = "NEW", description = "An id that was never used.")
+  private String id;
+
+  @Option(
+      names = "--at",
+      paramLabel = "CLIENT/RAFT",
+      description = "The new node's addresses, as in --peers. Not needed for a local cluster.")
+  private String at;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "5m",
+      converter = DurationConverter.class,
+      description = "How long it may take to catch up (default: ${DEFAULT-VALUE}).")
+  private Duration wait;
+
+  @Override
+  public int run(CaxtonClient client) throws IOException {
+    Optional<LocalCluster> local =
+        connection.remote() ? Optional.empty() : LocalCluster.open(connection.dir());
+    check(
+        new Members(client, System.nanoTime() + connection.timeout().toNanos(), () -> {}).all(),
+        local.isPresent());
+    Optional<LocalNode> started =
+        at == null ? Optional.of(start(local.orElseThrow())) : Optional.empty();
+    String[] addresses =
+        started
+            .map(node -> node.place().clientAddress() + "/" + node.place().raftAddress())
+            .orElse(at)
+            .split("/");
+    Members members =
+        new Members(
+            client,
+            System.nanoTime() + wait.toNanos(),
+            () -> started.ifPresent(ClusterJoin::requireAlive));
+    err().println("1 of 2: " + id + " catches up");
+    members.add(
+        NodeAddress.newBuilder()
+            .setNodeId(id)
+            .setClientAddress(addresses[0])
+            .setRaftAddress(addresses[1])
+            .setListener(true)
+            .build());
+    err().println("2 of 2: " + id + " votes, " + old + " goes");
+    List<NodeAddress> left = members.remove(old);
+    if (local.isPresent()) {
+      local.get().forget(old, connection.timeout());
+    }
+    print(
+        () -> Json.object("members", left.stream().map(ProtoJson::of).toList()),
+        () -> "the members are " + Members.names(left));
+    return ExitCode.OK;
+  }
+
+  private void check(List<NodeAddress> members, boolean local) {
+    if (at == null ? !local : !at.matches("[^/]+/[^/]+")) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--at is " + (at == null ? "missing" : "'" + at + "'"),
+          "Give the new node's addresses as HOST:PORT/HOST:PORT.");
+    }
+    if (members.stream().noneMatch(member -> member.getNodeId().equals(old))) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "there is no member '" + old + "'",
+          "The members are " + Members.names(members) + ".");
+    }
+    if (!id.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,31}")) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "'" + id + "' is no id", "Use up to 32 letters and digits.");
+    }
+    if (id.equals(old)
+        || members.stream()
+            .anyMatch(member -> member.getNodeId().equals(id) && !member.getListener())) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          id + " is a member already",
+          "Choose a new id; or, if it has come for " + old + ": caxton cluster remove " + old);
+    }
+  }
+
+  private LocalNode start(LocalCluster cluster) throws IOException {
+    if (cluster.find(id).isEmpty()) {
+      return cluster.join(id);
+    }
+    LocalNode node = cluster.node(id);
+    if (node.process().isEmpty()) {
+      cluster.start(node);
+    }
+    return node;
+  }
+}

@@ -1,0 +1,97 @@
+package io.caxton.client.cli.drill;
+
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.backup.BackupPlace;
+import io.caxton.client.cli.backup.Restoring;
+import io.caxton.client.cli.backup.store.Backups;
+import io.caxton.client.cluster.Readiness;
+import io.caxton.client.cluster.TemporaryCluster;
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.DurationConverter;
+import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.Text;
+import io.caxton.v1.Backup;
+import io.caxton.v1.Incident;
+import io.caxton.v1.IncidentKind;
+import io.caxton.v1.NoteDrillRequest;
+import io.caxton.v1.ReadOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "restore",
+    description = "Restores the newest backup on trial, beside the living cluster.",
+    footer = {"", "Example:", "  caxton drill restore backups --yes"})
+final class RestoreDrill extends Drill {
+  @Mixin private BackupPlace place;
+
+  @Option(
+      names = "--objective",
+      paramLabel = "DURATION",
+      defaultValue = "1m",
+      converter = DurationConverter.class,
+      description = "What fetching, checking and starting may take (default: ${DEFAULT-VALUE}).")
+  private Duration objective;
+
+  private String id;
+
+  @Override
+  String plan() throws IOException {
+    try (Backups backups = place.open()) {
+      List<String> ids = backups.ids();
+      if (ids.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.NOT_FOUND,
+            "there is no backup in " + backups,
+            "Name the place that 'caxton backup create' was given.");
+      }
+      id = ids.getLast();
+      Backup backup = backups.get(id);
+      if (!backup.getClusterKey().equals(leader.getClusterKey())) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "backup " + id + " is of another cluster, " + backup.getClusterKey(),
+            "Name the place of this cluster's backups.");
+      }
+      return "Restores backup %s (%s) into a temporary server on this machine, and removes that."
+          .formatted(id, Text.bytes(Backups.bytes(backup)));
+    }
+  }
+
+  @Override
+  void cause(NoteDrillRequest.Builder note) throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    long beganWallMillis = System.currentTimeMillis();
+    try (Backups backups = place.open();
+        TemporaryCluster trial = new TemporaryCluster("drill", 1, false, List.of());
+        CaxtonClient restored =
+            CaxtonClient.builder().addresses(trial.cluster().addresses()).build()) {
+      Restoring.restore(backups, backups.get(id), Restoring.data(trial.cluster()));
+      long fetchMillis = (System.nanoTime() - began) / 1_000_000;
+      trial.start(trial.cluster()::startAll);
+      new Readiness(trial.cluster(), restored).awaitLeader(within);
+      Incident.Builder row =
+          await(
+              "the restore is not reported",
+              () ->
+                  join(restored.cluster().incidents(ReadOptions.getDefaultInstance()))
+                      .getIncidentsList()
+                      .stream()
+                      .filter(
+                          one ->
+                              one.getKind() == IncidentKind.INCIDENT_KIND_RESTORED
+                                  && one.getBeganWallMillis() > beganWallMillis)
+                      .findFirst())
+              .toBuilder();
+      row.getPhasesBuilder().setDiscoveryMillis(fetchMillis + row.getPhases().getDiscoveryMillis());
+      note.setRestored(
+          row.setSubject(id)
+              .setBeganWallMillis(beganWallMillis)
+              .setObjectiveMillis(objective.toMillis()));
+    }
+  }
+}

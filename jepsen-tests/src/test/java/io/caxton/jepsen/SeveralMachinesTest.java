@@ -1,0 +1,95 @@
+package io.caxton.jepsen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.caxton.jepsen.host.CleanupLog;
+import io.caxton.jepsen.host.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The commands of docs/operating.md as they stand there, on three machines. */
+@Tag("slow")
+class SeveralMachinesTest {
+  private static final String ARCHIVE = "caxton-0.1.0-SNAPSHOT";
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  @Test
+  void shouldFormAClusterWithTlsThatSystemdKeepsUp() throws Exception {
+    // given
+    List<Machine> machines = machines();
+    Machine first = machines.getFirst();
+    first.run(manual("openssl req"));
+
+    // when
+    for (int n = 1; n <= machines.size(); n++) {
+      Machine machine = machines.get(n - 1);
+      machine.run(manual("tar -xzf"));
+      machine.run(
+          manual("systemctl stop caxton")
+              .replaceAll("n1(?!=)", "n" + n)
+              .replace("address=10.0.0.1", "address=10.0.0." + n));
+    }
+
+    // then it serves who has a certificate, and nobody else
+    String operator = " --timeout 2m " + manual("--addresses 10.0.0.1:7001");
+    machines.getLast().run("caxton task submit hello --id first" + operator);
+    assertThat(
+            first
+                .attempt("caxton task get first --addresses 10.0.0.1:7001 --timeout 1s")
+                .exitCode())
+        .isEqualTo(4);
+    assertThat(first.run("stat -c %U /var/lib/caxton/identity")).isEqualTo("caxton");
+
+    // and after a crash of all it comes back without a hand
+    machines.forEach(machine -> machine.run("systemctl kill -s KILL caxton"));
+    assertThat(first.run("caxton task get first" + operator)).contains("hello");
+    assertThat(first.run("systemctl show -p NRestarts caxton")).isEqualTo("NRestarts=1");
+  }
+
+  private List<Machine> machines() throws IOException, InterruptedException {
+    Needs.root();
+    Needs.openssl();
+    if (!Shell.has("systemctl") || Machine.ownGroup().isEmpty()) {
+      Needs.skip("systemd or control groups are missing: they run the service");
+    }
+    Path shared = clusters.folder().toAbsolutePath();
+    InstalledTest.install(shared, shared.resolve(ARCHIVE));
+    Shell.run(
+        "tar",
+        "-C",
+        shared.toString(),
+        "-I",
+        "gzip -1",
+        "-cf",
+        shared.resolve(ARCHIVE + ".tar.gz").toString(),
+        ARCHIVE);
+    CleanupLog ledger = clusters.closing(CleanupLog.open());
+    String center = ledger.prefix() + "-sw";
+    ledger.note(CleanupLog.Kind.NETNS, center);
+    Shell.run("ip", "netns", "add", center);
+    Shell.run("ip", "-n", center, "link", "add", "br0", "up", "type", "bridge");
+    List<Machine> machines = new ArrayList<>();
+    for (int n = 1; n <= 3; n++) {
+      machines.add(clusters.closing(new Machine(ledger, "m" + n, shared)));
+      machines.getLast().plug(center, "10.0.0." + n);
+    }
+    return machines;
+  }
+
+  /** The code that begins so. */
+  private static String manual(String beginning) throws IOException {
+    return Stream.of(Files.readString(Path.of("../docs/operating.md")).split("`"))
+        .map(String::strip)
+        .filter(code -> code.startsWith(beginning))
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,68 @@
+package io.caxton.server.degrade;
+
+import io.caxton.server.propose.Proposer;
+import io.caxton.server.storage.FreeSpace;
+import io.caxton.state.frame.Priority;
+import io.caxton.v1.Command;
+import io.caxton.v1.Degradation;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Leader only: writes into the log when what is of low criticality has to wait, and when not. */
+public final class Degrader {
+  private static final Logger LOG = LoggerFactory.getLogger(Degrader.class);
+
+  /** A longer time between two looks was a pause of the process. */
+  private static final long ELAPSED_MILLIS_MAX = 150;
+
+  private final Proposer proposer;
+  private final LowLane lane;
+  private final FreeSpace disk;
+  private final BooleanSupplier degraded;
+  private final long overloadItems;
+  private final Overload overload = new Overload();
+  private long lookedNanos = System.nanoTime();
+  private String proposedCause = "";
+  private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
+
+  public Degrader(
+      Proposer proposer,
+      LowLane lane,
+      FreeSpace disk,
+      BooleanSupplier degraded,
+      long overloadItems) {
+    this.proposer = proposer;
+    this.lane = lane;
+    this.disk = disk;
+    this.degraded = degraded;
+    this.overloadItems = overloadItems;
+  }
+
+  /** Ten times a second or more, from one thread. */
+  public void look() {
+    long now = System.nanoTime();
+    long elapsedMillis = Math.min(ELAPSED_MILLIS_MAX, (now - lookedNanos) / 1_000_000);
+    lookedNanos = now;
+    String ofLoad =
+        overload.look(elapsedMillis, proposer.hasPending(overloadItems), lane.isCrowded())
+            ? "overload"
+            : "";
+    String cause = disk.hasRoom() ? ofLoad : "low disk";
+    if (proposed.isDone()
+        && (degraded.getAsBoolean() == cause.isEmpty() || !cause.equals(proposedCause))) {
+      proposedCause = cause;
+      proposed =
+          proposer
+              .propose(
+                  Command.newBuilder().setDegrade(Degradation.newBuilder().setCause(cause)).build(),
+                  Priority.FINISHING)
+              .thenRun(
+                  () ->
+                      LOG.info(
+                          "work of low criticality {}",
+                          cause.isEmpty() ? "goes on" : "waits: " + cause));
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.caxton.server.incident;
+
+import io.caxton.v1.Incident;
+import io.caxton.v1.IncidentKind;
+import io.caxton.v1.StateHeader;
+import java.util.OptionalLong;
+
+/** A time without a leader that serves, as this node saw it. Times are monotonic milliseconds. */
+final class Vacancy {
+  /** When no further agent has come for so long, all have. */
+  private static final long SETTLED_MILLIS = 700;
+
+  private static final long LOOK_MILLIS = 20;
+
+  private final String lostLeader;
+  private final long heardAt;
+  private final long noticedAt;
+  private final long appliedIndex;
+  private OptionalLong electedAt = OptionalLong.empty();
+
+  /**
+   * @param lostLeader empty if this process has not had one
+   */
+  Vacancy(String lostLeader, long heardAt, long noticedAt, long appliedIndex) {
+    this.lostLeader = lostLeader;
+    this.heardAt = heardAt;
+    this.noticedAt = noticedAt;
+    this.appliedIndex = appliedIndex;
+  }
+
+  boolean isStart() {
+    return lostLeader.isEmpty();
+  }
+
+  void elected(boolean yes, long now) {
+    electedAt = yes ? OptionalLong.of(electedAt.orElse(now)) : OptionalLong.empty();
+  }
+
+  /** This node has led since {@code ledAt}, with the log applied up to {@code ledIndex}. */
+  void report(Reporter reporter, long ledAt, long ledIndex) {
+    Incident.Builder row = row(reporter).setEntries(Math.max(0, ledIndex - appliedIndex));
+    long cameAt = ledAt;
+    while (Reporter.nowMillis() - cameAt < SETTLED_MILLIS
+        && cameAt - ledAt <= row.getObjectiveMillis()) {
+      reporter.pause(LOOK_MILLIS);
+      long agents = reporter.node().connectedAgents().getAsLong();
+      if (agents > row.getAgents()) {
+        row.setAgents(agents);
+        cameAt = Reporter.nowMillis();
+      }
+    }
+    row.getPhasesBuilder()
+        .setDiscoveryMillis(noticedAt - heardAt)
+        .setElectionMillis(electedAt.orElse(ledAt) - noticedAt)
+        .setReconciliationMillis(ledAt - electedAt.orElse(ledAt))
+        .setRedistributionMillis(cameAt - ledAt)
+        .setResumptionMillis(reporter.writeMillis());
+    reporter.record(row);
+  }
+
+  private Incident.Builder row(Reporter reporter) {
+    StateHeader header = reporter.node().state().get().header();
+    long ago = Reporter.nowMillis() - heardAt;
+    if (header.getGeneration() != header.getIncidentLog().getGeneration()) {
+      return reporter.row(IncidentKind.INCIDENT_KIND_RESTORED, "", ago);
+    }
+    return reporter.row(
+        isStart() ? IncidentKind.INCIDENT_KIND_RESTARTED : IncidentKind.INCIDENT_KIND_LEADER_LOST,
+        lostLeader,
+        ago);
+  }
+}
