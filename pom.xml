@@ -41,6 +41,7 @@
     <junit.version>6.1.3</junit.version>
     <kotlin.version>2.4.21</kotlin.version>
     <kotlinx-collections-immutable.version>0.5.2</kotlinx-collections-immutable.version>
+    <langchain4j.version>1.24.0</langchain4j.version>
     <logback.version>1.5.38</logback.version>
     <lz4.version>1.13.0</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
@@ -251,6 +252,16 @@
         <version>${aws-sdk.version}</version>
       </dependency>
       <!-- With plain sockets it works without Netty. -->
+      <dependency>
+        <groupId>dev.langchain4j</groupId>
+        <artifactId>langchain4j</artifactId>
+        <version>${langchain4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.langchain4j</groupId>
+        <artifactId>langchain4j-open-ai</artifactId>
+        <version>${langchain4j.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.rabbitmq</groupId>
         <artifactId>amqp-client</artifactId>

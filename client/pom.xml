@@ -28,6 +28,12 @@
       <artifactId>opentelemetry-api</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For programs that have LangChain4j themselves. -->
+    <dependency>
+      <groupId>dev.langchain4j</groupId>
+      <artifactId>langchain4j</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Optional is what only the command line needs. -->
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -55,7 +55,7 @@ public final class AgentJournal {
    * offered without waiting for the first one's answer may be stored in the other order.
    */
   public CompletableFuture<Long> append(NewEvent event) {
-    return appends.offer(event);
+    return appends.offer(calls.references().slim(event));
   }
 
   /**
@@ -65,6 +65,7 @@ public final class AgentJournal {
    */
   public CompletableFuture<AppendEventsResponse> append(
       List<NewEvent> events, OptionalLong expectedLastSeq) {
+    List<NewEvent> slim = calls.references().slimAll(events);
     return calls.mutate(
         JournalsGrpc.getAppendEventsMethod(),
         call -> {
@@ -74,7 +75,7 @@ public final class AgentJournal {
                   .setFleet(fleet)
                   .setAgentId(agent.agentId())
                   .setEpoch(agent.epoch())
-                  .addAllEvents(events);
+                  .addAllEvents(slim);
           expectedLastSeq.ifPresent(request::setExpectedLastSeq);
           return request.build();
         },

@@ -66,12 +66,12 @@ public final class AgentMessages {
    * other order.
    */
   public CompletableFuture<Sent> send(NewMessage message) {
-    return sends.offer(Traced.message(message));
+    return sends.offer(calls.references().slim(Traced.message(message)));
   }
 
   /** Sends messages in this order, in one call; not atomic: look at each result. */
   public CompletableFuture<SendMessagesResponse> sendAll(List<NewMessage> messages) {
-    List<NewMessage> traced = Traced.messages(messages);
+    List<NewMessage> traced = calls.references().slimAll(Traced.messages(messages));
     return calls.mutate(
         ConversationsGrpc.getSendMessagesMethod(),
         call ->

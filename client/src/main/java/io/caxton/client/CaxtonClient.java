@@ -1,6 +1,11 @@
 package io.caxton.client;
 
 import io.caxton.client.call.Calls;
+import io.caxton.client.run.Budgets;
+import io.caxton.client.run.Groups;
+import io.caxton.client.run.Questions;
+import io.caxton.client.run.Runs;
+import io.caxton.client.store.References;
 import io.caxton.v1.WatchRequest;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -87,6 +92,26 @@ public final class CaxtonClient implements AutoCloseable {
 
   public Schedules schedules() {
     return own.schedules();
+  }
+
+  public Runs runs() {
+    return own.runs();
+  }
+
+  public Questions questions() {
+    return own.questions();
+  }
+
+  public Groups groups() {
+    return own.groups();
+  }
+
+  public Budgets budgets() {
+    return own.budgets();
+  }
+
+  public References references() {
+    return own.references();
   }
 
   /** See {@link Fleet#watch}. */

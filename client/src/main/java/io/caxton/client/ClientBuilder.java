@@ -2,6 +2,8 @@ package io.caxton.client;
 
 import io.caxton.client.call.Calls;
 import io.caxton.client.node.ClientConfig;
+import io.caxton.client.store.ObjectStore;
+import io.caxton.client.store.References;
 import io.caxton.tls.PemFiles;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ public final class ClientBuilder {
   private int callsInFlight = 3;
   private int itemsWaitingMax = 100_000;
   private boolean blockWhenFull = true;
+  private References references = References.NONE;
   private Optional<TlsFiles> tls = Optional.empty();
   private Optional<Executor> callbackExecutor = Optional.empty();
   private Optional<Supplier<List<String>>> discovery = Optional.empty();
@@ -153,6 +156,17 @@ public final class ClientBuilder {
     return this;
   }
 
+  /**
+   * Payloads, results, messages, events and states of more than these bytes, 256 to 65 536, go to
+   * the store: a call that brings one waits for that. Handlers, {@link Tasks#get(String)} and
+   * {@link Tasks#await} are given the bytes; other reads the reference, for {@link
+   * CaxtonClient#references}.
+   */
+  public ClientBuilder store(ObjectStore store, int aboveBytes) {
+    references = References.in(store, aboveBytes);
+    return this;
+  }
+
   /** Starts to connect and returns at once; calls wait for the connection. */
   public CaxtonClient build() {
     return new CaxtonClient(new Calls(config(), CaxtonException::of));
@@ -173,6 +187,7 @@ public final class ClientBuilder {
         blockWhenFull,
         tls.map(files -> new PemFiles(files.trusted(), files.own(), files.ownKey())),
         callbackExecutor,
-        discovery);
+        discovery,
+        references);
   }
 }

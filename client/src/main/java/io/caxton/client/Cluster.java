@@ -8,11 +8,15 @@ import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.IncidentsGrpc;
 import io.caxton.v1.ListIncidentsRequest;
 import io.caxton.v1.ListIncidentsResponse;
+import io.caxton.v1.ListReferencesRequest;
+import io.caxton.v1.ListReferencesResponse;
 import io.caxton.v1.NoteDrillRequest;
 import io.caxton.v1.NoteDrillResponse;
+import io.caxton.v1.Page;
 import io.caxton.v1.RaiseFeatureLevelRequest;
 import io.caxton.v1.RaiseFeatureLevelResponse;
 import io.caxton.v1.ReadOptions;
+import io.caxton.v1.ReferencesGrpc;
 import io.caxton.v1.TransferLeadershipRequest;
 import io.caxton.v1.TransferLeadershipResponse;
 import io.caxton.v1.VerifyReplicasRequest;
@@ -129,5 +133,16 @@ public final class Cluster {
   /** Marks incidents as those of a drill. */
   public CompletableFuture<NoteDrillResponse> noteDrill(NoteDrillRequest request) {
     return calls.ask(calls.leader(), ClusterGrpc.getNoteDrillMethod(), request, 0);
+  }
+
+  /**
+   * One page of the references that all fleets hold; the first takes as long as reading everything.
+   */
+  public CompletableFuture<ListReferencesResponse> references(Page page) {
+    return calls.ask(
+        calls.leader(),
+        ReferencesGrpc.getListReferencesMethod(),
+        ListReferencesRequest.newBuilder().setPage(page).build(),
+        Duration.ofHours(1).toNanos());
   }
 }

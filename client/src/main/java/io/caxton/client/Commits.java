@@ -19,7 +19,7 @@ public final class Commits {
 
   /** All or nothing; call, fleet, agent and epoch are set by this call. */
   public CompletableFuture<CommitResponse> commit(AgentEpoch agent, CommitRequest request) {
-    CommitRequest traced = Traced.commit(request);
+    CommitRequest traced = calls.references().slim(Traced.commit(request));
     return calls.mutate(
         CommitsGrpc.getCommitMethod(),
         call ->

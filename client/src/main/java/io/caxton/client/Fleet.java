@@ -1,6 +1,11 @@
 package io.caxton.client;
 
 import io.caxton.client.call.Calls;
+import io.caxton.client.run.Budgets;
+import io.caxton.client.run.Groups;
+import io.caxton.client.run.Questions;
+import io.caxton.client.run.Runs;
+import io.caxton.client.store.References;
 import io.caxton.v1.WatchRequest;
 
 /** The calls that work in one fleet. Keep the object: it gathers its callers' calls. */
@@ -87,6 +92,27 @@ public final class Fleet {
 
   public Schedules schedules() {
     return schedules;
+  }
+
+  public Runs runs() {
+    return new Runs(calls, name);
+  }
+
+  public Questions questions() {
+    return new Questions(calls, name);
+  }
+
+  public Groups groups() {
+    return new Groups(calls, name);
+  }
+
+  public Budgets budgets() {
+    return new Budgets(calls, name);
+  }
+
+  /** See {@link ClientBuilder#store}. */
+  public References references() {
+    return calls.references();
   }
 
   /** Streams the changes that the request asks for; its fleet is set by this call. */

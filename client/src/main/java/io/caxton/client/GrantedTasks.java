@@ -77,7 +77,7 @@ public final class GrantedTasks {
         Completion.newBuilder()
             .setTaskId(grant.getTaskId())
             .setFence(grant.getFence())
-            .setResult(result)
+            .setResult(calls.references().slim(result))
             .build());
   }
 

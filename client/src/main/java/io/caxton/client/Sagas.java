@@ -30,7 +30,7 @@ public final class Sagas {
 
   /** Begins a saga as the request says; sets call and fleet. */
   public CompletableFuture<SubmitSagaResponse> submit(SubmitSagaRequest request) {
-    SubmitSagaRequest traced = Traced.saga(request);
+    SubmitSagaRequest traced = calls.references().slim(Traced.saga(request));
     return calls.mutate(
         SagasGrpc.getSubmitSagaMethod(),
         call -> traced.toBuilder().setCall(call).setFleet(fleet).build(),

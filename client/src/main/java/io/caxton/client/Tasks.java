@@ -6,6 +6,7 @@ import io.caxton.client.batch.SubmitAll;
 import io.caxton.client.batch.TaskBatches;
 import io.caxton.client.call.Calls;
 import io.caxton.client.failure.CallFailure;
+import io.caxton.client.store.References;
 import io.caxton.client.trace.Traced;
 import io.caxton.v1.AwaitTaskRequest;
 import io.caxton.v1.ChangeTasksRequest;
@@ -27,6 +28,7 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import io.caxton.v1.TasksGrpc;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +57,7 @@ public final class Tasks {
    * there already. Gathered with other callers' submits.
    */
   public CompletableFuture<Submitted> submit(NewTask task) {
-    return submits.offer(Traced.task(task));
+    return submits.offer(calls.references().slim(Traced.task(task)));
   }
 
   /**
@@ -67,7 +69,7 @@ public final class Tasks {
    * With ids of the caller's choice the same list may simply be submitted again.
    */
   public CompletableFuture<SubmitTasksResponse> submitAll(List<NewTask> tasks) {
-    return new SubmitAll(calls, fleet, Traced.tasks(tasks)).run();
+    return new SubmitAll(calls, fleet, calls.references().slimAll(Traced.tasks(tasks))).run();
   }
 
   /** Gives the CaxtonException of a refused item of {@link #submitAll}; empty if it was stored. */
@@ -117,7 +119,27 @@ public final class Tasks {
 
   /** The task with its payload and result. */
   public CompletableFuture<Task> get(String taskId) {
-    return get(taskId, ReadOptions.getDefaultInstance()).thenApply(GetTaskResponse::getTask);
+    return get(taskId, ReadOptions.getDefaultInstance())
+        .thenCompose(response -> loaded(response.getTask()));
+  }
+
+  private CompletableFuture<Task> loaded(Task task) {
+    References references = calls.references();
+    if (references.aboveBytes().isEmpty()) {
+      return CompletableFuture.completedFuture(task);
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return task.toBuilder()
+                .setPayload(references.load(task.getPayload()))
+                .setResult(references.load(task.getResult()))
+                .build();
+          } catch (UncheckedIOException e) {
+            throw calls.exception(CallFailure.of(CallFailure.Cause.PROTOCOL, true, e.getMessage()));
+          }
+        },
+        calls.virtual());
   }
 
   /**
@@ -177,7 +199,7 @@ public final class Tasks {
         .thenCompose(
             response ->
                 ended(response.getTask()) || System.nanoTime() - untilNanos >= 0
-                    ? CompletableFuture.completedFuture(response.getTask())
+                    ? loaded(response.getTask())
                     : awaitUntil(taskId, untilNanos));
   }
 

@@ -16,9 +16,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.caxton.client.agent.AgentStats;
+import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectFailed;
+import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RecoveryReport;
+import io.caxton.client.agent.Run;
 import io.caxton.client.agent.StopReason;
+import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.TaskHandler;
 import org.junit.jupiter.api.Test;
@@ -27,7 +32,12 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   /** What programs use; all other packages are internal. */
   private static final String[] API = {
-    "io.caxton.client", "io.caxton.client.agent", "io.caxton.client.agent.state"
+    "io.caxton.client",
+    "io.caxton.client.agent",
+    "io.caxton.client.agent.state",
+    "io.caxton.client.run",
+    "io.caxton.client.store",
+    "io.caxton.client.langchain4j"
   };
 
   private static final String[] PROGRAMS = {
@@ -56,7 +66,12 @@ class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> WORDS =
       belongToAnyOf(
               AgentStats.class,
+              EffectCall.class,
+              EffectFailed.class,
+              EffectPolicy.class,
               FinalFailure.class,
+              Run.class,
+              Suspended.class,
               RecoveryReport.class,
               StopReason.class,
               TaskContext.class,
@@ -91,6 +106,8 @@ class ArchitectureTest {
         .and()
         .areDeclaredInClassesThat()
         .arePublic()
+        .and()
+        .haveFullNameNotMatching("io.caxton.client.run.*<init>.*")
         .and()
         .arePublic()
         .should()

@@ -5,6 +5,7 @@ import io.caxton.jepsen.sample.BadCall;
 import io.caxton.jepsen.sample.Fields;
 import io.caxton.v1.AgentsGrpc;
 import io.caxton.v1.AwaitTaskRequest;
+import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.ClusterGrpc;
@@ -18,20 +19,26 @@ import io.caxton.v1.ExplainTaskRequest;
 import io.caxton.v1.GetAgentRequest;
 import io.caxton.v1.GetConversationRequest;
 import io.caxton.v1.GetDigestRequest;
+import io.caxton.v1.GetGroupRequest;
 import io.caxton.v1.GetJournalRequest;
+import io.caxton.v1.GetQuestionRequest;
 import io.caxton.v1.GetQueueRequest;
 import io.caxton.v1.GetQueueStatsRequest;
 import io.caxton.v1.GetRouteRequest;
 import io.caxton.v1.GetSagaRequest;
 import io.caxton.v1.GetScheduleRequest;
 import io.caxton.v1.GetTaskRequest;
+import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.Label;
 import io.caxton.v1.ListAgentsRequest;
+import io.caxton.v1.ListBudgetsRequest;
 import io.caxton.v1.ListCheckpointsRequest;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListDeadMessagesRequest;
+import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListObligationsRequest;
+import io.caxton.v1.ListQuestionsRequest;
 import io.caxton.v1.ListQueuesRequest;
 import io.caxton.v1.ListRoutesRequest;
 import io.caxton.v1.ListSagasRequest;
@@ -39,10 +46,12 @@ import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NoteDrillRequest;
+import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.ResolveRouteRequest;
 import io.caxton.v1.RoutesGrpc;
+import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SagasGrpc;
 import io.caxton.v1.SchedulesGrpc;
 import io.caxton.v1.TaskFilter;
@@ -198,6 +207,13 @@ final class BadReads {
   }
 
   private void lists() {
+    list(RunsGrpc.getListEffectsMethod(), ListEffectsRequest.getDefaultInstance());
+    list(QuestionsGrpc.getListQuestionsMethod(), ListQuestionsRequest.getDefaultInstance());
+    list(BudgetsGrpc.getListBudgetsMethod(), ListBudgetsRequest.getDefaultInstance());
+    unknown(
+        QuestionsGrpc.getGetQuestionMethod(),
+        GetQuestionRequest.newBuilder().setQuestionId("nobody"));
+    unknown(GroupsGrpc.getGetGroupMethod(), GetGroupRequest.newBuilder().setGroupId("nobody"));
     list(AgentsGrpc.getListAgentsMethod(), ListAgentsRequest.getDefaultInstance());
     list(TasksGrpc.getListTasksMethod(), ListTasksRequest.getDefaultInstance());
     list(TasksGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance());

@@ -16,6 +16,7 @@ public final class Generations {
     replica.progress().beginGeneration(nowWallMillis);
     replica.output().begin();
     new Rooms(machine.stores()).all().forEach(Room::restored);
+    replica.drawConsequences();
     replica.feed().restart(machine.position());
   }
 }

@@ -1,6 +1,7 @@
 package io.caxton.state;
 
 import io.caxton.state.agent.AgentRoom;
+import io.caxton.state.budget.BudgetRoom;
 import io.caxton.state.checkpoint.CheckpointRoom;
 import io.caxton.state.commit.CommitRoom;
 import io.caxton.state.conversation.ConversationRoom;
@@ -8,12 +9,16 @@ import io.caxton.state.deadletter.DeadLetterRoom;
 import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Handler;
 import io.caxton.state.frame.Room;
+import io.caxton.state.group.GroupRoom;
 import io.caxton.state.incident.IncidentRoom;
 import io.caxton.state.journal.JournalRoom;
 import io.caxton.state.message.MessageRoom;
+import io.caxton.state.question.QuestionRoom;
 import io.caxton.state.queue.QueueRoom;
 import io.caxton.state.recovery.RecoveryRoom;
+import io.caxton.state.replica.Replica;
 import io.caxton.state.route.RouteRoom;
+import io.caxton.state.run.RunRoom;
 import io.caxton.state.saga.SagaRoom;
 import io.caxton.state.schedule.ScheduleRoom;
 import io.caxton.state.session.SessionRoom;
@@ -91,6 +96,20 @@ final class Rooms {
           new Noun<>(
               DeadLetterRoom.COMMANDS,
               stores -> new DeadLetterRoom(stores.replica, stores.queues, stores.tasks)),
+          new Noun<>(BudgetRoom.COMMANDS, stores -> new BudgetRoom(stores.replica, stores.budgets)),
+          new Noun<>(
+              QuestionRoom.COMMANDS, stores -> new QuestionRoom(stores.replica, stores.questions)),
+          new Noun<>(GroupRoom.COMMANDS, stores -> new GroupRoom(stores.replica, stores.groups)),
+          new Noun<>(
+              RunRoom.COMMANDS,
+              stores ->
+                  new RunRoom(
+                      stores.replica,
+                      stores.tasks,
+                      stores.waits,
+                      stores.questions,
+                      stores.groups,
+                      stores.runs)),
           new Noun<>(IncidentRoom.COMMANDS, stores -> new IncidentRoom(stores.replica)),
           new Noun<>(
               CommitRoom.COMMANDS,
@@ -104,6 +123,7 @@ final class Rooms {
                       stores.obligations,
                       stores.mailRouting)));
 
+  private final Replica replica;
   private final List<Room> rooms = new ArrayList<>();
   // By the number of the command's field; null for a command that this version does not know.
   private final Handler<Command>[] handlers = newHandlers();
@@ -120,6 +140,7 @@ final class Rooms {
   }
 
   Rooms(Stores stores) {
+    replica = stores.replica;
     for (Noun<?> noun : NOUNS) {
       rooms.add(noun.open(stores, handlers));
     }
@@ -158,6 +179,8 @@ final class Rooms {
       // Of a newer version: going on would make this replica differ from those that know it.
       throw new IllegalStateException("a command that this version does not know");
     }
-    return handler.apply(command);
+    Reply reply = handler.apply(command);
+    replica.drawConsequences();
+    return reply;
   }
 }

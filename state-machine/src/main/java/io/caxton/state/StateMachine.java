@@ -314,7 +314,7 @@ public final class StateMachine {
 
   /** The wall time at which a sweep has something to do, or Long.MAX_VALUE; exact. */
   public long nextDeadlineWallMillis() {
-    return stores.tasks.wallDeadlines().nextAt();
+    return stores.replica.deadlines().nextWallMillis();
   }
 
   /** The wall time at which a schedule asks for its leader, or Long.MAX_VALUE; exact. */

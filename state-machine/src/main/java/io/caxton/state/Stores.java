@@ -1,19 +1,27 @@
 package io.caxton.state;
 
 import io.caxton.state.agent.AgentStore;
+import io.caxton.state.budget.BudgetStore;
 import io.caxton.state.checkpoint.UploadStore;
 import io.caxton.state.conversation.ConversationStore;
 import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.conversation.ObligationStore;
+import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.epoch.RecoveryStore;
+import io.caxton.state.group.GroupStore;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.run.RunStore;
 import io.caxton.state.saga.SagaStore;
 import io.caxton.state.schedule.ScheduleStore;
 import io.caxton.state.session.Sessions;
+import io.caxton.state.task.SubmitTasks;
+import io.caxton.state.wait.Waits;
+import java.util.List;
 
 /** The stores of all nouns of one replica, made in the order in which they need each other. */
 final class Stores {
@@ -28,9 +36,14 @@ final class Stores {
   final UploadStore uploads;
   final RecoveryStore recoveries;
   final AgentStore agents;
-  // Both follow the ends of tasks: their order is part of the replicated state.
+  // These follow the ends of tasks: their order is part of the replicated state.
   final ScheduleStore schedules;
   final SagaStore sagas;
+  final Waits waits;
+  final BudgetStore budgets;
+  final QuestionStore questions;
+  final GroupStore groups;
+  final RunStore runs;
 
   Stores(Limits limits) {
     replica = new Replica(limits);
@@ -46,5 +59,14 @@ final class Stores {
     agents = new AgentStore(replica);
     schedules = new ScheduleStore(replica, tasks);
     sagas = new SagaStore(replica, tasks);
+    waits = new Waits(replica, tasks, inboxes);
+    budgets = new BudgetStore(replica, waits);
+    OutcomeMail mail = new OutcomeMail(replica, conversations, inboxes);
+    SubmitTasks submits = new SubmitTasks(replica, queues, tasks);
+    questions = new QuestionStore(replica, waits, mail, submits);
+    groups = new GroupStore(replica, tasks, submits, waits, mail);
+    runs = new RunStore(replica, waits, budgets, questions, groups);
+    List.of(waits, budgets, groups, runs).forEach(tasks::follow);
+    mailRouting.onAcked(runs::acked);
   }
 }

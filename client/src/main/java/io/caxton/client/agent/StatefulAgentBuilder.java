@@ -1,6 +1,7 @@
 package io.caxton.client.agent;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.agent.recovery.ReferencedStates;
 import io.caxton.client.agent.recovery.StatefulConfig;
 import io.caxton.client.agent.state.CheckpointPolicy;
 import io.caxton.client.agent.state.MessageHandler;
@@ -8,10 +9,12 @@ import io.caxton.client.agent.state.Milestone;
 import io.caxton.client.agent.state.PartitionedState;
 import io.caxton.client.agent.state.RecoveredHandler;
 import io.caxton.client.agent.state.ReplayMode;
+import io.caxton.client.agent.state.RunMessageHandler;
 import io.caxton.client.agent.state.StateStore;
 import io.caxton.client.agent.state.StateType;
 import io.caxton.client.agent.state.StepTaskHandler;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -22,7 +25,7 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
   private static final long INLINE_BYTES_MAX = 64L << 20;
 
   private final StateType<S> type;
-  private Optional<MessageHandler<S>> onMessage = Optional.empty();
+  private Optional<RunMessageHandler<S>> onMessage = Optional.empty();
   private Optional<StepTaskHandler<S>> onTask = Optional.empty();
   private Optional<RecoveredHandler<S>> onRecovered = Optional.empty();
   private Optional<CheckpointPolicy> policy = Optional.empty();
@@ -42,6 +45,10 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
   StatefulAgentBuilder(CaxtonClient client, StateType<S> type) {
     super(client);
     this.type = type;
+    client
+        .references()
+        .aboveBytes()
+        .ifPresent(bound -> store(new ReferencedStates(client.references()), bound));
   }
 
   @Override
@@ -51,6 +58,12 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
 
   /** Takes messages from the agent's inbox. */
   public StatefulAgentBuilder<S> onMessage(MessageHandler<S> handler) {
+    Objects.requireNonNull(handler);
+    return onMessage((state, message, run) -> handler.handle(state, message));
+  }
+
+  /** The same, for a handler with effects, questions or sub-tasks. */
+  public StatefulAgentBuilder<S> onMessage(RunMessageHandler<S> handler) {
     onMessage = Optional.of(handler);
     return this;
   }

@@ -64,4 +64,9 @@ public interface TaskContext {
    * @param progress at most 1 KiB; empty leaves what was said before
    */
   boolean extend(Duration lease, String progress);
+
+  /** For recorded effects, questions, sub-tasks and progress. */
+  default Run recorded() {
+    throw new UnsupportedOperationException("only an agent's own tasks have a run");
+  }
 }

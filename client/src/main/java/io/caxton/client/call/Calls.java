@@ -7,6 +7,7 @@ import io.caxton.client.node.HomeNode;
 import io.caxton.client.node.LeaderFinder;
 import io.caxton.client.node.NodeChoice;
 import io.caxton.client.node.Nodes;
+import io.caxton.client.store.References;
 import io.caxton.v1.Call;
 import io.caxton.v1.ReadOptions;
 import io.grpc.Context;
@@ -57,6 +58,10 @@ public final class Calls implements AutoCloseable {
 
   public ClientConfig config() {
     return config;
+  }
+
+  public References references() {
+    return config.references();
   }
 
   public Nodes nodes() {

@@ -9,6 +9,10 @@ import io.caxton.client.cli.dead.DeadCommand;
 import io.caxton.client.cli.drill.DrillCommand;
 import io.caxton.client.cli.queue.QueueCommand;
 import io.caxton.client.cli.route.RouteCommand;
+import io.caxton.client.cli.run.BudgetCommand;
+import io.caxton.client.cli.run.EffectCommand;
+import io.caxton.client.cli.run.QuestionCommand;
+import io.caxton.client.cli.run.StoreCommand;
 import io.caxton.client.cli.saga.SagaCommand;
 import io.caxton.client.cli.schedule.ScheduleCommand;
 import io.caxton.client.cli.task.TaskCommand;
@@ -44,6 +48,10 @@ import picocli.CommandLine.HelpCommand;
       RouteCommand.class,
       ScheduleCommand.class,
       SagaCommand.class,
+      EffectCommand.class,
+      QuestionCommand.class,
+      BudgetCommand.class,
+      StoreCommand.class,
       WatchCommand.class
     },
     footer = {

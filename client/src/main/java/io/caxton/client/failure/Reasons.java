@@ -50,6 +50,7 @@ public final class Reasons {
           AGENT_RECOVERING,
           CONVERSATION_CLOSED,
           INBOX_FULL,
+          QUESTION_CLOSED,
           NO_PROVIDER ->
           true;
       default -> false;

@@ -1,5 +1,6 @@
 package io.caxton.client.node;
 
+import io.caxton.client.store.References;
 import io.caxton.text.Address;
 import io.caxton.tls.PemFiles;
 import java.time.Duration;
@@ -24,7 +25,8 @@ public record ClientConfig(
     boolean blockWhenFull,
     Optional<PemFiles> tls,
     Optional<Executor> callbackExecutor,
-    Optional<Supplier<List<String>>> discovery) {
+    Optional<Supplier<List<String>>> discovery,
+    References references) {
   /** Where a server serves its API unless told otherwise. */
   private static final int PORT = 7_001;
 

@@ -9,6 +9,7 @@ import io.caxton.jepsen.bench.machine.CoreBench;
 import io.caxton.jepsen.bench.machine.MachineBench;
 import io.caxton.jepsen.bench.outage.FailoverBench;
 import io.caxton.jepsen.bench.outage.RestartBench;
+import io.caxton.jepsen.bench.start.AgentsBench;
 import io.caxton.jepsen.bench.start.OverloadBench;
 import io.caxton.jepsen.bench.start.StartBench;
 import io.caxton.jepsen.bench.task.ClaimBench;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Command;
       RestartBench.class,
       StartBench.class,
       OverloadBench.class,
+      AgentsBench.class,
       GrowthBench.class,
       CompareBench.class,
       RecoveryBench.class,

@@ -245,7 +245,12 @@ final class Catalogue {
 
   /** In the order of the documentation. */
   static final List<Entry> ENTRIES =
-      Stream.of(CORE, AgentCatalogue.ENTRIES, QueueCatalogue.ENTRIES, SagaCatalogue.ENTRIES)
+      Stream.of(
+              CORE,
+              AgentCatalogue.ENTRIES,
+              QueueCatalogue.ENTRIES,
+              SagaCatalogue.ENTRIES,
+              RunCatalogue.ENTRIES)
           .flatMap(List::stream)
           .toList();
 

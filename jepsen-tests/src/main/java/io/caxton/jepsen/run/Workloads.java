@@ -9,6 +9,7 @@ import io.caxton.jepsen.workload.journal.JournalWorkload;
 import io.caxton.jepsen.workload.leases.LeasesWorkload;
 import io.caxton.jepsen.workload.recovery.RecoveryWorkload;
 import io.caxton.jepsen.workload.register.RegisterWorkload;
+import io.caxton.jepsen.workload.runs.RunsWorkload;
 import io.caxton.jepsen.workload.sagas.SagasWorkload;
 import io.caxton.jepsen.workload.schedules.SchedulesWorkload;
 import io.caxton.jepsen.workload.set.SetWorkload;
@@ -39,7 +40,8 @@ public final class Workloads {
         new CommitWorkload(),
         new ZombieWorkload(),
         new DeadWorkload(),
-        new SchedulesWorkload());
+        new SchedulesWorkload(),
+        new RunsWorkload());
   }
 
   public static Optional<Workload> named(String name) {

@@ -13,6 +13,7 @@ import io.caxton.jepsen.workload.leases.EpochModel;
 import io.caxton.jepsen.workload.leases.LeaseChecker;
 import io.caxton.jepsen.workload.recovery.RecoveryChecker;
 import io.caxton.jepsen.workload.register.RegisterModel;
+import io.caxton.jepsen.workload.runs.RunChecker;
 import io.caxton.jepsen.workload.sagas.SagaChecker;
 import io.caxton.jepsen.workload.schedules.ScheduleChecker;
 import io.caxton.jepsen.workload.set.SetChecker;
@@ -70,6 +71,7 @@ class RecordedHistoriesTest {
       case "set" -> new SetChecker();
       case "tasks" -> new TasksChecker(TasksChecker.DRIFT_PERCENT);
       case "sagas" -> new SagaChecker();
+      case "runs" -> new RunChecker();
       case "keys" -> new KeyRules();
       case "dead" -> new DeadChecker(3);
       case "schedules" -> new ScheduleChecker();

@@ -3,13 +3,17 @@ package io.caxton.jepsen.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.v1.AgentsGrpc;
+import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.Call;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.CommitsGrpc;
 import io.caxton.v1.ConversationsGrpc;
+import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
+import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.RoutesGrpc;
+import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SagasGrpc;
 import io.caxton.v1.SchedulesGrpc;
 import io.caxton.v1.TasksGrpc;
@@ -30,6 +34,10 @@ class SamplesTest {
             RoutesGrpc.getServiceDescriptor(),
             TasksGrpc.getServiceDescriptor(),
             SagasGrpc.getServiceDescriptor(),
+            RunsGrpc.getServiceDescriptor(),
+            QuestionsGrpc.getServiceDescriptor(),
+            GroupsGrpc.getServiceDescriptor(),
+            BudgetsGrpc.getServiceDescriptor(),
             SchedulesGrpc.getServiceDescriptor(),
             ConversationsGrpc.getServiceDescriptor(),
             JournalsGrpc.getServiceDescriptor(),

@@ -170,6 +170,11 @@ public final class Api implements AutoCloseable {
             new SchedulesService(writes, reads),
             new SagasService(reads),
             new IncidentsService(reads),
+            new RunsService(reads, bodies),
+            new QuestionsService(reads),
+            new GroupsService(reads),
+            new BudgetsService(reads),
+            new ReferencesService(reads, whole),
             new WatchService(watches, streams),
             new ClusterService(
                 () -> describe(node),

@@ -1,7 +1,9 @@
 package io.caxton.server.metrics;
 
 import io.caxton.state.agent.Objectives;
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.question.QuestionStore;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentState;
@@ -14,10 +16,12 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * How the agents are, and how long somebody has waited for an answer of an agent or a person. Every
@@ -50,8 +54,15 @@ public final class AgentMetrics implements MultiCollector {
       Collection<Obligation> questions = state.obligations(fleet).values();
       Labels labels = Labels.of("fleet", fleet);
       slow.dataPoint(point(slow(state, fleet), labels));
-      owed.dataPoint(point(questions.size(), labels));
-      longest.dataPoint(point((state.tick() - oldest(questions, state.tick())) / 1e3, labels));
+      LongSummaryStatistics ages =
+          LongStream.concat(
+                  questions.stream().mapToLong(one -> state.tick() - one.getSinceTick()),
+                  state.fleet(fleet).rows(FleetTable.QUESTIONS).values().stream()
+                      .filter(QuestionStore::isOpen)
+                      .mapToLong(one -> state.wallMillis() - one.getAskedWallMillis()))
+              .summaryStatistics();
+      owed.dataPoint(point((double) ages.getCount(), labels));
+      longest.dataPoint(point(Math.max(0, ages.getMax()) / 1e3, labels));
     }
     return MetricSnapshots.of(agents.build(), slow.build(), owed.build(), longest.build());
   }
@@ -85,9 +96,5 @@ public final class AgentMetrics implements MultiCollector {
 
   private static String name(AgentState state) {
     return state.name().substring("AGENT_STATE_".length()).toLowerCase(Locale.ROOT);
-  }
-
-  private static long oldest(Collection<Obligation> questions, long now) {
-    return questions.stream().mapToLong(Obligation::getSinceTick).min().orElse(now);
   }
 }

@@ -68,7 +68,11 @@ public final class CommonChecks {
 
   /** Empty means any. */
   public static void agentOrEmpty(Checks checks, Path path, String agentId) {
-    checks.nameOrEmpty(path, "agent_id", agentId, Characters.ID, AGENT_CHARACTERS_MAX);
+    agentOrEmpty(checks, path, "agent_id", agentId);
+  }
+
+  public static void agentOrEmpty(Checks checks, Path path, String name, String agentId) {
+    checks.nameOrEmpty(path, name, agentId, Characters.ID, AGENT_CHARACTERS_MAX);
   }
 
   public static void capability(Checks checks, Path path, String name, String capability) {
@@ -162,5 +166,17 @@ public final class CommonChecks {
     for (int i = 0; i < held.size() && !checks.failed(); i++) {
       taskId(checks, path.in("held_grants", i), held.get(i).getTaskId());
     }
+  }
+
+  /** From a second to a year, or not given. */
+  public static void spanOrZero(Checks checks, Path path, String name, long millis) {
+    if (millis != 0) {
+      checks.range(path, name, millis, 1_000, 31_536_000_000L);
+    }
+  }
+
+  /** Of a question or a group: short enough to be part of a task's id. */
+  public static void shortId(Checks checks, String name, String id) {
+    checks.name(Path.ROOT, name, id, Characters.ID, 200);
   }
 }

@@ -42,6 +42,7 @@ public final class InboxStore {
         entry,
         row.toBuilder()
             .setDeliveredEpoch(epoch)
+            .clearWaitsFor()
             .setDeliveryCount(row.getDeliveryCount() + 1)
             .build());
   }
@@ -49,6 +50,9 @@ public final class InboxStore {
   /** A delivered one waits again, in its old place, after a delay. */
   public void giveBack(MessageEntry entry, long delayMillis) {
     long notBefore = delayMillis == 0 ? 0 : replica.progress().tick() + delayMillis;
+    if (!entry.row().getWaitsFor().isEmpty()) {
+      notBefore = replica.progress().farTick();
+    }
     replace(
         entry, entry.row().toBuilder().setDeliveredEpoch(0).setNotBeforeTick(notBefore).build());
   }

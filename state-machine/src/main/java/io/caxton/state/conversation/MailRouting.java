@@ -13,6 +13,7 @@ import io.caxton.v1.Performative;
 import io.caxton.v1.Route;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** What happens to messages when agents come and go, and when there will be no answer. */
 public final class MailRouting implements RouteFollower {
@@ -21,6 +22,7 @@ public final class MailRouting implements RouteFollower {
   private final DeadMessages deadMessages;
   private final InboxStore inboxes;
   private final ObligationStore obligations;
+  private BiConsumer<Fleet, InboxMessage> acked = (fleet, message) -> {};
 
   public MailRouting(
       Replica replica,
@@ -148,6 +150,12 @@ public final class MailRouting implements RouteFollower {
   /** The message is done: its receiver has acked it. */
   public void ack(MessageEntry message) {
     removeAndFill(message);
+    acked.accept(message.conversation().fleet(), message.row());
+  }
+
+  /** From here on it hears of each message that is done. */
+  public void onAcked(BiConsumer<Fleet, InboxMessage> follower) {
+    acked = follower;
   }
 
   /** Its time to live is over: never a silent drop. */

@@ -64,6 +64,10 @@ final class RedriveTasks {
             .setRevision(now.position())
             .build();
     tasks.replace(queue, dead, redriven);
+    if (!dead.getRunId().isEmpty()) {
+      Task next = queue.fleet().tasks().get(id);
+      tasks.followers().forEach(follower -> follower.redriven(queue.fleet(), next));
+    }
     return DeadResult.newBuilder().setTaskId(dead.getId()).setNewTaskId(id).build();
   }
 
@@ -83,6 +87,9 @@ final class RedriveTasks {
             .setCapability(dead.getCapability())
             .setLateResults(dead.getLateResults())
             .setRedrivenFrom(dead.getId())
+            .setRunId(dead.getRunId())
+            .setOutcomeTo(dead.getOutcomeTo())
+            .addAllCharges(dead.getChargesList())
             .setTraceparent(dead.getTraceparent())
             .setSubmittedPosition(now.position())
             .setSubmittedIndex(index)

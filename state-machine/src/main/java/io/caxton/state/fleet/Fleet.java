@@ -62,7 +62,7 @@ public final class Fleet {
 
   /** Of any table but that of the tasks, whose rows may be packed. */
   @SuppressWarnings("unchecked")
-  <V extends Message> Table<String, V> rows(FleetTable<V> table) {
+  public <V extends Message> Table<String, V> rows(FleetTable<V> table) {
     return (Table<String, V>) table.in(tables);
   }
 

@@ -5,16 +5,23 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
+import io.caxton.v1.Budget;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Journal;
 import io.caxton.v1.Obligation;
+import io.caxton.v1.Question;
 import io.caxton.v1.Queue;
+import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RecoveryRecord;
 import io.caxton.v1.Route;
 import io.caxton.v1.Saga;
 import io.caxton.v1.Schedule;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskGroup;
+import io.caxton.v1.TaskOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -61,6 +68,21 @@ public final class FleetTable<V extends Message> {
   public static final FleetTable<Schedule> SCHEDULES =
       new FleetTable<>("schedules", Schedule.parser(), 1_200);
 
+  public static final FleetTable<StoredRun> RUNS =
+      new FleetTable<>("runs", StoredRun.parser(), 500);
+  public static final FleetTable<RecordedEffect> EFFECTS =
+      new FleetTable<>("effects", RecordedEffect.parser(), 600);
+  public static final FleetTable<StoredWait> WAITS =
+      new FleetTable<>("waits", StoredWait.parser(), 500);
+  public static final FleetTable<Question> QUESTIONS =
+      new FleetTable<>("questions", Question.parser(), 1000);
+  public static final FleetTable<TaskGroup> GROUPS =
+      new FleetTable<>("groups", TaskGroup.parser(), 500);
+  public static final FleetTable<TaskOutcome> GROUP_OUTCOMES =
+      new FleetTable<>("group_outcomes", TaskOutcome.parser(), 250);
+  public static final FleetTable<Budget> BUDGETS =
+      new FleetTable<>("budgets", Budget.parser(), 500);
+
   public static final List<FleetTable<?>> ALL = List.copyOf(DECLARED);
 
   final int number = DECLARED.size();
@@ -71,7 +93,7 @@ public final class FleetTable<V extends Message> {
 
   /**
    * @param name part of the snapshot format
-   * @param rowBytes what a row takes of the heap beside its content, as it was measured
+   * @param rowBytes what a row takes of the heap beside its content
    */
   private FleetTable(String name, Parser<V> parser, int rowBytes) {
     this(name, parser, rowBytes, (row, names) -> row);

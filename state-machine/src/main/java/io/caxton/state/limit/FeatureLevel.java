@@ -24,7 +24,10 @@ public final class FeatureLevel {
    */
   public static final int PACKS = 5;
 
-  /** Incidents are kept, and what is of low criticality can be made to wait. */
+  /**
+   * Incidents are kept, and what is of low criticality can be made to wait. There are runs,
+   * questions, groups and budgets.
+   */
   public static final int INCIDENTS = 6;
 
   /** The highest that this build knows. */

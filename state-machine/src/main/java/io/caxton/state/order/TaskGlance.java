@@ -80,7 +80,9 @@ public final class TaskGlance {
           Task.END_BY_TICK_FIELD_NUMBER,
           Task.LATE_RESULTS_FIELD_NUMBER ->
           plain &= varint() == 0;
-      case Task.ORDERING_KEY_FIELD_NUMBER, Task.CAPABILITY_FIELD_NUMBER -> {
+      case Task.ORDERING_KEY_FIELD_NUMBER,
+          Task.CAPABILITY_FIELD_NUMBER,
+          Task.CHARGES_FIELD_NUMBER -> {
         plain = false;
         skip(tag);
       }

@@ -6,8 +6,19 @@ import io.caxton.v1.Task;
 /** Somebody who goes on when a task ends: what it does is part of the same command. */
 public interface TaskFollower {
   /** The task has ended, or was purged; perhaps it is forgotten already. */
-  void taskEnded(Fleet fleet, Task task);
+  default void taskEnded(Fleet fleet, Task task) {}
 
   /** A compensation is held, or is not any more. */
   default void holdChanged(Fleet fleet, Task compensation) {}
+
+  /** A task with charges is about to be granted. False if it may not be: then it waits now. */
+  default boolean reserve(Fleet fleet, Task task) {
+    return true;
+  }
+
+  /** The grant of a task with charges is over; it is given as it ran. */
+  default void grantEnded(Fleet fleet, Task task) {}
+
+  /** This task was submitted in place of a dead letter. */
+  default void redriven(Fleet fleet, Task task) {}
 }

@@ -33,7 +33,7 @@ public final class TaskIndex {
   public final TimerHeap<TaskTimer> holds;
 
   /** Pending tasks by their wall deadline; tie: the task's order. */
-  public final TimerHeap<TaskTimer> wallDeadlines = new TimerHeap<>();
+  public final TimerHeap<TaskTimer> wallDeadlines;
 
   TaskIndex(Replica replica, QueueStore queues) {
     this.replica = replica;
@@ -42,6 +42,7 @@ public final class TaskIndex {
     delays = replica.deadlines().work();
     expiries = replica.deadlines().work();
     holds = replica.deadlines().work();
+    wallDeadlines = replica.deadlines().wall();
   }
 
   /** Pending, and it waits for nothing of its own. */

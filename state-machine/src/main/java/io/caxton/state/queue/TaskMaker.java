@@ -41,7 +41,10 @@ public final class TaskMaker {
     if (!task.getCapability().isEmpty()) {
       builder.setCapability(task.getCapability());
     }
-    builder.setLateResults(task.getLateResults());
+    builder.setLateResults(task.getLateResults()).setOutcomeTo(task.getOutcomeTo());
+    if (task.getChargesCount() > 0) {
+      builder.addAllCharges(task.getChargesList());
+    }
     TimeOuts.begin(
         builder,
         task.getStartTimeoutMillis(),

@@ -13,7 +13,6 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
 import io.caxton.state.table.PackedRow;
 import io.caxton.state.table.PackedTable;
-import io.caxton.state.time.TimerHeap;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
@@ -61,9 +60,8 @@ public final class TaskStore {
     followers.add(follower);
   }
 
-  /** Pending tasks by their wall deadline; tie: the task's order. */
-  public TimerHeap<TaskTimer> wallDeadlines() {
-    return index.wallDeadlines;
+  public List<TaskFollower> followers() {
+    return followers;
   }
 
   public CompensationStore compensations() {
@@ -101,6 +99,7 @@ public final class TaskStore {
         && task.getState() == TaskState.TASK_STATE_PENDING
         && TaskIndex.isPlainReady(task)
         && task.getDeadlineWallMillis() == 0
+        && task.getChargesCount() == 0
         && TaskIndex.expiryTick(task) == 0;
   }
 
@@ -133,7 +132,10 @@ public final class TaskStore {
   /** {@code before} must be what is stored. What follows of the change follows at once. */
   public void replace(QueueState queue, Task before, Task changed) {
     boolean ends = TaskPhase.isFinished(changed) && !TaskPhase.isFinished(before);
-    Task after = ends ? compensations.seal(queue.fleet(), withoutProgress(changed)) : changed;
+    Task after =
+        ends
+            ? compensations.seal(queue.fleet(), withoutProgress(changed))
+            : asleepIfWaiting(changed);
     if (TaskPhase.isGranted(after) && !TaskPhase.isGranted(before)) {
       queue.spendRate(replica.progress().tick());
     }
@@ -147,10 +149,21 @@ public final class TaskStore {
         forgetOldest(queue);
       }
     }
+    if (before.getChargesCount() > 0
+        && TaskPhase.isGranted(before)
+        && !TaskPhase.isGranted(after)) {
+      followers.forEach(follower -> follower.grantEnded(queue.fleet(), before));
+    }
     if (ends) {
       compensations.follow(queue.fleet(), changed, after);
       ended(queue.fleet(), after);
     }
+  }
+
+  private Task asleepIfWaiting(Task task) {
+    return task.getWaitsFor().isEmpty() || !TaskIndex.isReady(task)
+        ? task
+        : task.toBuilder().setNotBeforeTick(replica.progress().farTick()).build();
   }
 
   private void tell(Task before, Task after) {

@@ -5,10 +5,11 @@ import io.caxton.state.time.TimerHeap;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The timers of all nouns that are due by the tick. */
+/** The timers of all nouns that a sweep ends. */
 public final class Deadlines {
   private final List<TimerHeap<?>> work = new ArrayList<>();
   private final List<TimerHeap<?>> upkeep = new ArrayList<>();
+  private final List<TimerHeap<?>> wall = new ArrayList<>();
 
   /** For what callers can tell when it happens: tasks, messages and conversations that go on. */
   public <T extends Timer> TimerHeap<T> work() {
@@ -18,6 +19,16 @@ public final class Deadlines {
   /** For leases, which live on if somebody renews them, and for what is only forgotten. */
   public <T extends Timer> TimerHeap<T> upkeep() {
     return added(upkeep);
+  }
+
+  /** For what is due by the wall clock, and not by the tick. */
+  public <T extends Timer> TimerHeap<T> wall() {
+    return added(wall);
+  }
+
+  /** The earliest of {@link #wall}, or {@link TimerHeap#NEVER}. */
+  public long nextWallMillis() {
+    return next(wall);
   }
 
   private static <T extends Timer> TimerHeap<T> added(List<TimerHeap<?>> to) {

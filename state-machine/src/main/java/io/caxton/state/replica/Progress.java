@@ -247,4 +247,9 @@ public final class Progress {
     lastSessionId = position;
     return position;
   }
+
+  /** For what waits without a bound: a year from now. */
+  public long farTick() {
+    return tick + 31_536_000_000L;
+  }
 }

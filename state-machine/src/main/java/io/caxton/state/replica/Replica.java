@@ -2,12 +2,17 @@ package io.caxton.state.replica;
 
 import io.caxton.state.body.BodyStore;
 import io.caxton.state.feed.Feed;
+import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.Applied;
 import io.caxton.v1.Refusal;
+import io.caxton.v1.Reply;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** What the stores and handlers of all nouns share. Apply thread only, but for the feed's reads. */
 public final class Replica {
@@ -18,6 +23,7 @@ public final class Replica {
   private final Fleets fleets;
   private final BodyStore bodies = new BodyStore();
   private final Feed feed;
+  private final Deque<Runnable> consequences = new ArrayDeque<>();
 
   public Replica(Limits limits) {
     this.limits = limits;
@@ -53,6 +59,20 @@ public final class Replica {
     return feed;
   }
 
+  /**
+   * Part of the running command, once its handler is done: that may hold rows which this changes.
+   */
+  public void afterwards(Runnable consequence) {
+    consequences.add(consequence);
+  }
+
+  /** At the end of each command. */
+  public void drawConsequences() {
+    while (!consequences.isEmpty()) {
+      consequences.remove().run();
+    }
+  }
+
   /** For the reply of the running command. */
   public Applied applied() {
     return Applied.newBuilder().setPosition(progress.position()).build();
@@ -63,5 +83,13 @@ public final class Replica {
     return fleets.size() < limits.fleetsMax()
         ? Optional.empty()
         : Optional.of(Refusals.limit("fleets", limits.fleetsMax()));
+  }
+
+  /** Does a command's work in its fleet, which is begun if need be. */
+  public Reply inFleet(String given, Function<Fleet, Reply> work) {
+    Fleet fleet = fleets.get(given);
+    return fleet != null
+        ? work.apply(fleet)
+        : checkFleets().map(Refusals::reply).orElseGet(() -> work.apply(fleets.add(given)));
   }
 }

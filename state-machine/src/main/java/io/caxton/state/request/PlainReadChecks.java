@@ -10,7 +10,10 @@ import io.caxton.state.check.Path;
 import io.caxton.v1.Page;
 import io.caxton.v1.ReadOptions;
 
-/** Reads that have nothing but fleet, options, page, and the names of what they ask for. */
+/**
+ * Reads that have nothing but fleet, options, page, the names of what they ask for, and plain
+ * conditions.
+ */
 final class PlainReadChecks {
   private PlainReadChecks() {}
 
@@ -20,6 +23,10 @@ final class PlainReadChecks {
         case ReadOptions read -> PageChecks.options(checks, read);
         case Page page -> PageChecks.page(checks, page);
         case String fleet when field.getName().equals("fleet") -> CommonChecks.fleet(checks, fleet);
+        case Boolean either -> {}
+        case Long number -> checks.range(Path.ROOT, field.getName(), number, 0, Long.MAX_VALUE);
+        case String condition when field.hasPresence() ->
+            checks.textMax(Path.ROOT, field.getName(), condition, CommonChecks.ID_CHARACTERS_MAX);
         case String name ->
             checks.name(
                 Path.ROOT, field.getName(), name, Characters.ID, CommonChecks.ID_CHARACTERS_MAX);

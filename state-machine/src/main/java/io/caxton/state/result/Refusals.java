@@ -73,4 +73,8 @@ public final class Refusals {
         "capability",
         capability);
   }
+
+  public static Refusal taken(String noun, String id) {
+    return of(ErrorReason.ALREADY_EXISTS, noun + " \"" + id + "\" exists with other content");
+  }
 }

@@ -30,7 +30,7 @@ import java.util.Set;
  * have its position as their fence.
  */
 final class ClaimTasks {
-  /** Overdue tasks that one claim ends on its way; the sweeper ends the others. */
+  /** Tasks that one claim passes on its way, since they are overdue or lack a budget. */
   private static final int OVERDUE_MAX = 1_000;
 
   private final Replica replica;
@@ -96,6 +96,10 @@ final class ClaimTasks {
       if (late.isPresent()) {
         returns.endLate(queue, task, late.get());
         overdue++;
+      } else if (task.getChargesCount() > 0
+          && !tasks.followers().stream()
+              .allMatch(follower -> follower.reserve(queue.fleet(), task))) {
+        overdue++;
       } else {
         into.addGrants(grant(queue, task, agent, leaseMillis));
         budget.spend(task);
@@ -121,6 +125,7 @@ final class ClaimTasks {
                     ? TaskState.TASK_STATE_COMPENSATING
                     : TaskState.TASK_STATE_RUNNING)
             .setAttempt(attempt)
+            .clearSpent()
             .setFence(now.position())
             .setAgentId(agent.getId())
             .setAgentEpoch(agent.getEpoch())

@@ -9,11 +9,11 @@ import io.caxton.v1.Task;
 import java.util.Optional;
 
 /** Lets only the holder of the current grant change a task. */
-final class OwnerGuard {
+public final class OwnerGuard {
   private OwnerGuard() {}
 
   /** Empty if the grant is valid; {@code task} is null if it is unknown. */
-  static Optional<Refusal> check(
+  public static Optional<Refusal> check(
       Fleet fleet, Task task, String taskId, long fence, String agentId, long epoch) {
     if (task == null) {
       return Optional.of(Refusals.notFound("task", fleet.name(), taskId));

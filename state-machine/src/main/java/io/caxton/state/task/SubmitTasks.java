@@ -1,6 +1,7 @@
 package io.caxton.state.task;
 
 import io.caxton.state.conversation.FleetMail;
+import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.order.QueueDefaults;
 import io.caxton.state.queue.FleetQueues;
@@ -60,8 +61,9 @@ public final class SubmitTasks {
         response.addResults(again(existing, task));
         continue;
       }
-      if (isWithoutProvider(fleet, task)) {
-        response.addResults(refused(Refusals.noProvider(task.getCapability())));
+      Optional<Refusal> nobody = checkAgents(fleet, task);
+      if (nobody.isPresent()) {
+        response.addResults(refused(nobody.get()));
         continue;
       }
       // Only now: what is refused begins no queue.
@@ -98,8 +100,9 @@ public final class SubmitTasks {
           ? Optional.empty()
           : Optional.of(alreadyExists(task.getId(), TaskState.TASK_STATE_PENDING));
     }
-    if (isWithoutProvider(fleet, task)) {
-      return Optional.of(Refusals.noProvider(task.getCapability()));
+    Optional<Refusal> nobody = checkAgents(fleet, task);
+    if (nobody.isPresent()) {
+      return nobody;
     }
     String name = QueueDefaults.nameOf(task.getQueue());
     QueueState queue = FleetQueues.of(fleet).get(name);
@@ -145,6 +148,18 @@ public final class SubmitTasks {
     return insert(queue == null ? queues.begin(fleet, name) : queue, task, index).getSubmitted();
   }
 
+  /** One that was checked and whose id is free, as the member of a group. */
+  public void submitMember(Fleet fleet, NewTask task, int index, String groupId) {
+    String name = QueueDefaults.nameOf(task.getQueue());
+    QueueState known = FleetQueues.of(fleet).get(name);
+    QueueState queue = known == null ? queues.begin(fleet, name) : known;
+    tasks.insert(
+        queue, toTask(queue, task, task.getId(), 0, index).toBuilder().setGroupId(groupId).build());
+    if (isWithoutUndoQueue(fleet, task)) {
+      queues.begin(fleet, task.getCompensation().getQueue());
+    }
+  }
+
   private SubmitResult again(Task existing, NewTask task) {
     return existing.getContentHash() == contentHash.of(task)
         ? EXISTED
@@ -160,6 +175,12 @@ public final class SubmitTasks {
       return refused(refusal.get());
     }
     return insert(queue, task, index);
+  }
+
+  private static Optional<Refusal> checkAgents(Fleet fleet, NewTask task) {
+    return isWithoutProvider(fleet, task)
+        ? Optional.of(Refusals.noProvider(task.getCapability()))
+        : OutcomeMail.check(fleet, task.getOutcomeTo());
   }
 
   private static boolean isWithoutProvider(Fleet fleet, NewTask task) {

@@ -2,6 +2,7 @@ package io.caxton.state.task;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.check.Characters;
+import io.caxton.state.check.ChargeChecks;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.PageChecks;
@@ -77,6 +78,8 @@ public final class TaskChecks {
     checks.range(item, "start_timeout_millis", task.getStartTimeoutMillis(), 0, DELAY_MILLIS_MAX);
     checks.range(item, "total_timeout_millis", task.getTotalTimeoutMillis(), 0, DELAY_MILLIS_MAX);
     CommonChecks.traceparent(checks, item, task.getTraceparent());
+    CommonChecks.agentOrEmpty(checks, item, "outcome_to", task.getOutcomeTo());
+    ChargeChecks.charges(checks, item, "charges", task.getChargesList());
     if (task.hasCompensation()) {
       checks.nameOrEmpty(item, "id", task.getId(), Characters.ID, UNDOABLE_ID_CHARACTERS_MAX);
       compensation(checks, item.in("compensation"), task.getCompensation());

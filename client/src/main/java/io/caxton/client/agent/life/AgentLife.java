@@ -6,6 +6,7 @@ import io.caxton.client.CaxtonException;
 import io.caxton.client.GrantedTasks;
 import io.caxton.client.agent.AgentStats;
 import io.caxton.client.agent.StopReason;
+import io.caxton.client.agent.effect.RunLine;
 import io.caxton.v1.Agent;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.HeldGrant;
@@ -19,6 +20,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * One epoch of an agent: registered, it takes tasks and runs their handlers, until it is closed or
@@ -36,6 +38,7 @@ public final class AgentLife implements Life {
   private final AgentEpoch identity;
   private final Agents agents;
   private final GrantedTasks granted;
+  private final AtomicReference<RunLine> line = new AtomicReference<>();
   private final Lease lease;
   private final RunningTasks runs;
   private final Renewals renewals;
@@ -262,6 +265,23 @@ public final class AgentLife implements Life {
 
   Agents agents() {
     return agents;
+  }
+
+  /** How its handlers' runs reach the cluster. */
+  public RunLine line() {
+    return line.updateAndGet(
+        known ->
+            known != null
+                ? known
+                : new RunLine(
+                    config().client().fleet(config().fleet()), identity(), this::isForNow));
+  }
+
+  private boolean isForNow(CaxtonException failure) {
+    return !endsWith(failure)
+        && !over()
+        && !config().client().isClosed()
+        && (!failure.definite() || Lives.isForNow(failure.reason()));
   }
 
   GrantedTasks granted() {

@@ -3,17 +3,24 @@ package io.caxton.client.agent.life;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.Run;
+import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.TaskContext;
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.store.References;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
+import io.caxton.v1.RunItem;
 import io.caxton.v1.TaskState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** One grant and the handler that works on it, if it has been started. */
-public final class RunningTask implements Runnable, TaskContext {
+public final class RunningTask implements TaskContext {
   /** Why the handler was told to stop; only rises. */
   enum Stop {
     NO,
@@ -33,6 +40,8 @@ public final class RunningTask implements Runnable, TaskContext {
   private boolean ended;
   private Stop stop = Stop.NO;
   private boolean extending;
+  private Optional<LiveRun> live = Optional.empty();
+  private volatile ByteString payload;
 
   RunningTask(AgentLife agent, Grant grant, long countedFromNanos) {
     this.agent = agent;
@@ -54,7 +63,8 @@ public final class RunningTask implements Runnable, TaskContext {
   }
 
   void start() {
-    Thread thread = Thread.ofVirtual().name("caxton-task-" + grant.getTaskId()).unstarted(this);
+    Thread thread =
+        Thread.ofVirtual().name("caxton-task-" + grant.getTaskId()).unstarted(this::work);
     synchronized (this) {
       handler = thread;
     }
@@ -65,8 +75,7 @@ public final class RunningTask implements Runnable, TaskContext {
     return handler == thread && !ended;
   }
 
-  @Override
-  public void run() {
+  private void work() {
     HandlerOutcome outcome = handle();
     Stop how;
     synchronized (this) {
@@ -100,6 +109,8 @@ public final class RunningTask implements Runnable, TaskContext {
     }
     try (CurrentTrace.Scope trace = CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent())) {
       return agent.work().on(this);
+    } catch (Suspended waits) {
+      return new HandlerOutcome.GivenBack();
     } catch (FinalFailure last) {
       return new HandlerOutcome.Failed(TaskReport.message(last), true);
     } catch (Throwable thrown) {
@@ -206,7 +217,39 @@ public final class RunningTask implements Runnable, TaskContext {
 
   @Override
   public ByteString payload() {
-    return grant.getPayload();
+    if (payload == null) {
+      payload = references().load(grant.getPayload());
+    }
+    return payload;
+  }
+
+  References references() {
+    return agent.config().client().references();
+  }
+
+  @Override
+  public synchronized Run recorded() {
+    if (live.isEmpty()) {
+      live =
+          Optional.of(
+              new LiveRun(
+                  agent.line(),
+                  RunItem.newBuilder().setTaskId(taskId()).setFence(fence()),
+                  this::cancelled));
+    }
+    return live.get();
+  }
+
+  /** Calls the handler; each call has a run of its own, once it asks for it. */
+  public <T> T handling(Callable<T> call) throws Exception {
+    synchronized (this) {
+      live = Optional.empty();
+    }
+    return LiveRun.around(call, this::live);
+  }
+
+  private synchronized Optional<LiveRun> live() {
+    return live;
   }
 
   @Override

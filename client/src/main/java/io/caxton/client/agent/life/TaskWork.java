@@ -17,6 +17,9 @@ public interface TaskWork {
   static TaskWork handling(TaskHandler handler) {
     return run ->
         new HandlerOutcome.Completed(
-            Objects.requireNonNullElse(handler.handle(run), ByteString.EMPTY));
+            run.references()
+                .slim(
+                    Objects.requireNonNullElse(
+                        run.handling(() -> handler.handle(run)), ByteString.EMPTY)));
   }
 }

@@ -1,8 +1,11 @@
 package io.caxton.client.agent.recovery;
 
+import io.caxton.client.Fleet;
 import io.caxton.client.Journals;
 import io.caxton.client.SequenceStream;
 import io.caxton.client.agent.state.AgentEvent;
+import io.caxton.client.store.References;
+import io.caxton.v1.Event;
 import io.caxton.v1.ReadEventsRequest;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -11,13 +14,15 @@ import java.util.function.Consumer;
 /** Reads an agent's own events. */
 public final class EventReader {
   private final Journals journals;
+  private final References references;
   private final String agentId;
 
   // Written by the stream's thread, while the caller waits for its end.
   private long firstWallMillis;
 
-  public EventReader(Journals journals, String agentId) {
-    this.journals = journals;
+  public EventReader(Fleet fleet, String agentId) {
+    journals = fleet.journals();
+    references = fleet.references();
     this.agentId = agentId;
   }
 
@@ -40,7 +45,7 @@ public final class EventReader {
               if (firstWallMillis == 0 && !events.isEmpty()) {
                 firstWallMillis = events.getFirst().getWallMillis();
               }
-              consumer.accept(events.stream().map(AgentEvent::of).toList());
+              consumer.accept(events.stream().map(this::loaded).toList());
             })) {
       stream.done().join();
     } catch (CompletionException wrapped) {
@@ -49,6 +54,11 @@ public final class EventReader {
       }
       throw wrapped;
     }
+  }
+
+  private AgentEvent loaded(Event event) {
+    return new AgentEvent(
+        event.getSeq(), event.getPartitionKey(), references.load(event.getBody()));
   }
 
   /** When the first event that it gave was appended; 0 if there was none. */

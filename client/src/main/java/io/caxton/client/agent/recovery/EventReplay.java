@@ -32,7 +32,7 @@ final class EventReplay<S> {
     this.agent = agent;
     this.state = state;
     this.plan = plan;
-    reader = new EventReader(fleet.journals(), agent.agentId());
+    reader = new EventReader(fleet, agent.agentId());
     skipped = new HashSet<>(plan.getSkippedSeqsList());
     lastSeq = plan.getLastSeq();
   }

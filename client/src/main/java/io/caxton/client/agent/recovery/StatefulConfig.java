@@ -1,12 +1,12 @@
 package io.caxton.client.agent.recovery;
 
 import io.caxton.client.agent.state.CheckpointPolicy;
-import io.caxton.client.agent.state.MessageHandler;
 import io.caxton.client.agent.state.Milestone;
 import io.caxton.client.agent.state.PartitionedState;
 import io.caxton.client.agent.state.RecoveredHandler;
 import io.caxton.client.agent.state.Replay;
 import io.caxton.client.agent.state.ReplayMode;
+import io.caxton.client.agent.state.RunMessageHandler;
 import io.caxton.client.agent.state.StateStore;
 import io.caxton.client.agent.state.StateType;
 import io.caxton.client.agent.state.StepTaskHandler;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 public record StatefulConfig<S>(
     StateType<S> type,
-    Optional<MessageHandler<S>> onMessage,
+    Optional<RunMessageHandler<S>> onMessage,
     Optional<StepTaskHandler<S>> onTask,
     Optional<RecoveredHandler<S>> onRecovered,
     CheckpointPolicy policy,

@@ -3,9 +3,10 @@ package io.caxton.client.agent.step;
 import io.caxton.client.AgentMessages;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.TaskReport;
-import io.caxton.client.agent.state.MessageHandler;
+import io.caxton.client.agent.state.RunMessageHandler;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Message;
@@ -24,7 +25,7 @@ final class MessageWorker<S> implements Runnable {
   private final Inbox inbox;
   private final AgentMessages messages;
   private final Steps<S> steps;
-  private final MessageHandler<S> handler;
+  private final RunMessageHandler<S> handler;
   private final Thread thread;
 
   private final int triesMax;
@@ -45,7 +46,7 @@ final class MessageWorker<S> implements Runnable {
       Inbox inbox,
       AgentMessages messages,
       Steps<S> steps,
-      MessageHandler<S> handler,
+      RunMessageHandler<S> handler,
       int triesMax) {
     this.agent = agent;
     this.inbox = inbox;
@@ -146,10 +147,12 @@ final class MessageWorker<S> implements Runnable {
     try (CurrentTrace.Scope trace = CurrentTrace.OF_PROGRAM.enter(message.getTraceparent())) {
       handling(true);
       handled = named(message);
-      steps.message(handler, message);
+      steps.message(handler, message, () -> told);
       inbox.done(AgentMessages.id(message));
     } catch (AgentOver over) {
       throw over;
+    } catch (Suspended waits) {
+      inbox.giveBack(message, Duration.ZERO, Inbox.Failed.NOT);
     } catch (StepRefused again) {
       failed(message, again, 1);
     } catch (FinalFailure last) {

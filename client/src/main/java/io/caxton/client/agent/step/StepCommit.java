@@ -55,7 +55,9 @@ final class StepCommit<S> {
   private final Fleet fleet;
   private final StatefulConfig<S> config;
   private final LiveState<S> memory;
+  // With its events as a replay gives them, and as it is sent.
   private final CommitRequest step;
+  private final CommitRequest slim;
   private final long beganNanos = System.nanoTime();
   private boolean unknown;
   private boolean interrupted;
@@ -73,6 +75,9 @@ final class StepCommit<S> {
     if (step.getEventsCount() > 0) {
       step.setExpectedLastSeq(memory.seq());
     }
+    slim = fleet.references().slim(step.build());
+    step.getEventsBuilderList()
+        .forEach(event -> event.setBody(fleet.references().load(event.getBody())));
     this.step = step.build();
   }
 
@@ -96,7 +101,7 @@ final class StepCommit<S> {
         throw new AgentOver();
       }
       try {
-        CompletableFuture<CommitResponse> answer = fleet.commits().commit(agent.identity(), step);
+        CompletableFuture<CommitResponse> answer = fleet.commits().commit(agent.identity(), slim);
         config.at(Milestone.COMMIT_SENT);
         answered(CaxtonException.join(answer));
         return End.COUNTS;
@@ -196,7 +201,7 @@ final class StepCommit<S> {
     }
     List<AgentEvent> more = new ArrayList<>();
     try {
-      new EventReader(fleet.journals(), agent.id()).read(memory.seq() + 1, 0, more::addAll);
+      new EventReader(fleet, agent.id()).read(memory.seq() + 1, 0, more::addAll);
     } catch (CaxtonException notRead) {
       if (agent.endsWith(notRead)) {
         throw new AgentOver();

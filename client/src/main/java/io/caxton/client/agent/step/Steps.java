@@ -4,15 +4,16 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.AgentMessages;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.Fleet;
+import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.HandlerOutcome;
 import io.caxton.client.agent.life.RunningTask;
 import io.caxton.client.agent.recovery.Checkpointer;
 import io.caxton.client.agent.recovery.LiveState;
 import io.caxton.client.agent.recovery.StatefulConfig;
-import io.caxton.client.agent.state.MessageHandler;
 import io.caxton.client.agent.state.Milestone;
 import io.caxton.client.agent.state.RecoveredHandler;
+import io.caxton.client.agent.state.RunMessageHandler;
 import io.caxton.client.agent.state.Step;
 import io.caxton.client.agent.state.StepTaskHandler;
 import io.caxton.client.agent.step.StepCommit.End;
@@ -22,9 +23,11 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Message;
 import io.caxton.v1.Performative;
 import io.caxton.v1.RecoveryPlan;
+import io.caxton.v1.RunItem;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -51,10 +54,22 @@ public final class Steps<S> {
   }
 
   /** Ends the message with what the handler decides. */
-  void message(MessageHandler<S> handler, Message message) throws Exception {
+  void message(RunMessageHandler<S> handler, Message message, BooleanSupplier stopped)
+      throws Exception {
+    Message whole = message.toBuilder().setBody(fleet.references().load(message.getBody())).build();
     take(
         Optional.of(Milestone.MESSAGE_RECEIVED),
-        () -> handler.handle(memory.state(), message),
+        () -> {
+          LiveRun run =
+              new LiveRun(
+                  agent.line(),
+                  RunItem.newBuilder()
+                      .setMessage(AgentMessages.id(message))
+                      .setFence(message.getDeliveryCount()),
+                  stopped);
+          return LiveRun.around(
+              () -> handler.handle(memory.state(), whole, run), () -> Optional.of(run));
+        },
         request -> request.addAcks(AgentMessages.id(message)));
   }
 
@@ -77,7 +92,7 @@ public final class Steps<S> {
     End end =
         take(
             Optional.of(Milestone.TASK_RECEIVED),
-            () -> decided[0] = orEmpty(handler.handle(memory.state(), run)),
+            () -> decided[0] = orEmpty(run.handling(() -> handler.handle(memory.state(), run))),
             request ->
                 request.addCompletions(
                     Completion.newBuilder()

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 
 /** Does each task with a process of a program: payload in, result out. */
 final class ProgramHandler implements TaskHandler {
-  /** Far above what a result may have: the cluster then says how large it was. */
-  private static final int RESULT_BYTES_READ = 1 << 20;
+  /** Of a result that goes to a store; without one the cluster refuses much less. */
+  private static final int RESULT_BYTES_MAX = 256 << 20;
 
   private final List<String> program;
   private final PrintWriter log;
@@ -45,11 +45,12 @@ final class ProgramHandler implements TaskHandler {
 
   @Override
   public ByteString handle(TaskContext task) throws Exception {
+    ByteString payload = task.payload();
     Process process = start(task);
     try {
       CompletableFuture<ByteString> result = aside(() -> read(process.getInputStream()));
       CompletableFuture<String> lastWords = aside(() -> passOn(process.errorReader()));
-      aside(() -> write(task.payload(), process.getOutputStream()));
+      aside(() -> write(payload, process.getOutputStream()));
       int exitCode = process.waitFor();
       String words = lastWords.get();
       if (exitCode != 0) {
@@ -84,9 +85,11 @@ final class ProgramHandler implements TaskHandler {
 
   private static ByteString read(InputStream output) {
     try (output) {
-      ByteString bytes = ByteString.copyFrom(output.readNBytes(RESULT_BYTES_READ));
+      ByteString bytes = ByteString.copyFrom(output.readNBytes(RESULT_BYTES_MAX));
       // A program that cannot write would never end.
-      output.transferTo(OutputStream.nullOutputStream());
+      if (output.transferTo(OutputStream.nullOutputStream()) > 0) {
+        throw new IOException("the result has more than " + RESULT_BYTES_MAX + " bytes");
+      }
       return bytes;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

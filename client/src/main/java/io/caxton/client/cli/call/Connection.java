@@ -9,8 +9,10 @@ import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
+import io.caxton.client.store.ObjectStore;
 import io.caxton.text.Quoted;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -87,6 +89,22 @@ public final class Connection {
   @Option(names = "--json", description = "Print one JSON object, for scripts.")
   private boolean json;
 
+  @Option(
+      names = "--store",
+      paramLabel = "PLACE",
+      description =
+          "For what has more than 64 KiB: a folder, or s3://BUCKET/FOLDER as AWS's variables say.")
+  private String store;
+
+  /** Where large things lie, if that was said. */
+  public Optional<ObjectStore> store() throws IOException {
+    return store == null
+        ? Optional.empty()
+        : Optional.of(
+            ObjectStore.at(
+                store, Optional.ofNullable(environment.get("AWS_ENDPOINT_URL")).map(URI::create)));
+  }
+
   public boolean json() {
     return json;
   }
@@ -107,7 +125,9 @@ public final class Connection {
   /** A client; close it. */
   public CaxtonClient open() throws IOException {
     try {
-      return builder(resolve()).build();
+      ClientBuilder builder = builder(resolve());
+      store().ifPresent(large -> builder.store(large, 64 << 10));
+      return builder.build();
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, e.getMessage(), "See --addresses and --tls-… .");
     }

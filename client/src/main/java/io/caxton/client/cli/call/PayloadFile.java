@@ -17,7 +17,9 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * A payload from a file, byte for byte. Only of what is named .json is it known that it is text and
@@ -27,6 +29,8 @@ public final class PayloadFile {
   /** The server's bound on one call. */
   private static final int BYTES_MAX = 2 << 20;
 
+  private static final int STORED_BYTES_MAX = 256 << 20;
+
   private static final Pattern PLACE = Pattern.compile("at (line \\d+ column \\d+)");
 
   @Option(
@@ -35,20 +39,27 @@ public final class PayloadFile {
       description = "The payload from a file; - for standard input.")
   private String file;
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
   public boolean given() {
     return file != null;
   }
 
   public ByteString read(Encoding encoding) throws IOException {
+    int bytesMax =
+        command.commandLine().getParseResult().hasMatchedOption("--store")
+            ? STORED_BYTES_MAX
+            : BYTES_MAX;
     byte[] bytes;
     try (InputStream in = Encoding.open(file)) {
-      bytes = in.readNBytes(BYTES_MAX + 1);
+      bytes = in.readNBytes(bytesMax + 1);
     }
-    if (bytes.length > BYTES_MAX) {
+    if (bytes.length > bytesMax) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "the payload in " + file + " has more than " + BYTES_MAX + " bytes",
-          "Put it where agents can read it, and send the place.");
+          "the payload in " + file + " has more than " + bytesMax + " bytes",
+          "With --store, which its agents need too, it may have 256 MiB.");
     }
     boolean json = file.toLowerCase(Locale.ROOT).endsWith(".json");
     if (encoding.raw() || (!json && !encoding.given())) {

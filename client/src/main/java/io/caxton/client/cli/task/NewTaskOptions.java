@@ -1,9 +1,13 @@
 package io.caxton.client.cli.task;
 
 import io.caxton.client.cli.text.Names;
+import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
+import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Range;
+import io.caxton.client.run.Budgets;
 import io.caxton.text.Traceparent;
+import io.caxton.v1.Charge;
 import io.caxton.v1.LateResults;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RetryPolicy;
@@ -115,6 +119,29 @@ final class NewTaskOptions {
               + " variable TRACEPARENT).")
   private String traceparent;
 
+  @Option(
+      names = "--outcome-to",
+      paramLabel = "AGENT",
+      description = "Is sent its outcome when it ends.")
+  private String outcomeTo = "";
+
+  @Option(
+      names = "--charge",
+      paramLabel = "KEY:UNIT=N",
+      description = "Reserved of this budget by each claim; repeatable.")
+  private Map<String, Long> charges = Map.of();
+
+  private static Charge charge(String budget, long amount) {
+    int colon = budget.lastIndexOf(':');
+    if (colon < 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--charge names '" + budget + "' without a unit",
+          "Give it as acme:tokens=500.");
+    }
+    return Budgets.charge(budget.substring(0, colon), budget.substring(colon + 1), amount);
+  }
+
   /** What others put into the environment does not fail a command. */
   private String trace() {
     String inherited = System.getenv().getOrDefault("TRACEPARENT", "");
@@ -137,6 +164,8 @@ final class NewTaskOptions {
             .setNeedsProvider(needsProvider)
             .setTraceparent(trace())
             .setLateResults(late.policy);
+    task.setOutcomeTo(outcomeTo);
+    charges.forEach((budget, amount) -> task.addCharges(charge(budget, amount)));
     if (attempts != 0) {
       task.setRetry(RetryPolicy.newBuilder().setAttemptsMax(attempts));
     }

@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
       TaskCommand.Cancel.class,
       TaskBulk.class,
       TaskAwait.class,
+      TaskFollow.class,
       TaskExplain.class
     })
 public final class TaskCommand {

@@ -55,11 +55,13 @@ public final class Admission {
   }
 
   /**
-   * True for commits that complete a task or ack a message. They are accepted even when the disk is
-   * low: else work under way could never end.
+   * True for commits that complete a task or ack a message, and for runs. They are accepted even
+   * when the disk is low: else work under way could never end.
    */
   private static boolean ends(Command request) {
-    return request.getCommit().getCompletionsCount() > 0 || request.getCommit().getAcksCount() > 0;
+    return request.getCommit().getCompletionsCount() > 0
+        || request.getCommit().getAcksCount() > 0
+        || request.hasAdvanceRuns();
   }
 
   /** Schedules and checkpoints bring nothing themselves: tasks and chunks come after them. */
@@ -67,15 +69,19 @@ public final class Admission {
     return request.hasPutSchedule() || request.hasBeginCheckpoint();
   }
 
-  /** Agents, queues and routes take memory, too, but without them nobody could free any. */
+  /** Agents, queues, routes and runs take memory, too, but without them nobody could free any. */
   private static boolean helps(Command request) {
-    return request.hasRegisterAgent() || request.hasPutQueue() || request.hasPutRoute();
+    return request.hasRegisterAgent()
+        || request.hasPutQueue()
+        || request.hasPutRoute()
+        || request.hasPutBudget()
+        || request.getAdvanceRuns().getItemsList().stream().anyMatch(item -> !item.hasEnd());
   }
 
   /** Events, messages and checkpoints are kept in memory until a snapshot has them. */
   private static boolean bringsBodies(Command request) {
     return switch (request.getRequestCase()) {
-      case APPEND_EVENTS, SEND_MESSAGES, COMMIT, PUT_CHECKPOINT_CHUNK -> true;
+      case APPEND_EVENTS, SEND_MESSAGES, COMMIT, PUT_CHECKPOINT_CHUNK, ADVANCE_RUNS -> true;
       default -> false;
     };
   }

@@ -32,6 +32,11 @@ final class SequencePump<R> extends ReadyPump<R> implements WatchHub.Pumped {
     String item();
 
     Page<R> page();
+
+    /** Whether nothing will ever follow this one, as far as a range has shown. */
+    default boolean endsAt(long lastSeq) {
+      return false;
+    }
   }
 
   /** A response in the making. */
@@ -141,10 +146,11 @@ final class SequencePump<R> extends ReadyPump<R> implements WatchHub.Pumped {
   }
 
   private boolean stepAtEnd(long lastSeq) {
-    if (info.isPresent() || (follow && quiet(System.nanoTime()))) {
+    boolean over = source.endsAt(lastSeq);
+    if (over || info.isPresent() || (follow && quiet(System.nanoTime()))) {
       send(source.page(), lastSeq);
     }
-    if (!follow) {
+    if (over || !follow) {
       complete();
     }
     return false;
@@ -182,7 +188,8 @@ final class SequencePump<R> extends ReadyPump<R> implements WatchHub.Pumped {
 
   private boolean hasMore() {
     try {
-      return source.range(views.newest()).lastSeq() >= cursor;
+      long lastSeq = source.range(views.newest()).lastSeq();
+      return lastSeq >= cursor || source.endsAt(lastSeq);
     } catch (RefusedException gone) {
       return true;
     }

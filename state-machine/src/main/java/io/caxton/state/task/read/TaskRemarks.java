@@ -44,6 +44,12 @@ final class TaskRemarks {
       held();
     } else if (TaskPhase.isGranted(task)) {
       running();
+    } else if (!task.getWaitsFor().isEmpty()) {
+      say(
+          Kind.KIND_SUSPENDED,
+          "It waits for %s%s.",
+          task.getWaitsFor(),
+          WaitWords.of(state.fleet(fleet), task.getWaitsFor()));
     } else {
       pending();
       takers(ableAgents, allFull, waitingClaims);

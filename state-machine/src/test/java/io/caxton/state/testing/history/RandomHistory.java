@@ -76,6 +76,10 @@ public final class RandomHistory {
     // Once in a while so long that closed conversations are forgotten.
     tick += random.nextInt(700) == 0 ? 4_000_000 : 0;
     tick += random.nextInt(6) == 0 ? random.nextInt(2_000) : random.nextInt(20);
+    wallMillis +=
+        state.header().getFeatureLevel() >= FeatureLevel.INCIDENTS && random.nextInt(400) == 0
+            ? 200_000_000
+            : 0;
     wallMillis += random.nextInt(100) == 0 ? -50 : random.nextInt(200);
     Record.Builder record =
         Record.newBuilder().setVersion(1).setTick(tick).setWallMillis(wallMillis);
@@ -131,6 +135,10 @@ public final class RandomHistory {
   }
 
   private void fill(Command.Builder command) {
+    if (state.header().getFeatureLevel() >= FeatureLevel.INCIDENTS && random.nextInt(6) == 0) {
+      new RandomRuns(random, this).fill(command);
+      return;
+    }
     if (random.nextInt(3) == 0) {
       talk.fill(command);
       return;

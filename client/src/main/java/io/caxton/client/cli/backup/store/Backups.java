@@ -3,6 +3,7 @@ package io.caxton.client.cli.backup.store;
 import com.google.common.hash.Hashing;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
+import io.caxton.client.store.ObjectStore;
 import io.caxton.v1.Backup;
 import io.caxton.v1.BackupFile;
 import io.caxton.v1.BackupPiece;
@@ -57,8 +58,8 @@ public final class Backups implements AutoCloseable {
    * @param endpoint of a bucket that is not at AWS
    */
   public static Backups at(String place, Optional<URI> endpoint) throws IOException {
-    if (place.startsWith(BucketStore.SCHEME)) {
-      return new Backups(place, new BucketStore(place, endpoint));
+    if (place.startsWith("s3://")) {
+      return new Backups(place, ObjectStore.at(place, endpoint));
     }
     if (place.isBlank() || place.matches("[A-Za-z0-9]+:/.*")) {
       throw new CommandFailure(
@@ -66,7 +67,7 @@ public final class Backups implements AutoCloseable {
           "'" + place + "' is no place for backups",
           "Name a folder, or s3://BUCKET/FOLDER.");
     }
-    return new Backups(place, new FolderStore(Path.of(place)));
+    return new Backups(place, ObjectStore.folder(Path.of(place)));
   }
 
   /** The oldest first, by their numbers: no clock decides which is the newest. */

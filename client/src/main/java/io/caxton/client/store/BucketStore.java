@@ -1,4 +1,4 @@
-package io.caxton.client.cli.backup.store;
+package io.caxton.client.store;
 
 import java.io.IOException;
 import java.net.URI;

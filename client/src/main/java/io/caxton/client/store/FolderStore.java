@@ -1,7 +1,7 @@
-package io.caxton.client.cli.backup.store;
+package io.caxton.client.store;
 
-import io.caxton.client.cluster.Folders;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -18,14 +18,16 @@ record FolderStore(Path folder) implements ObjectStore {
   public void put(String name, byte[] content) throws IOException {
     if (!Files.isDirectory(folder)) {
       // Not its parents: they may be a disk that is not mounted.
-      Folders.sync(Files.createDirectory(folder).toAbsolutePath().getParent());
+      Path parent = folder.toAbsolutePath().getParent().toRealPath();
+      Files.createDirectories(folder);
+      sync(parent);
     }
     Path temporary = Files.createTempFile(folder, name, ".tmp");
     try {
       Files.write(temporary, content);
-      Folders.sync(temporary);
+      sync(temporary);
       Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      Folders.sync(folder);
+      sync(folder);
     } catch (IOException e) {
       throw new IOException("cannot write to " + folder + ": " + e.getMessage(), e);
     } finally {
@@ -63,5 +65,11 @@ record FolderStore(Path folder) implements ObjectStore {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(folder.resolve(name));
+  }
+
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
+    }
   }
 }

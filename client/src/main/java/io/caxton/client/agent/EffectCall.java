@@ -1,0 +1,25 @@
+package io.caxton.client.agent;
+
+import io.caxton.v1.Charge;
+
+/** A call to the outside: a model, a tool, a payment. */
+@FunctionalInterface
+public interface EffectCall<T> {
+  /** One try of it. */
+  interface Try {
+    /**
+     * For the other side to know a repetition by: the same in every try and attempt, and no other
+     * effect's.
+     */
+    String idempotencyKey();
+
+    /** From 1. */
+    int number();
+
+    /** What it has used of one of the policy's charges; else all of that counts. */
+    void spent(Charge used);
+  }
+
+  /** An exception says that it failed; one caused by any …TimeoutException, that nobody knows. */
+  T call(Try effect) throws Exception;
+}

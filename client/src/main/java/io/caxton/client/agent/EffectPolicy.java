@@ -1,0 +1,120 @@
+package io.caxton.client.agent;
+
+import com.google.protobuf.ByteString;
+import io.caxton.v1.Charge;
+import io.caxton.v1.NewQuestion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** How an effect is tried, and how it goes on when its outcome is unknown. Immutable. */
+public final class EffectPolicy {
+  /** An unknown outcome is repeated with the same idempotency key. One try, no time-out. */
+  public static final EffectPolicy REPEAT = new EffectPolicy();
+
+  private Optional<EffectCall<Optional<ByteString>>> lookUp = Optional.empty();
+  private Optional<NewQuestion> hold = Optional.empty();
+  private int tries = 1;
+  private Duration pause = Duration.ZERO;
+  private Optional<Duration> timeout = Optional.empty();
+  private List<Charge> charges = List.of();
+  private boolean said;
+
+  private EffectPolicy() {}
+
+  /**
+   * The other side is asked: it gives the result, or nothing if the call never came and is to be
+   * made.
+   */
+  public static EffectPolicy askOtherSide(EffectCall<Optional<ByteString>> lookUp) {
+    return REPEAT.with(copy -> copy.lookUp = Optional.of(lookUp));
+  }
+
+  /** A person is asked: "repeat", "failed", or "done" with the result as his note. */
+  public static EffectPolicy holdFor(String person) {
+    return holdFor(NewQuestion.newBuilder().setTo(person).build());
+  }
+
+  /** The same with this question's reminders and deadline; text and choices are added. */
+  public static EffectPolicy holdFor(NewQuestion question) {
+    return REPEAT.with(copy -> copy.hold = Optional.of(question));
+  }
+
+  /** It may fail so often, in all attempts together. The pause doubles, up to a minute. */
+  public EffectPolicy tries(int count, Duration firstPause) {
+    if (count < 1) {
+      throw new IllegalArgumentException("tries is " + count + ", at least 1");
+    }
+    return with(
+        copy -> {
+          copy.tries = count;
+          copy.pause = firstPause;
+        });
+  }
+
+  public int tries() {
+    return tries;
+  }
+
+  /**
+   * Then the call is interrupted, and its outcome is unknown. As many as it has tries fail the
+   * attempt.
+   */
+  public EffectPolicy timeout(Duration time) {
+    if (!time.isPositive()) {
+      throw new IllegalArgumentException("timeout is " + time + ", must be above zero");
+    }
+    return with(copy -> copy.timeout = Optional.of(time));
+  }
+
+  public Optional<Duration> timeout() {
+    return timeout;
+  }
+
+  /** Reserved before each try; the run waits while a budget has no room. */
+  public EffectPolicy charging(Charge... amounts) {
+    return with(copy -> copy.charges = List.of(amounts));
+  }
+
+  /**
+   * For a call that gives its result to {@link Run#say} as it comes: a replay says it at once. Not
+   * beside others that do.
+   */
+  public EffectPolicy saying() {
+    return with(copy -> copy.said = true);
+  }
+
+  public Optional<EffectCall<Optional<ByteString>>> lookUp() {
+    return lookUp;
+  }
+
+  public Optional<NewQuestion> hold() {
+    return hold;
+  }
+
+  public Duration pause() {
+    return pause;
+  }
+
+  public List<Charge> charges() {
+    return charges;
+  }
+
+  public boolean says() {
+    return said;
+  }
+
+  private EffectPolicy with(Consumer<EffectPolicy> change) {
+    EffectPolicy copy = new EffectPolicy();
+    copy.lookUp = lookUp;
+    copy.hold = hold;
+    copy.tries = tries;
+    copy.pause = pause;
+    copy.timeout = timeout;
+    copy.charges = charges;
+    copy.said = said;
+    change.accept(copy);
+    return copy;
+  }
+}

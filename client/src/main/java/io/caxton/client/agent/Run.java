@@ -1,0 +1,79 @@
+package io.caxton.client.agent;
+
+import com.google.protobuf.ByteString;
+import io.caxton.v1.Charge;
+import io.caxton.v1.NewGroup;
+import io.caxton.v1.NewQuestion;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.Question;
+import io.caxton.v1.TaskOutcome;
+import io.caxton.v1.TaskState;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The handling of one task or message through all its attempts, at whichever agent. What has an
+ * outcome under a key is not done again: a later attempt is given that outcome. So a handler must
+ * choose the same keys each time, of 1 to 100 characters of [A-Za-z0-9._:/-], and each once.
+ *
+ * <p>What has to wait throws {@link Suspended}. The handler is called anew when it can go on; no
+ * attempt is charged. Thread-safe.
+ */
+public interface Run {
+  /**
+   * Records the intent, makes the call, records its result: at most 256 KiB unless the client has a
+   * store.
+   *
+   * @throws EffectFailed if the call threw as often as the policy allows, now or in an earlier
+   *     attempt
+   */
+  ByteString effect(String key, EffectPolicy policy, EffectCall<ByteString> call);
+
+  /** With {@link EffectPolicy#REPEAT}. */
+  default ByteString effect(String key, EffectCall<ByteString> call) {
+    return effect(key, EffectPolicy.REPEAT, call);
+  }
+
+  /** For a call that gives text. */
+  default String textEffect(String key, EffectPolicy policy, EffectCall<String> call) {
+    return effect(
+            key,
+            policy,
+            effect -> ByteString.copyFromUtf8(Objects.requireNonNullElse(call.call(effect), "")))
+        .toStringUtf8();
+  }
+
+  /** Beside others, and recorded in batches with them. The handler's end waits for it. */
+  CompletableFuture<ByteString> effectAsync(
+      String key, EffectPolicy policy, EffectCall<ByteString> call);
+
+  /** Gives the question once it is answered, or has expired and has its default. */
+  Question ask(String key, NewQuestion question);
+
+  /** Submits the tasks; gives their outcomes in the same order once the group is decided. */
+  List<TaskOutcome> delegate(String key, NewGroup group);
+
+  /**
+   * Hands out one task and gives its result.
+   *
+   * @throws FinalFailure if it does not complete
+   */
+  default ByteString delegate(String key, NewTask task) {
+    TaskOutcome outcome = delegate(key, NewGroup.newBuilder().addTasks(task).build()).getFirst();
+    if (outcome.getState() != TaskState.TASK_STATE_COMPLETED) {
+      throw new FinalFailure(
+          "task " + outcome.getTaskId() + " is " + outcome.getState() + " " + outcome.getFailure());
+    }
+    return outcome.getResult();
+  }
+
+  /** Of a task: adds to the text that readers follow. Each attempt writes it anew. */
+  void say(String part);
+
+  /** Of a task: tells readers how far it is, 0 to 100. */
+  void percent(int percent);
+
+  /** Of a task: what this attempt has used of its charges; else all of them count. */
+  void spent(Charge... used);
+}

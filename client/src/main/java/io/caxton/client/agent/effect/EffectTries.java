@@ -1,0 +1,234 @@
+package io.caxton.client.agent.effect;
+
+import com.google.protobuf.ByteString;
+import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectFailed;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.Suspended;
+import io.caxton.v1.BeginEffect;
+import io.caxton.v1.Charge;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EndEffect;
+import io.caxton.v1.NewQuestion;
+import io.caxton.v1.Question;
+import io.caxton.v1.QuestionState;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RunResult;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Takes one effect from where the cluster has it to its end. */
+final class EffectTries {
+  private static final int FAILURE_CHARACTERS_MAX = 340;
+  private static final int RESULT_BYTES_MAX = 256 << 10;
+  private static final long PAUSE_MILLIS_MAX = 60_000;
+  private static final String FAILED_BY = "failed, says ";
+
+  private record OneTry(String idempotencyKey, int number, Map<List<String>, Charge> used)
+      implements EffectCall.Try {
+    @Override
+    public void spent(Charge charge) {
+      used.put(List.of(charge.getKey(), charge.getUnit()), charge);
+    }
+  }
+
+  private final LiveRun run;
+  private final String key;
+  private final EffectPolicy policy;
+  private final EffectCall<ByteString> call;
+  private String runId = "";
+  private Optional<ByteString> result = Optional.empty();
+  private int timeouts;
+
+  EffectTries(LiveRun run, String key, EffectPolicy policy, EffectCall<ByteString> call) {
+    this.run = run;
+    this.key = key;
+    this.policy = policy;
+    this.call = call;
+  }
+
+  ByteString run() {
+    RecordedEffect effect = attempt(1, "");
+    while (effect.getState() != EffectState.EFFECT_STATE_DONE) {
+      effect =
+          effect.getState() == EffectState.EFFECT_STATE_FAILED
+              ? afterFailure(effect)
+              : afterUnknown(effect.getTries());
+    }
+    return result.orElseGet(() -> run.recorded(runId, key));
+  }
+
+  private RecordedEffect afterFailure(RecordedEffect effect) {
+    run.requireAwake();
+    int failures = effect.getFailures();
+    if (failures >= policy.tries() || (failures > 0 && effect.getFailure().startsWith(FAILED_BY))) {
+      throw new EffectFailed(key, effect.getFailure());
+    }
+    if (failures > 0) {
+      try {
+        Thread.sleep(
+            (long)
+                Math.min(
+                    PAUSE_MILLIS_MAX,
+                    Math.scalb((double) policy.pause().toMillis(), failures - 1)));
+      } catch (InterruptedException e) {
+        throw stopped(e);
+      }
+    }
+    return attempt(effect.getTries() + 1, "");
+  }
+
+  private RecordedEffect afterUnknown(int number) {
+    if (policy.hold().isPresent()) {
+      return askPerson(number, policy.hold().get());
+    }
+    Optional<ByteString> found = policy.lookUp().flatMap(lookUp -> askOtherSide(number, lookUp));
+    if (found.isPresent()) {
+      return done(
+          EndEffect.newBuilder().setNumber(number).setSettled("done, says the other side"),
+          found.get());
+    }
+    if (timeouts >= policy.tries()) {
+      throw new IllegalStateException("effect '" + key + "' took too long: its outcome is unknown");
+    }
+    return attempt(
+        number + 1,
+        policy.lookUp().isPresent()
+            ? "repeated: the other side did not have it"
+            : "repeated with the same key");
+  }
+
+  private Optional<ByteString> askOtherSide(int number, EffectCall<Optional<ByteString>> lookUp) {
+    try {
+      return inTime(() -> lookUp.call(one(number)));
+    } catch (Exception e) {
+      throw new IllegalStateException(
+          "the other side cannot say what became of effect '" + key + "': " + e, e);
+    }
+  }
+
+  private RecordedEffect askPerson(int number, NewQuestion hold) {
+    String text =
+        "Nobody knows whether the call '%s' was made (idempotency key %s). If it is done, give its result as the note. %s"
+            .formatted(key, one(number).idempotencyKey(), hold.getText())
+            .strip();
+    Question question =
+        run.answered(
+            key + "/unknown-" + number,
+            hold.toBuilder()
+                .setText(text)
+                .clearChoices()
+                .addAllChoices(List.of("repeat", "done", "failed"))
+                .build());
+    String who =
+        question.getState() == QuestionState.QUESTION_STATE_ANSWERED
+            ? question.getAnsweredBy()
+            : "the default";
+    EndEffect.Builder end = EndEffect.newBuilder().setNumber(number);
+    return switch (question.getAnswer()) {
+      case "repeat" -> attempt(number + 1, "repeated, says " + who);
+      case "done" -> done(end.setSettled("done, says " + who), question.getNoteBytes());
+      default -> failed(end.setSettled(FAILED_BY + who), FAILED_BY + who);
+    };
+  }
+
+  /** Makes the call if the cluster lets this try begin; gives the effect as it is then. */
+  private RecordedEffect attempt(int number, String settled) {
+    RunResult intent =
+        run.begin(
+            run.item(key)
+                .setBegin(
+                    BeginEffect.newBuilder()
+                        .setNumber(number)
+                        .setSettled(settled)
+                        .addAllCharges(policy.charges())));
+    runId = intent.getRunId();
+    if (!intent.getBegun()) {
+      return intent.getEffect();
+    }
+    OneTry one = one(number);
+    EndEffect.Builder end = EndEffect.newBuilder().setNumber(number);
+    ByteString given;
+    try {
+      given = Objects.requireNonNullElse(inTime(() -> call.call(one)), ByteString.EMPTY);
+    } catch (Exception thrown) {
+      return threw(end.addAllSpent(one.used.values()), thrown);
+    }
+    return done(end.addAllSpent(one.used.values()), given);
+  }
+
+  private RecordedEffect threw(EndEffect.Builder end, Exception thrown) {
+    if (thrown instanceof InterruptedException || run.isStopped()) {
+      throw stopped(thrown);
+    }
+    List<Throwable> causes =
+        Stream.<Throwable>iterate(thrown, Objects::nonNull, Throwable::getCause).limit(10).toList();
+    if (causes.stream()
+        .anyMatch(cause -> cause.getClass().getSimpleName().endsWith("TimeoutException"))) {
+      timeouts++;
+      return end(end.setState(EffectState.EFFECT_STATE_UNKNOWN));
+    }
+    // A call that asked something itself has not failed: it is made again with the answer.
+    return failed(
+        end, causes.stream().anyMatch(Suspended.class::isInstance) ? "" : thrown.toString());
+  }
+
+  private RecordedEffect done(EndEffect.Builder end, ByteString given) {
+    ByteString slim = run.references().slim(given);
+    if (slim.size() > RESULT_BYTES_MAX) {
+      return failed(
+          end,
+          FAILED_BY
+              + "the library: its result has "
+              + slim.size()
+              + " bytes, and above "
+              + RESULT_BYTES_MAX
+              + " the client needs a store");
+    }
+    RecordedEffect effect = end(end.setState(EffectState.EFFECT_STATE_DONE).setResult(slim));
+    result = Optional.of(run.references().load(given));
+    return effect;
+  }
+
+  private RecordedEffect failed(EndEffect.Builder end, String why) {
+    return end(
+        end.setState(EffectState.EFFECT_STATE_FAILED)
+            .setFailure(why.substring(0, Math.min(why.length(), FAILURE_CHARACTERS_MAX))));
+  }
+
+  private RecordedEffect end(EndEffect.Builder end) {
+    return run.send(run.item(key).setEnd(end)).getEffect();
+  }
+
+  private OneTry one(int number) {
+    return new OneTry(runId + '/' + key, number, new ConcurrentHashMap<>());
+  }
+
+  private <T> T inTime(Callable<T> work) throws Exception {
+    if (policy.timeout().isEmpty()) {
+      return work.call();
+    }
+    FutureTask<T> task = new FutureTask<>(work);
+    Thread.ofVirtual().start(task);
+    try {
+      return task.get(policy.timeout().get().toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception thrown ? thrown : e;
+    } finally {
+      task.cancel(true);
+    }
+  }
+
+  private IllegalStateException stopped(Exception how) {
+    Thread.currentThread().interrupt();
+    return new IllegalStateException("effect '" + key + "' was interrupted", how);
+  }
+}

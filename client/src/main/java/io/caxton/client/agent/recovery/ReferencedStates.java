@@ -1,0 +1,23 @@
+package io.caxton.client.agent.recovery;
+
+import com.google.protobuf.ByteString;
+import io.caxton.client.agent.state.StateStore;
+import io.caxton.client.store.References;
+import io.caxton.text.ReferenceText;
+import java.io.IOException;
+
+/** Keeps an agent's states where its client keeps all else that is large. */
+public record ReferencedStates(References references) implements StateStore {
+  @Override
+  public String save(String name, ByteString state) {
+    return references.save(state, "application/octet-stream").toStringUtf8();
+  }
+
+  @Override
+  public ByteString load(String uri) throws IOException {
+    if (!uri.startsWith(ReferenceText.PREFIX)) {
+      throw new IOException("it is in a StateStore, which this agent was not given");
+    }
+    return references.load(ByteString.copyFromUtf8(uri));
+  }
+}

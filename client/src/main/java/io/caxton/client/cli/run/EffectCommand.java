@@ -1,0 +1,67 @@
+package io.caxton.client.cli.run;
+
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Pages;
+import io.caxton.client.cli.text.Names;
+import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.Range;
+import io.caxton.client.console.Table;
+import io.caxton.v1.ListEffectsRequest;
+import io.caxton.v1.ListEffectsResponse;
+import io.caxton.v1.RecordedEffect;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "effect",
+    mixinStandardHelpOptions = true,
+    description = "Shows the calls that handlers have recorded.",
+    subcommands = {EffectCommand.ListAll.class})
+public final class EffectCommand {
+  @Command(
+      name = "list",
+      description = "Lists effects run by run, in their order.",
+      footer = {"", "Example:", "  caxton effect list --unknown"})
+  static final class ListAll extends ClientCommand {
+    @Option(names = "--limit", paramLabel = "N", description = "At most so many (default: 1000).")
+    private int limit = 1_000;
+
+    @Option(
+        names = "--task",
+        paramLabel = "ID",
+        description = "Only those of this task; --json has their results.")
+    private String task;
+
+    @Option(names = "--unknown", description = "Only those whose outcome is or was unknown.")
+    private boolean unknown;
+
+    @Override
+    public int run(CaxtonClient client) {
+      Range.check("--limit", limit, 1, Integer.MAX_VALUE);
+      ListEffectsRequest.Builder request = ListEffectsRequest.newBuilder().setUnknown(unknown);
+      Optional.ofNullable(task).ifPresent(request::setTaskId);
+      Pages.Items<RecordedEffect> all =
+          Pages.all(
+              limit,
+              page -> join(client.runs().effects(request.setPage(page).build())),
+              ListEffectsResponse::getEffectsList,
+              ListEffectsResponse::getNextPageToken);
+      Table table = new Table("OF", "KEY", "STATE", ">TRIES", ">UNKNOWN", "AGENT", "REMARK");
+      all.items()
+          .forEach(
+              one ->
+                  table.row(
+                      one.getSubject(),
+                      one.getKey(),
+                      Names.of(one.getState().getValueDescriptor()),
+                      one.getTries(),
+                      one.getUnknowns(),
+                      one.getAgentId(),
+                      one.getFailure().isEmpty() ? one.getSettled() : one.getFailure()));
+      print(() -> all.object("effects"), () -> table.isEmpty() ? "no effects" : table + all.note());
+      return ExitCode.OK;
+    }
+  }
+}

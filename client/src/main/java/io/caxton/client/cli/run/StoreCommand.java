@@ -1,0 +1,114 @@
+package io.caxton.client.cli.run;
+
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Pages;
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.DurationConverter;
+import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.Json;
+import io.caxton.client.store.ObjectStore;
+import io.caxton.client.store.Pruning;
+import io.caxton.v1.ListReferencesResponse;
+import io.caxton.v1.Reference;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "store",
+    mixinStandardHelpOptions = true,
+    description = "Looks after the store of what is too large for the cluster.",
+    subcommands = {StoreCommand.Prune.class})
+public final class StoreCommand {
+  @Command(
+      name = "prune",
+      description =
+          "Sets aside what nobody refers to, and deletes what an earlier run has set aside. Exit"
+              + " code 1 if an object is missing.",
+      footer = {"", "Example:", "  caxton store prune --store objects --yes"})
+  static final class Prune extends ClientCommand {
+    private static final String OWNER = "cluster";
+
+    @Option(
+        names = "--grace",
+        paramLabel = "DURATION",
+        converter = DurationConverter.class,
+        description =
+            "Before each of the two steps; at least as long as backups are kept (default: 7d).")
+    private Duration grace = Duration.ofDays(7);
+
+    @Option(names = "--yes", description = "Do it; without this nothing is changed.")
+    private boolean yes;
+
+    @Override
+    public int run(CaxtonClient client) throws IOException {
+      try (ObjectStore store =
+          connection
+              .store()
+              .orElseThrow(
+                  () -> new CommandFailure(ExitCode.USAGE, "no store is named", "Give --store."))) {
+        Instant before = Instant.now().minus(grace);
+        Set<String> referred =
+            Pages.all(
+                    Integer.MAX_VALUE,
+                    page -> join(client.cluster().references(page)),
+                    ListReferencesResponse::getReferencesList,
+                    ListReferencesResponse::getNextPageToken)
+                .items()
+                .stream()
+                .map(Reference::getSha256)
+                .collect(Collectors.toSet());
+        byte[] owner =
+            join(client.cluster().node(client.cluster().leaderAddress().orElseThrow()).get())
+                .getClusterKeyBytes()
+                .toByteArray();
+        if (!Arrays.equals(store.get(OWNER).orElse(owner), owner)) {
+          throw new CommandFailure(
+              ExitCode.USAGE,
+              "this store is another cluster's",
+              "If this cluster was restored from that one, delete the object 'cluster' in it.");
+        }
+        Pruning plan = Pruning.plan(store, referred, before);
+        if (yes && !plan.setAside().isEmpty()) {
+          store.put(OWNER, owner);
+        }
+        if (yes) {
+          plan.run(store);
+        }
+        print(
+            () ->
+                Json.object(
+                    "done",
+                    yes,
+                    "in_use",
+                    referred.size(),
+                    "set_aside",
+                    plan.setAside().size(),
+                    "brought_back",
+                    plan.broughtBack().size(),
+                    "deleted",
+                    plan.deleted().size(),
+                    "missing",
+                    plan.missing()),
+            () ->
+                "%d in use, %d set aside, %d brought back, %d deleted%s"
+                        .formatted(
+                            referred.size(),
+                            plan.setAside().size(),
+                            plan.broughtBack().size(),
+                            plan.deleted().size(),
+                            yes ? "." : ", if you add --yes.")
+                    + plan.missing().stream()
+                        .map(hash -> "\nMISSING: " + hash)
+                        .collect(Collectors.joining()));
+        return plan.missing().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+      }
+    }
+  }
+}

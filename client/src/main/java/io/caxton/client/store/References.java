@@ -1,0 +1,146 @@
+package io.caxton.client.store;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.caxton.text.ReferenceText;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * Puts large bytes into a store, and a reference in their place: a short text with their SHA-256,
+ * size and type. Calls wait for the store, and throw {@link UncheckedIOException}. Thread-safe.
+ */
+public final class References {
+  /** Of a client without a store. */
+  public static final References NONE = new References(Optional.empty(), Integer.MAX_VALUE);
+
+  /** What nobody refers to lies under this ending for a while, and can still be read. */
+  static final String SET_ASIDE = ".unused";
+
+  private static final int ABOVE_BYTES_MIN = 256;
+  private static final Set<String> CONTENTS = Set.of("payload", "result", "body");
+
+  private final Optional<ObjectStore> store;
+  private final int aboveBytes;
+
+  private References(Optional<ObjectStore> store, int aboveBytes) {
+    this.store = store;
+    this.aboveBytes = aboveBytes;
+  }
+
+  /**
+   * @param aboveBytes 256 to 65 536, which is what a result may have in the cluster
+   */
+  public static References in(ObjectStore store, int aboveBytes) {
+    if (aboveBytes < ABOVE_BYTES_MIN || aboveBytes > 1 << 16) {
+      throw new IllegalArgumentException("aboveBytes is " + aboveBytes + ", 256 to 65536");
+    }
+    return new References(Optional.of(store), aboveBytes);
+  }
+
+  /** What is larger goes by reference; empty without a store. */
+  public OptionalInt aboveBytes() {
+    return store.isPresent() ? OptionalInt.of(aboveBytes) : OptionalInt.empty();
+  }
+
+  /** Stores them whatever their size; gives the reference. */
+  public ByteString save(ByteString bytes, String mediaType) {
+    ReferenceText reference = new ReferenceText(sha256(bytes), bytes.size(), mediaType);
+    ByteString text = ByteString.copyFromUtf8(reference.toString());
+    if (ReferenceText.in(text).isEmpty()) {
+      throw new IllegalArgumentException(
+          "mediaType is '" + mediaType + "', at most 128 characters of ASCII");
+    }
+    try {
+      store().put(reference.sha256(), bytes.toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(reference + " was not stored: " + e.getMessage(), e);
+    }
+    return text;
+  }
+
+  /** The bytes themselves, or a reference if they are above the bound. */
+  public ByteString slim(ByteString bytes) {
+    return bytes.size() <= aboveBytes
+        ? bytes
+        : save(bytes, bytes.isValidUtf8() ? "text/plain" : "application/octet-stream");
+  }
+
+  /** The same for every payload, result and body in a request. */
+  @SuppressWarnings("unchecked") // A builder builds its own type.
+  public <M extends Message> M slim(M message) {
+    if (store.isEmpty() || message.getSerializedSize() <= aboveBytes) {
+      return message;
+    }
+    Message.Builder slim = message.toBuilder();
+    message
+        .getAllFields()
+        .forEach((field, value) -> slim.setField(field, slimValue(field.getName(), value)));
+    return (M) slim.build();
+  }
+
+  /** The same for each of them. */
+  public <M extends Message> List<M> slimAll(List<M> messages) {
+    return store.isEmpty() ? messages : messages.stream().map(one -> slim(one)).toList();
+  }
+
+  private Object slimValue(String field, Object value) {
+    return switch (value) {
+      case ByteString bytes when CONTENTS.contains(field) -> slim(bytes);
+      case Message inner -> slim(inner);
+      case List<?> all -> all.stream().map(one -> slimValue(field, one)).toList();
+      default -> value;
+    };
+  }
+
+  /**
+   * What a reference stands for; other bytes as they are. The error names a missing or altered
+   * object.
+   */
+  public ByteString load(ByteString bytes) {
+    Optional<ReferenceText> reference = ReferenceText.in(bytes);
+    try {
+      return reference.isEmpty() ? bytes : fetch(reference.get());
+    } catch (IOException e) {
+      throw new UncheckedIOException(reference.get() + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  private ByteString fetch(ReferenceText reference) throws IOException {
+    // A prune may move it either way meanwhile.
+    for (String ending : List.of("", SET_ASIDE, "")) {
+      Optional<ByteString> found =
+          store().get(reference.sha256() + ending).map(UnsafeByteOperations::unsafeWrap);
+      if (found.isPresent()) {
+        if (!sha256(found.get()).equals(reference.sha256())) {
+          throw new IOException("its object in the store was altered");
+        }
+        return found.get();
+      }
+    }
+    throw new IOException("its object is missing in the store");
+  }
+
+  private ObjectStore store() throws IOException {
+    return store.orElseThrow(
+        () -> new IOException("this client has no store: see ClientBuilder.store, or --store"));
+  }
+
+  private static String sha256(ByteString bytes) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      bytes.asReadOnlyByteBufferList().forEach(digest::update);
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.langchain4j.memory.chat.MessageWindowChatMemory;
+import dev.langchain4j.model.chat.ChatModel;
+import dev.langchain4j.service.AiServices;
+import io.caxton.client.agent.Agent;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.StatefulAgent;
+import io.caxton.client.agent.TaskContext;
+import io.caxton.client.agent.state.Step;
+import io.caxton.client.langchain4j.RecordedModel;
+import io.caxton.client.langchain4j.StepMemory;
+import io.caxton.client.run.Budgets;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RefundDeskTest extends RunTestBase {
+  @Test
+  void shouldAskTheModelAndPayOnceThoughItWaitsTwiceAndIsReplaced() throws IOException {
+    ScriptedModel model = closing(new ScriptedModel());
+    RefundDesk.Bank bank = (key, order, cents) -> called("paid " + cents).toStringUtf8();
+    client.budgets().put(Budgets.charge("desk", "tokens", 10_000), Duration.ZERO).join();
+    agent("research", task -> called("lost in the post"));
+    Agent first = closing(RefundDesk.start(client, model.client(), bank));
+    String id = submit(task("complaints", "Order 17 never came."));
+    awaitRemark(id, "Refund order 17?");
+    first.close();
+    caxton.advance(Duration.ofDays(2));
+
+    client.questions().answer(openQuestion().getId(), "Yes", "support").join();
+    closing(RefundDesk.start(client, model.client(), bank));
+
+    assertThat(result(id)).isEqualTo("read 5");
+    assertThat(calls).containsExactly("lost in the post", "paid 950");
+    assertThat(model.requests).hasSize(3).last().asString().contains(calls);
+    assertThat(budget().getSpent()).isEqualTo(300);
+    assertThat(ended(id).getAttemptsCharged()).isZero();
+  }
+
+  @Test
+  void shouldRememberAChatInTheNextInstance() throws IOException {
+    ChatModel model = closing(new ScriptedModel()).client();
+    for (String expected : List.of("read 1", "read 3", "read 5")) {
+      try (StatefulAgent<?> talker =
+          StatefulAgent.builder(client, StepMemory.CHATS)
+              .id("talker")
+              .queues("talker")
+              .checkpointOnClose(expected.endsWith("3"))
+              .onTask((chats, task) -> talk(new StepMemory(chats), task, model))
+              .start()) {
+        assertThat(result(submit(task(talker.id(), "hello")))).isEqualTo(expected);
+      }
+    }
+  }
+
+  private static Step talk(StepMemory memory, TaskContext task, ChatModel model) {
+    String answer =
+        AiServices.builder(RefundDesk.Clerk.class)
+            .chatModel(new RecordedModel(task.recorded(), "model", model, EffectPolicy.REPEAT))
+            .chatMemory(
+                MessageWindowChatMemory.builder().maxMessages(20).chatMemoryStore(memory).build())
+            .build()
+            .answer(task.payload().toStringUtf8());
+    return memory.step().result(answer);
+  }
+}

@@ -1,0 +1,104 @@
+package io.caxton.jepsen.bench.start;
+
+import com.google.protobuf.ByteString;
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.CaxtonException;
+import io.caxton.client.agent.Agent;
+import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.Run;
+import io.caxton.client.console.Range;
+import io.caxton.jepsen.bench.loop.Meter;
+import io.caxton.jepsen.bench.run.Bench;
+import io.caxton.jepsen.bench.run.BenchHome;
+import io.caxton.jepsen.bench.run.BenchReport;
+import io.caxton.jepsen.bench.run.Stored;
+import io.caxton.v1.NewTask;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "agents",
+    description = "Measures recorded effects: intent, an empty call, result.",
+    footer = {"", "Example:", "  caxton bench agents --batch 100"})
+public final class AgentsBench extends Bench {
+  private static final int HANDLERS = 4;
+
+  @Option(
+      names = "--batch",
+      paramLabel = "N",
+      defaultValue = "100",
+      description = "Effects that a handler makes at once (default: ${DEFAULT-VALUE}).")
+  private int batch;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "90",
+      description = "Its first 10 are cold, its last 10 warm (default: ${DEFAULT-VALUE}).")
+  private int seconds;
+
+  private final Meter meter = new Meter();
+  private final LongAdder calls = new LongAdder();
+  private final String queue = "effects-" + System.currentTimeMillis();
+  private volatile boolean over;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Range.check("--batch", batch, 1, 10_000);
+    Range.check("--seconds", seconds, 1, 3_600);
+    Range.check("--payload-bytes of results", options.payloadBytes, 0, 256 << 10);
+    try (BenchHome home = BenchHome.open(options)) {
+      home.own();
+      CaxtonClient client = home.client();
+      ByteString result = options.payload(4);
+      Timeline timeline;
+      try (Agent agent =
+          Agent.builder(client)
+              .id(queue)
+              .queues(queue)
+              .concurrency(HANDLERS)
+              .handler(task -> handle(client, task.recorded(), result))
+              .start()) {
+        CaxtonException.join(
+            client
+                .tasks()
+                .submitAll(
+                    Collections.nCopies(
+                        HANDLERS, NewTask.newBuilder().setQueue(agent.id()).build())));
+        timeline = Timeline.watch(meter, home.pids(), seconds, this::say);
+        over = true;
+      }
+      List<Stored> stored = List.of(new Stored("effects", meter.acked(), calls.sum()));
+      return print(
+          new BenchReport("agents")
+              .put("cold", timeline.cold().figures())
+              .put("warm", timeline.warm().figures()),
+          stored);
+    }
+  }
+
+  private ByteString handle(CaxtonClient client, Run run, ByteString result) {
+    long began = System.nanoTime();
+    if (!over) {
+      client.tasks().submit(NewTask.newBuilder().setQueue(queue).build());
+    }
+    EffectCall<ByteString> call =
+        effect -> {
+          calls.increment();
+          return result;
+        };
+    IntStream.range(0, batch)
+        .mapToObj(i -> run.effectAsync("e" + i, EffectPolicy.REPEAT, call))
+        .toList()
+        .forEach(CompletableFuture::join);
+    meter.answered(began, batch);
+    return ByteString.EMPTY;
+  }
+}

@@ -1,0 +1,73 @@
+package io.caxton.server.grpc.stream;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.caxton.server.error.RefusedException;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.order.TaskPhase;
+import io.caxton.state.view.State;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.Part;
+import io.caxton.v1.ReadInfo;
+import io.caxton.v1.ReadPartsRequest;
+import io.caxton.v1.ReadPartsResponse;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
+import java.util.Optional;
+
+/** Where the parts of a task come from. */
+public final class PartSource implements SequencePump.Source<ReadPartsResponse> {
+  private final ReadPartsRequest request;
+  // The last one for good; -1 until the task was seen to have ended.
+  private volatile long endSeq = -1;
+
+  public PartSource(ReadPartsRequest request) {
+    this.request = request;
+  }
+
+  @Override
+  public SequencePump.Range range(State state) {
+    Task task =
+        state
+            .task(request.getFleet(), request.getTaskId())
+            .orElseThrow(() -> RefusedException.notFound("task", request.getTaskId()));
+    StoredRun run =
+        task.getRunId().isEmpty()
+            ? StoredRun.getDefaultInstance()
+            : state.fleet(request.getFleet()).rows(FleetTable.RUNS).get(task.getRunId());
+    if (run == null) {
+      throw RefusedException.of(
+          ErrorReason.EVENTS_TRIMMED,
+          "the task has ended, and its parts are not kept any more: read its result");
+    }
+    if (TaskPhase.isFinished(task)) {
+      endSeq = run.getParts();
+    }
+    return new SequencePump.Range(run.getOrder(), 1, run.getParts());
+  }
+
+  @Override
+  public boolean endsAt(long lastSeq) {
+    return lastSeq == endSeq;
+  }
+
+  @Override
+  public String item() {
+    return "part";
+  }
+
+  @Override
+  public SequencePump.Page<ReadPartsResponse> page() {
+    ReadPartsResponse.Builder response = ReadPartsResponse.newBuilder();
+    return new SequencePump.Page<>() {
+      @Override
+      public void add(byte[] array, int offset, int length) throws InvalidProtocolBufferException {
+        response.addParts(Part.parser().parseFrom(array, offset, length));
+      }
+
+      @Override
+      public ReadPartsResponse build(Optional<ReadInfo> info, long lastSeq) {
+        return response.setLastSeq(lastSeq).setEnded(endsAt(lastSeq)).build();
+      }
+    };
+  }
+}

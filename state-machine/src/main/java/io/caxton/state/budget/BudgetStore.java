@@ -1,0 +1,162 @@
+package io.caxton.state.budget;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.queue.TaskFollower;
+import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.Budget;
+import io.caxton.v1.Charge;
+import io.caxton.v1.StoredWait;
+import io.caxton.v1.Task;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/**
+ * Reserves and settles. Invariant: a budget's reserved amount is that of all grants and intents.
+ */
+public final class BudgetStore implements TaskFollower {
+  private static final int WOKEN_MAX = 1_000;
+
+  /** Who was woken may never come to reserve: after this time the next ones get their turn. */
+  private static final long LOOK_MILLIS = 1_000;
+
+  private static final long SPENT_MAX = Long.MAX_VALUE / 2;
+
+  private final Replica replica;
+  private final Waits waits;
+  final IndexedRows<Budget> rows;
+
+  public BudgetStore(Replica replica, Waits waits) {
+    this.replica = replica;
+    this.waits = waits;
+    rows =
+        new IndexedRows<>(
+            replica,
+            FleetTable.BUDGETS,
+            BudgetStore::id,
+            BudgetStore::id,
+            BudgetStore::due,
+            Budget::getOrder);
+  }
+
+  static String id(String key, String unit) {
+    return key + ' ' + unit;
+  }
+
+  static String id(Charge charge) {
+    return id(charge.getKey(), charge.getUnit());
+  }
+
+  private static String id(Budget budget) {
+    return id(budget.getKey(), budget.getUnit());
+  }
+
+  private static long due(Budget budget) {
+    return LongStream.of(budget.getLookWallMillis(), budget.getPeriodEndWallMillis())
+        .filter(at -> at != 0)
+        .min()
+        .orElse(0);
+  }
+
+  private static long free(Budget budget) {
+    return budget.getLimit() - budget.getSpent() - budget.getReserved();
+  }
+
+  /** All of them; or none, and the subject waits for what this gives. */
+  public Optional<String> reserve(Fleet fleet, String subject, List<Charge> charges) {
+    for (Charge charge : charges) {
+      Budget budget = rows.get(fleet, id(charge));
+      if (budget == null || charge.getAmount() > free(budget)) {
+        String what = "budget " + id(charge);
+        waits.add(fleet, subject, what, charge.getAmount());
+        return Optional.of(what);
+      }
+    }
+    for (Charge charge : charges) {
+      Budget budget = rows.get(fleet, id(charge));
+      rows.put(
+          fleet, budget.toBuilder().setReserved(budget.getReserved() + charge.getAmount()).build());
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean reserve(Fleet fleet, Task task) {
+    return reserve(fleet, task.getId(), task.getChargesList()).isEmpty();
+  }
+
+  /**
+   * An attempt that only went to sleep has used what it says; any other all, unless it says less.
+   */
+  @Override
+  public void grantEnded(Fleet fleet, Task task) {
+    settle(fleet, task.getChargesList(), task.getSpentList(), task.getWaitsFor().isEmpty());
+  }
+
+  /**
+   * @param whole whether a reservation counts as spent of which nothing is said
+   */
+  public void settle(Fleet fleet, List<Charge> reserved, List<Charge> said, boolean whole) {
+    for (Charge charge : reserved) {
+      String id = id(charge);
+      Budget budget = rows.get(fleet, id);
+      // One of which nothing was reserved may have been deleted.
+      if (budget != null) {
+        long spent =
+            said.stream()
+                .filter(one -> id(one).equals(id))
+                .findFirst()
+                .map(Charge::getAmount)
+                .orElse(whole ? charge.getAmount() : 0);
+        Budget.Builder now = current(budget.toBuilder());
+        put(
+            fleet,
+            now.setReserved(now.getReserved() - charge.getAmount())
+                .setSpent(Math.min(SPENT_MAX, now.getSpent() + spent)));
+      }
+    }
+  }
+
+  /** In the period of now. */
+  Budget.Builder current(Budget.Builder budget) {
+    long end = budget.getPeriodEndWallMillis();
+    return end != 0 && end <= replica.progress().wallMillis()
+        ? budget.clearSpent().clearPeriodEndWallMillis()
+        : budget;
+  }
+
+  /** Stores it, and wakes those for whom it has room. */
+  Budget put(Fleet fleet, Budget.Builder budget) {
+    long period = budget.getPeriodMillis();
+    budget.setPeriodEndWallMillis(
+        period == 0 || budget.getSpent() == 0
+            ? 0
+            : (replica.progress().wallMillis() / period + 1) * period);
+    Budget stored = rows.put(fleet, budget.clearLookWallMillis().build());
+    replica.afterwards(() -> wake(fleet, rows.get(fleet, id(stored))));
+    return stored;
+  }
+
+  private void wake(Fleet fleet, Budget budget) {
+    String what = "budget " + id(budget);
+    long room = free(budget);
+    Optional<StoredWait> next = waits.first(fleet, what);
+    for (int woken = 0;
+        woken < WOKEN_MAX && next.isPresent() && next.get().getAmount() <= room;
+        woken++) {
+      room -= next.get().getAmount();
+      waits.wake(fleet, what);
+      next = waits.first(fleet, what);
+    }
+    if (next.isPresent() && next.get().getAmount() <= free(budget)) {
+      rows.put(
+          fleet,
+          budget.toBuilder()
+              .setLookWallMillis(replica.progress().wallMillis() + LOOK_MILLIS)
+              .build());
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.caxton.state.group;
+
+import com.google.protobuf.ByteString;
+import io.caxton.state.conversation.OutcomeMail;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.order.TaskPhase;
+import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.TaskFollower;
+import io.caxton.state.queue.TaskStore;
+import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.state.task.PlannedSubmits;
+import io.caxton.state.task.SubmitTasks;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.FailedAttempt;
+import io.caxton.v1.GroupState;
+import io.caxton.v1.NewGroup;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.Performative;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.Task;
+import io.caxton.v1.TaskGroup;
+import io.caxton.v1.TaskGroupOrBuilder;
+import io.caxton.v1.TaskOutcome;
+import io.caxton.v1.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Passes the outcome of each task on, in the command that ends it: to an agent, and to its group.
+ */
+public final class GroupStore implements TaskFollower {
+  private static final long RETENTION_MILLIS = 3_600_000;
+
+  private final Replica replica;
+  private final TaskStore tasks;
+  private final SubmitTasks submits;
+  private final Waits waits;
+  private final OutcomeMail mail;
+  final IndexedRows<TaskGroup> rows;
+
+  public GroupStore(
+      Replica replica, TaskStore tasks, SubmitTasks submits, Waits waits, OutcomeMail mail) {
+    this.replica = replica;
+    this.tasks = tasks;
+    this.submits = submits;
+    this.waits = waits;
+    this.mail = mail;
+    rows =
+        new IndexedRows<>(
+            replica,
+            FleetTable.GROUPS,
+            TaskGroup::getId,
+            row -> row.getRunId() + ' ' + row.getId(),
+            TaskGroup::getDueWallMillis,
+            TaskGroup::getOrder);
+  }
+
+  /** The ids of its tasks. */
+  public static List<String> members(TaskGroupOrBuilder group) {
+    return IntStream.range(0, group.getSize()).mapToObj(i -> group.getId() + '/' + i).toList();
+  }
+
+  public static boolean isOpen(TaskGroup group) {
+    return group.getState() == GroupState.GROUP_STATE_OPEN;
+  }
+
+  /** Null if there is none. */
+  public TaskGroup get(Fleet fleet, String id) {
+    return rows.get(fleet, id);
+  }
+
+  /** One with a free id and who asks; nothing is changed if it is refused. */
+  public Optional<Refusal> submit(Fleet fleet, TaskGroup.Builder group, NewGroup asked) {
+    List<NewTask> named = new ArrayList<>();
+    PlannedSubmits planned = new PlannedSubmits();
+    for (String id : members(group.setSize(asked.getTasksCount()))) {
+      NewTask task = asked.getTasks(named.size()).toBuilder().setId(id).build();
+      Optional<Refusal> refusal =
+          fleet.tasks().contains(id)
+              ? Optional.of(Refusals.taken("task", id))
+              : submits.check(fleet, task, planned);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+      named.add(task);
+    }
+    int needed = asked.getNeeded() == 0 ? named.size() : asked.getNeeded();
+    rows.put(
+        fleet,
+        group
+            .setState(GroupState.GROUP_STATE_OPEN)
+            .setNeeded(asked.getCollect() ? 0 : needed)
+            .setOrder(replica.progress().nextOrder())
+            .build());
+    for (int i = 0; i < named.size(); i++) {
+      submits.submitMember(fleet, named.get(i), i, group.getId());
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public void taskEnded(Fleet fleet, Task task) {
+    if (!task.getOutcomeTo().isEmpty() || !task.getGroupId().isEmpty()) {
+      replica.afterwards(() -> passOn(fleet, task));
+    }
+  }
+
+  private void passOn(Fleet fleet, Task task) {
+    TaskOutcome outcome = outcome(task);
+    Performative how =
+        switch (outcome.getState()) {
+          case TASK_STATE_COMPLETED -> Performative.PERFORMATIVE_INFORM;
+          case TASK_STATE_DEAD -> Performative.PERFORMATIVE_FAILURE;
+          default -> Performative.PERFORMATIVE_CANCEL;
+        };
+    mail.send(fleet, task.getOutcomeTo(), how, task.getId(), body(outcome));
+    TaskGroup group = get(fleet, task.getGroupId());
+    if (group != null) {
+      count(fleet, group, outcome);
+    }
+  }
+
+  private static TaskOutcome outcome(Task task) {
+    TaskOutcome.Builder outcome =
+        TaskOutcome.newBuilder()
+            .setTaskId(task.getId())
+            .setState(TaskPhase.isFinished(task) ? task.getState() : TaskState.TASK_STATE_CANCELLED)
+            .setResult(task.getResult());
+    if (task.getState() == TaskState.TASK_STATE_DEAD) {
+      FailedAttempt last = task.getFailuresList().getLast();
+      outcome.setFailure(last.getMessage().isEmpty() ? last.getCause() : last.getMessage());
+    }
+    return outcome.build();
+  }
+
+  private static ByteString body(TaskOutcome outcome) {
+    return outcome.getFailure().isEmpty() ? outcome.getResult() : outcome.getFailureBytes();
+  }
+
+  private void count(Fleet fleet, TaskGroup before, TaskOutcome outcome) {
+    fleet.rows(FleetTable.GROUP_OUTCOMES).put(outcome.getTaskId(), outcome);
+    TaskGroup.Builder group =
+        outcome.getState() == TaskState.TASK_STATE_COMPLETED
+            ? before.toBuilder().setCompleted(before.getCompleted() + 1)
+            : before.toBuilder().setFailed(before.getFailed() + 1);
+    boolean succeeded =
+        group.getNeeded() == 0
+            ? group.getCompleted() + group.getFailed() == group.getSize()
+            : group.getCompleted() >= group.getNeeded();
+    if (isOpen(before) && (succeeded || group.getSize() - group.getFailed() < group.getNeeded())) {
+      group
+          .setState(succeeded ? GroupState.GROUP_STATE_SUCCEEDED : GroupState.GROUP_STATE_FAILED)
+          .setOutcomeMessage(
+              mail.send(
+                  fleet,
+                  group.getOutcomeTo(),
+                  succeeded ? Performative.PERFORMATIVE_INFORM : Performative.PERFORMATIVE_FAILURE,
+                  group.getId(),
+                  body(outcome)))
+          .setDueWallMillis(
+              group.getRunId().isEmpty() ? replica.progress().wallMillis() + RETENTION_MILLIS : 0);
+      cancelRest(fleet, before);
+      waits.wake(fleet, "group " + group.getId());
+    }
+    rows.put(fleet, group.build());
+  }
+
+  private void cancelRest(Fleet fleet, TaskGroup group) {
+    for (String id : members(group)) {
+      Task task = fleet.rows(FleetTable.GROUP_OUTCOMES).contains(id) ? null : fleet.tasks().get(id);
+      if (task != null && !TaskPhase.isFinished(task) && task.getGroupId().equals(group.getId())) {
+        tasks.cancel(FleetQueues.of(fleet).get(task.getQueue()), task);
+      }
+    }
+  }
+
+  /** The run has ended: what it has handed out is not needed any more. */
+  public void withdraw(Fleet fleet, String runId) {
+    for (TaskGroup group : rows.below(fleet, runId + ' ').toList()) {
+      cancelRest(fleet, group);
+      forget(fleet, group);
+    }
+  }
+
+  void due(Fleet fleet, TaskGroup group) {
+    if (fleet.inbox().contains(group.getOutcomeMessage())) {
+      rows.put(
+          fleet,
+          group.toBuilder()
+              .setDueWallMillis(replica.progress().wallMillis() + RETENTION_MILLIS)
+              .build());
+    } else {
+      forget(fleet, group);
+    }
+  }
+
+  private void forget(Fleet fleet, TaskGroup group) {
+    rows.remove(fleet, group);
+    members(group).forEach(fleet.rows(FleetTable.GROUP_OUTCOMES)::remove);
+  }
+}

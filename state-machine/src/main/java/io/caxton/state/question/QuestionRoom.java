@@ -1,0 +1,133 @@
+package io.caxton.state.question;
+
+import static io.caxton.state.frame.CommandKind.finishing;
+import static io.caxton.state.frame.CommandKind.newWork;
+
+import io.caxton.state.check.Checks;
+import io.caxton.state.conversation.OutcomeMail;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Room;
+import io.caxton.state.label.Labels;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.v1.AnswerQuestionRequest;
+import io.caxton.v1.AnswerQuestionResponse;
+import io.caxton.v1.AskQuestionRequest;
+import io.caxton.v1.AskQuestionResponse;
+import io.caxton.v1.Command;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.Question;
+import io.caxton.v1.QuestionState;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.Reply;
+import java.util.List;
+import java.util.Optional;
+
+/** What the frame knows of questions. */
+public final class QuestionRoom implements Room {
+  public static final List<CommandKind<QuestionRoom, ?>> COMMANDS =
+      List.of(
+          newWork(Command::getAskQuestion, AskQuestionRequest::getCall)
+              .with(
+                  QuestionChecks::check,
+                  room ->
+                      request ->
+                          room.replica.inFleet(
+                              request.getFleet(), fleet -> room.ask(fleet, request))),
+          finishing(Command::getAnswerQuestion, AnswerQuestionRequest::getCall)
+              .with(QuestionChecks::check, room -> room::answer));
+
+  private final Replica replica;
+  private final QuestionStore questions;
+
+  public QuestionRoom(Replica replica, QuestionStore questions) {
+    this.replica = replica;
+    this.questions = questions;
+  }
+
+  private Reply ask(Fleet fleet, AskQuestionRequest request) {
+    Question there = questions.get(fleet, request.getQuestionId());
+    if (there == null) {
+      Optional<Refusal> nobody = OutcomeMail.check(fleet, request.getAnswerTo());
+      if (nobody.isPresent()) {
+        return Refusals.reply(nobody.get());
+      }
+      questions.ask(
+          fleet,
+          Question.newBuilder()
+              .setId(request.getQuestionId())
+              .setAsked(request.getQuestion())
+              .setAnswerTo(request.getAnswerTo()));
+    } else if (!there.getAsked().equals(request.getQuestion())
+        || !there.getAnswerTo().equals(request.getAnswerTo())) {
+      return Refusals.reply(Refusals.taken("question", there.getId()));
+    }
+    return Reply.newBuilder()
+        .setAskQuestion(AskQuestionResponse.newBuilder().setApplied(replica.applied()))
+        .build();
+  }
+
+  private Reply answer(AnswerQuestionRequest request) {
+    Fleet fleet = replica.fleets().get(request.getFleet());
+    Question question = questions.get(fleet, request.getQuestionId());
+    if (question == null) {
+      return Refusals.reply(
+          Refusals.notFound(
+              "question", Fleets.nameOf(request.getFleet()), request.getQuestionId()));
+    }
+    Optional<Refusal> refusal = closed(question).or(() -> QuestionChecks.fit(question, request));
+    if (refusal.isPresent()) {
+      return Refusals.reply(refusal.get());
+    }
+    questions.end(
+        fleet,
+        question.toBuilder()
+            .setAnswer(
+                QuestionChecks.choice(question.getAsked(), request.getAnswer()).orElseThrow())
+            .addAllValues(Labels.sorted(request.getValuesList()))
+            .setNote(request.getNote())
+            .setAnsweredBy(request.getBy()),
+        QuestionState.QUESTION_STATE_ANSWERED);
+    return Reply.newBuilder()
+        .setAnswerQuestion(AnswerQuestionResponse.newBuilder().setApplied(replica.applied()))
+        .build();
+  }
+
+  private static Optional<Refusal> closed(Question question) {
+    if (QuestionStore.isOpen(question)) {
+      return Optional.empty();
+    }
+    String how =
+        switch (question.getState()) {
+          case QUESTION_STATE_ANSWERED ->
+              "was answered first by "
+                  + Checks.shown(question.getAnsweredBy())
+                  + ": "
+                  + Checks.shown(question.getAnswer());
+          case QUESTION_STATE_EXPIRED -> "was not answered in time";
+          default -> "was withdrawn: its work has ended";
+        };
+    return Optional.of(
+        Refusals.of(
+            ErrorReason.QUESTION_CLOSED,
+            "question \"" + question.getId() + "\" " + how,
+            "answered_by",
+            question.getAnsweredBy(),
+            "position",
+            Long.toString(question.getEndedPosition()),
+            "state",
+            question.getState().name()));
+  }
+
+  @Override
+  public void rebuild(Fleet fleet) {
+    questions.rows.rebuild(fleet);
+  }
+
+  @Override
+  public boolean sweepFirst() {
+    return questions.rows.sweepFirst(questions::due);
+  }
+}

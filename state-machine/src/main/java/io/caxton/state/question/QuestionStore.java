@@ -1,0 +1,185 @@
+package io.caxton.state.question;
+
+import io.caxton.state.conversation.OutcomeMail;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.order.TaskPhase;
+import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Progress;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.task.PlannedSubmits;
+import io.caxton.state.task.SubmitTasks;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.Label;
+import io.caxton.v1.NewQuestion;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.Performative;
+import io.caxton.v1.Question;
+import io.caxton.v1.QuestionState;
+import io.caxton.v1.Task;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.stream.LongStream;
+
+/** The life of questions: asked, reminded of, escalated, ended once, forgotten. */
+public final class QuestionStore {
+  private static final long RETENTION_MILLIS = 604_800_000;
+
+  private final Replica replica;
+  private final Waits waits;
+  private final OutcomeMail mail;
+  private final SubmitTasks submits;
+  final IndexedRows<Question> rows;
+
+  public QuestionStore(Replica replica, Waits waits, OutcomeMail mail, SubmitTasks submits) {
+    this.replica = replica;
+    this.waits = waits;
+    this.mail = mail;
+    this.submits = submits;
+    rows =
+        new IndexedRows<>(
+            replica,
+            FleetTable.QUESTIONS,
+            Question::getId,
+            row -> row.getRunId() + ' ' + row.getId(),
+            Question::getDueWallMillis,
+            Question::getOrder);
+  }
+
+  /** Of what it permits, in hex; empty if that is nothing. */
+  public static String sha256(NewQuestion question) {
+    try {
+      return question.getPermits().isEmpty()
+          ? ""
+          : HexFormat.of()
+              .formatHex(
+                  MessageDigest.getInstance("SHA-256")
+                      .digest(question.getPermits().getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  public static boolean isOpen(Question question) {
+    return question.getState() == QuestionState.QUESTION_STATE_OPEN;
+  }
+
+  /** Null if there is none. */
+  public Question get(Fleet fleet, String id) {
+    return rows.get(fleet, id);
+  }
+
+  /** One with a free id, what is asked, and who asks. */
+  public Question ask(Fleet fleet, Question.Builder question) {
+    Progress now = replica.progress();
+    question
+        .setState(QuestionState.QUESTION_STATE_OPEN)
+        .setDebtor(question.getAsked().getTo())
+        .setPermitsSha256(sha256(question.getAsked()))
+        .setAskedWallMillis(now.wallMillis())
+        .setOrder(now.nextOrder());
+    notice(fleet, question, "asked");
+    return putOpen(fleet, question);
+  }
+
+  private Question putOpen(Fleet fleet, Question.Builder question) {
+    NewQuestion asked = question.getAsked();
+    long next =
+        LongStream.of(
+                asked.getWithinMillis(),
+                asked.getRemindEveryMillis() * (question.getReminders() + 1),
+                question.getEscalatedWallMillis() == 0 ? asked.getEscalateAfterMillis() : 0)
+            .filter(after -> after != 0)
+            .map(after -> question.getAskedWallMillis() + after)
+            .min()
+            .orElse(0);
+    return rows.put(fleet, question.setDueWallMillis(next).build());
+  }
+
+  void end(Fleet fleet, Question.Builder question, QuestionState how) {
+    Progress now = replica.progress();
+    rows.put(
+        fleet,
+        question
+            .setState(how)
+            .setEndedPosition(now.position())
+            .setEndedWallMillis(now.wallMillis())
+            .setDueWallMillis(now.wallMillis() + RETENTION_MILLIS)
+            .build());
+    waits.wake(fleet, "question " + question.getId());
+    mail.send(
+        fleet,
+        question.getAnswerTo(),
+        how == QuestionState.QUESTION_STATE_ANSWERED
+            ? Performative.PERFORMATIVE_INFORM
+            : Performative.PERFORMATIVE_TIMEOUT,
+        question.getId(),
+        question.getAnswerBytes());
+  }
+
+  /** The run has ended: nobody needs its answers any more. */
+  public void withdraw(Fleet fleet, String runId) {
+    for (Question open : rows.below(fleet, runId + ' ').filter(QuestionStore::isOpen).toList()) {
+      end(fleet, open.toBuilder(), QuestionState.QUESTION_STATE_WITHDRAWN);
+    }
+  }
+
+  /** Its time has come. Reminders that an outage missed are one. */
+  void due(Fleet fleet, Question row) {
+    long now = replica.progress().wallMillis();
+    long age = now - row.getAskedWallMillis();
+    NewQuestion asked = row.getAsked();
+    Question.Builder question = row.toBuilder();
+    if (!isOpen(row)) {
+      if (fleet.rows(FleetTable.RUNS).contains(row.getRunId())) {
+        rows.put(fleet, question.setDueWallMillis(now + RETENTION_MILLIS).build());
+      } else {
+        rows.remove(fleet, row);
+      }
+    } else if (isOver(asked.getWithinMillis(), age)) {
+      end(
+          fleet,
+          question.setAnswer(QuestionChecks.choice(asked, asked.getDefaultAnswer()).orElse("")),
+          QuestionState.QUESTION_STATE_EXPIRED);
+    } else if (row.getEscalatedWallMillis() == 0 && isOver(asked.getEscalateAfterMillis(), age)) {
+      notice(
+          fleet,
+          question.setEscalatedWallMillis(now).setDebtor(asked.getEscalateTo()),
+          "escalated");
+      putOpen(fleet, question);
+    } else {
+      Task last = row.getNoticeTaskId().isEmpty() ? null : fleet.tasks().get(row.getNoticeTaskId());
+      if (last == null || TaskPhase.isFinished(last)) {
+        notice(fleet, question, "reminder");
+      }
+      putOpen(fleet, question.setReminders(age / asked.getRemindEveryMillis()));
+    }
+  }
+
+  private static boolean isOver(long millis, long age) {
+    return millis != 0 && age >= millis;
+  }
+
+  /** A queue that is full or drains gets none; the question is listed all the same. */
+  private void notice(Fleet fleet, Question.Builder question, String why) {
+    if (question.getAsked().getNoticeQueue().isEmpty()) {
+      return;
+    }
+    NewTask task =
+        NewTask.newBuilder()
+            .setId("notice-" + replica.progress().nextOrder())
+            .setQueue(question.getAsked().getNoticeQueue())
+            .setPayload(question.getAsked().getTextBytes())
+            .addLabels(Label.newBuilder().setKey("notice").setValue(why))
+            .addLabels(Label.newBuilder().setKey("question").setValue(question.getId()))
+            .addLabels(Label.newBuilder().setKey("to").setValue(question.getDebtor()))
+            .build();
+    PlannedSubmits planned = new PlannedSubmits();
+    if (submits.check(fleet, task, planned).isEmpty()) {
+      submits.submit(fleet, task, 0, planned);
+      question.setNoticeTaskId(task.getId());
+    }
+  }
+}

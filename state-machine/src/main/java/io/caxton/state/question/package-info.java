@@ -1,0 +1,2 @@
+/** Answers that people and outside systems owe. */
+package io.caxton.state.question;

@@ -1,0 +1,195 @@
+package io.caxton.state.run;
+
+import io.caxton.state.conversation.MailKeys;
+import io.caxton.state.epoch.AgentGuard;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.group.GroupStore;
+import io.caxton.state.hash.Hash64;
+import io.caxton.state.question.QuestionStore;
+import io.caxton.state.queue.TaskStore;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.state.task.OwnerGuard;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.AdvanceRunsResponse;
+import io.caxton.v1.Agent;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.InboxMessage;
+import io.caxton.v1.Question;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.Reply;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunResult;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
+import io.caxton.v1.TaskGroup;
+import java.util.Optional;
+
+/** Records what handlers do, for who holds the task or message now. */
+final class AdvanceRuns {
+  /** Of the hash of what a question permits, in its id. */
+  private static final int HASH_CHARACTERS = 8;
+
+  private final Replica replica;
+  private final TaskStore tasks;
+  private final Waits waits;
+  private final QuestionStore questions;
+  private final GroupStore groups;
+  private final RunStore runs;
+
+  AdvanceRuns(
+      Replica replica,
+      TaskStore tasks,
+      Waits waits,
+      QuestionStore questions,
+      GroupStore groups,
+      RunStore runs) {
+    this.replica = replica;
+    this.tasks = tasks;
+    this.waits = waits;
+    this.questions = questions;
+    this.groups = groups;
+    this.runs = runs;
+  }
+
+  Reply apply(AdvanceRunsRequest request) {
+    Fleet fleet = replica.fleets().get(request.getFleet());
+    Optional<Refusal> refusal =
+        AgentGuard.checkActive(fleet, request.getFleet(), request.getAgentId(), request.getEpoch());
+    if (refusal.isPresent()) {
+      return Refusals.reply(refusal.get());
+    }
+    Agent agent = fleet.agents().get(request.getAgentId());
+    AdvanceRunsResponse.Builder response =
+        AdvanceRunsResponse.newBuilder().setApplied(replica.applied());
+    for (RunItem item : request.getItemsList()) {
+      response.addResults(
+          item.hasMessage() ? ofMessage(fleet, agent, item) : ofTask(fleet, agent, item));
+    }
+    return Reply.newBuilder().setAdvanceRuns(response).build();
+  }
+
+  private RunResult.Builder ofTask(Fleet fleet, Agent agent, RunItem item) {
+    Task task = fleet.tasks().get(item.getTaskId());
+    Optional<Refusal> lost =
+        OwnerGuard.check(
+            fleet, task, item.getTaskId(), item.getFence(), agent.getId(), agent.getEpoch());
+    if (lost.isPresent()) {
+      return refused(lost.get());
+    }
+    if (item.hasSpending()) {
+      tasks.extend(
+          fleet,
+          task.toBuilder().clearSpent().addAllSpent(item.getSpending().getSpentList()).build());
+      return RunResult.newBuilder();
+    }
+    if (task.getRunId().isEmpty()) {
+      task =
+          task.toBuilder()
+              .setRunId(
+                  runs.begin(
+                      fleet,
+                      task.getId(),
+                      Hash64.mix(task.getSubmittedWallMillis()) + task.getSubmittedPosition()))
+              .build();
+      tasks.extend(fleet, task);
+    }
+    return advance(fleet, task.getRunId(), agent, item);
+  }
+
+  private RunResult.Builder ofMessage(Fleet fleet, Agent agent, RunItem item) {
+    String subject = MailKeys.of(item.getMessage().getConversationId(), item.getMessage().getSeq());
+    InboxMessage message = fleet.inbox().get(subject);
+    if (message == null
+        || message.getDeadTick() != 0
+        || !message.getToAgent().equals(agent.getId())
+        || message.getDeliveredEpoch() != agent.getEpoch()) {
+      return refused(
+          Refusals.of(ErrorReason.LEASE_LOST, "message " + subject + " is not this agent's now"));
+    }
+    if (message.getRunId().isEmpty()) {
+      String id = runs.begin(fleet, subject, Hash64.mix(replica.progress().wallMillis()));
+      waits.amend(fleet, subject, row -> row.setRunId(id));
+    }
+    return advance(fleet, fleet.inbox().get(subject).getRunId(), agent, item);
+  }
+
+  private RunResult.Builder advance(Fleet fleet, String runId, Agent agent, RunItem item) {
+    StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
+    RunResult.Builder result =
+        switch (item.getActionCase()) {
+          case BEGIN -> runs.effects.begin(fleet, run, agent, item);
+          case END -> runs.effects.end(fleet, run, item);
+          case ASK -> ask(fleet, run, item);
+          case DELEGATE -> delegate(fleet, run, item);
+          case PART ->
+              runs.parts.add(run, item).map(AdvanceRuns::refused).orElseGet(RunResult::newBuilder);
+          case SPENDING, ACTION_NOT_SET ->
+              throw new IllegalStateException("was not checked: " + item);
+        };
+    runs.rows.put(fleet, run.build());
+    return result.setRunId(runId);
+  }
+
+  private RunResult.Builder ask(Fleet fleet, StoredRun.Builder run, RunItem item) {
+    String hash = QuestionStore.sha256(item.getAsk());
+    String id =
+        run.getId()
+            + '/'
+            + item.getKey()
+            + (hash.isEmpty() ? "" : '/' + hash.substring(0, HASH_CHARACTERS));
+    Question question = questions.get(fleet, id);
+    if (question == null) {
+      if (RunStore.isFull(run)) {
+        return RunStore.full();
+      }
+      run.setChildren(run.getChildren() + 1);
+      question =
+          questions.ask(
+              fleet,
+              Question.newBuilder()
+                  .setId(id)
+                  .setAsked(item.getAsk())
+                  .setRunId(run.getId())
+                  .setSubject(run.getSubject()));
+    } else if (!question.getPermitsSha256().equals(hash)
+        || !question.getRunId().equals(run.getId())) {
+      return refused(Refusals.taken("question", id));
+    }
+    return QuestionStore.isOpen(question)
+        ? waitFor(fleet, run, "question ", id)
+        : RunResult.newBuilder().setChildId(id);
+  }
+
+  private RunResult.Builder delegate(Fleet fleet, StoredRun.Builder run, RunItem item) {
+    String id = run.getId() + '/' + item.getKey();
+    TaskGroup group = groups.get(fleet, id);
+    if (group == null) {
+      if (RunStore.isFull(run)) {
+        return RunStore.full();
+      }
+      Optional<Refusal> refusal =
+          groups.submit(
+              fleet, TaskGroup.newBuilder().setId(id).setRunId(run.getId()), item.getDelegate());
+      if (refusal.isPresent()) {
+        return refused(refusal.get());
+      }
+      run.setChildren(run.getChildren() + 1);
+    } else if (!group.getRunId().equals(run.getId())) {
+      return refused(Refusals.taken("group", id));
+    }
+    return GroupStore.isOpen(groups.get(fleet, id))
+        ? waitFor(fleet, run, "group ", id)
+        : RunResult.newBuilder().setChildId(id);
+  }
+
+  private RunResult.Builder waitFor(Fleet fleet, StoredRun.Builder run, String noun, String id) {
+    waits.add(fleet, run.getSubject(), noun + id, 0);
+    return RunResult.newBuilder().setChildId(id).setWaitsFor(noun + id);
+  }
+
+  private static RunResult.Builder refused(Refusal refusal) {
+    return RunResult.newBuilder().setRefusal(refusal);
+  }
+}

@@ -1,0 +1,160 @@
+package io.caxton.state.run;
+
+import io.caxton.state.budget.BudgetStore;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.v1.Agent;
+import io.caxton.v1.BeginEffect;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EndEffect;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunResult;
+import io.caxton.v1.StoredRun;
+import java.util.List;
+import java.util.Optional;
+
+/** Intents and results of calls. A try begins only for who knows of all tries before it. */
+final class EffectStore {
+  private final Replica replica;
+  private final BudgetStore budgets;
+  final IndexedRows<RecordedEffect> rows;
+
+  EffectStore(Replica replica, BudgetStore budgets) {
+    this.replica = replica;
+    this.budgets = budgets;
+    rows =
+        new IndexedRows<>(
+            replica,
+            FleetTable.EFFECTS,
+            row -> id(row.getRunId(), row.getIndex()),
+            row -> row.getRunId() + ' ' + row.getKey());
+  }
+
+  static String id(String runId, int index) {
+    return runId + ' ' + index;
+  }
+
+  List<RecordedEffect> of(Fleet fleet, String runId) {
+    return rows.below(fleet, runId + ' ').toList();
+  }
+
+  private RecordedEffect find(Fleet fleet, String runId, String key) {
+    return rows.named(fleet, runId + ' ' + key);
+  }
+
+  RunResult.Builder begin(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
+    BeginEffect begin = item.getBegin();
+    RecordedEffect known = find(fleet, run.getId(), item.getKey());
+    if (known == null && RunStore.isFull(run)) {
+      return RunStore.full();
+    }
+    RecordedEffect effect =
+        known != null
+            ? known
+            : RecordedEffect.newBuilder()
+                .setRunId(run.getId())
+                .setKey(item.getKey())
+                .setIndex(run.getEffects())
+                .build();
+    if (isBegun(effect) && effect.getToken() == item.getToken()) {
+      return effect.getTries() == begin.getNumber()
+          ? RunResult.newBuilder().setBegun(true)
+          : asItIs(effect);
+    }
+    effect = abandon(fleet, effect);
+    if (!mayBegin(effect, begin)) {
+      return asItIs(effect);
+    }
+    Optional<String> lacking = budgets.reserve(fleet, run.getSubject(), begin.getChargesList());
+    if (lacking.isPresent()) {
+      return RunResult.newBuilder().setWaitsFor(lacking.get());
+    }
+    run.setEffects(Math.max(run.getEffects(), effect.getIndex() + 1));
+    rows.put(
+        fleet,
+        effect.toBuilder()
+            .setState(EffectState.EFFECT_STATE_BEGUN)
+            .setTries(begin.getNumber())
+            .setSettled(begin.getSettled().isEmpty() ? effect.getSettled() : begin.getSettled())
+            .setAgentId(agent.getId())
+            .setEpoch(agent.getEpoch())
+            .setFence(item.getFence())
+            .setToken(item.getToken())
+            .setBegunPosition(replica.progress().position())
+            .clearEndedPosition()
+            .addAllReserved(begin.getChargesList())
+            .build());
+    return RunResult.newBuilder().setBegun(true);
+  }
+
+  private static boolean mayBegin(RecordedEffect effect, BeginEffect begin) {
+    return effect.getState() != EffectState.EFFECT_STATE_DONE
+        && begin.getNumber() == effect.getTries() + 1;
+  }
+
+  RunResult.Builder end(Fleet fleet, StoredRun.Builder run, RunItem item) {
+    EndEffect end = item.getEnd();
+    RecordedEffect effect = find(fleet, run.getId(), item.getKey());
+    if (effect == null) {
+      return RunResult.newBuilder()
+          .setRefusal(Refusals.notFound("effect", fleet.name(), item.getKey()));
+    }
+    if (effect.getTries() != end.getNumber()
+        || !(isBegun(effect) || effect.getState() == EffectState.EFFECT_STATE_UNKNOWN)) {
+      return asItIs(effect);
+    }
+    if (end.getState() == EffectState.EFFECT_STATE_UNKNOWN) {
+      return asItIs(abandon(fleet, effect));
+    }
+    budgets.settle(fleet, effect.getReservedList(), end.getSpentList(), true);
+    run.setBytes(run.getBytes() + end.getSerializedSize());
+    return asItIs(
+        rows.put(
+            fleet,
+            effect.toBuilder()
+                .clearReserved()
+                .setState(end.getState())
+                .setResult(end.getResult())
+                .setFailure(end.getFailure())
+                .setFailures(effect.getFailures() + (end.getFailure().isEmpty() ? 0 : 1))
+                .setSettled(end.getSettled().isEmpty() ? effect.getSettled() : end.getSettled())
+                .setEndedPosition(replica.progress().position())
+                .build()));
+  }
+
+  /** If it is an intent, nobody will tell its result: all that it reserved counts as spent. */
+  RecordedEffect abandon(Fleet fleet, RecordedEffect effect) {
+    if (!isBegun(effect)) {
+      return effect;
+    }
+    budgets.settle(fleet, effect.getReservedList(), List.of(), true);
+    return rows.put(fleet, unknown(effect).clearReserved().build());
+  }
+
+  static RecordedEffect.Builder unknown(RecordedEffect begun) {
+    return begun.toBuilder()
+        .setState(EffectState.EFFECT_STATE_UNKNOWN)
+        .setUnknowns(begun.getUnknowns() + 1)
+        .clearSettled();
+  }
+
+  static boolean isBegun(RecordedEffect effect) {
+    return effect.getState() == EffectState.EFFECT_STATE_BEGUN;
+  }
+
+  /** What a handler decides by: replies are stored. */
+  private static RunResult.Builder asItIs(RecordedEffect effect) {
+    return RunResult.newBuilder()
+        .setEffect(
+            RecordedEffect.newBuilder()
+                .setState(effect.getState())
+                .setTries(effect.getTries())
+                .setFailures(effect.getFailures())
+                .setFailure(effect.getFailure())
+                .setSettled(effect.getSettled()));
+  }
+}

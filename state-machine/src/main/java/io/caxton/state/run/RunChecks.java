@@ -1,0 +1,92 @@
+package io.caxton.state.run;
+
+import io.caxton.state.check.Characters;
+import io.caxton.state.check.ChargeChecks;
+import io.caxton.state.check.Checks;
+import io.caxton.state.check.CommonChecks;
+import io.caxton.state.check.Path;
+import io.caxton.state.group.GroupRoom;
+import io.caxton.state.question.QuestionChecks;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.BeginEffect;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EndEffect;
+import io.caxton.v1.Part;
+import io.caxton.v1.RunItem;
+
+/** What handlers record. */
+final class RunChecks {
+  private static final int KEY_CHARACTERS_MAX = 128;
+  private static final int BODY_BYTES_MAX = 256 << 10;
+  private static final int FAILURE_BYTES_MAX = 1 << 10;
+  private static final int SETTLED_BYTES_MAX = 256;
+
+  private RunChecks() {}
+
+  static void check(Checks checks, AdvanceRunsRequest request) {
+    CommonChecks.agentCall(checks, request.getCall(), request.getFleet(), request.getAgentId());
+    checks.items(Path.ROOT, "items", request.getItemsCount());
+    for (int i = 0; i < request.getItemsCount() && !checks.failed(); i++) {
+      subject(checks, Path.ROOT.in("items", i), request.getItems(i));
+      action(checks, Path.ROOT.in("items", i), request.getItems(i));
+    }
+  }
+
+  private static void subject(Checks checks, Path path, RunItem item) {
+    boolean ofTasksOnly = item.hasPart() || item.hasSpending();
+    if (!item.hasMessage()) {
+      CommonChecks.taskId(checks, path, item.getTaskId());
+    } else if (ofTasksOnly || !item.getTaskId().isEmpty()) {
+      checks.fail(path, "message", "given", "it must not be with a task, a part or a spending");
+    } else {
+      CommonChecks.conversationId(
+          checks, path.in("message"), item.getMessage().getConversationId());
+    }
+    if (!ofTasksOnly) {
+      checks.name(path, "key", item.getKey(), Characters.ID, KEY_CHARACTERS_MAX);
+    }
+    if (item.hasBegin() && item.getToken() == 0) {
+      checks.fail(path, "token", "0", "it must be a random number");
+    }
+  }
+
+  private static void action(Checks checks, Path path, RunItem item) {
+    switch (item.getActionCase()) {
+      case BEGIN -> begin(checks, path.in("begin"), item.getBegin());
+      case END -> end(checks, path.in("end"), item.getEnd());
+      case ASK -> QuestionChecks.question(checks, path.in("ask"), item.getAsk());
+      case DELEGATE -> GroupRoom.checkGroup(checks, path.in("delegate"), item.getDelegate());
+      case PART -> part(checks, path.in("part"), item.getPart());
+      case SPENDING ->
+          ChargeChecks.charges(
+              checks, path.in("spending"), "spent", item.getSpending().getSpentList());
+      case ACTION_NOT_SET -> checks.fail(path, "action", "not given", "it must be");
+    }
+  }
+
+  private static void begin(Checks checks, Path path, BeginEffect begin) {
+    checks.range(path, "number", begin.getNumber(), 1, Integer.MAX_VALUE);
+    checks.textMax(path, "settled", begin.getSettled(), SETTLED_BYTES_MAX);
+    ChargeChecks.charges(checks, path, "charges", begin.getChargesList());
+  }
+
+  private static void end(Checks checks, Path path, EndEffect end) {
+    checks.range(
+        path,
+        "state",
+        end.getStateValue(),
+        EffectState.EFFECT_STATE_DONE_VALUE,
+        EffectState.EFFECT_STATE_UNKNOWN_VALUE);
+    checks.bytesMax(path, "result", end.getResult().size(), BODY_BYTES_MAX);
+    checks.textMax(path, "failure", end.getFailure(), FAILURE_BYTES_MAX);
+    checks.textMax(path, "settled", end.getSettled(), SETTLED_BYTES_MAX);
+    ChargeChecks.charges(checks, path, "spent", end.getSpentList());
+  }
+
+  private static void part(Checks checks, Path path, Part part) {
+    checks.range(path, "seq", part.getSeq(), 1, Long.MAX_VALUE);
+    checks.range(path, "offset_bytes", part.getOffsetBytes(), 0, Long.MAX_VALUE);
+    checks.bytesMax(path, "body", part.getBody().size(), BODY_BYTES_MAX);
+    checks.range(path, "percent", part.getPercent(), 0, 100);
+  }
+}

@@ -1,0 +1,47 @@
+package io.caxton.state.run;
+
+import static io.caxton.state.frame.CommandKind.finishing;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Room;
+import io.caxton.state.group.GroupStore;
+import io.caxton.state.question.QuestionStore;
+import io.caxton.state.queue.TaskStore;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.Command;
+import java.util.List;
+
+/** What the frame knows of runs. */
+public final class RunRoom implements Room {
+  public static final List<CommandKind<RunRoom, ?>> COMMANDS =
+      List.of(
+          finishing(Command::getAdvanceRuns, AdvanceRunsRequest::getCall)
+              .with(RunChecks::check, room -> room.advance::apply));
+
+  private final RunStore runs;
+  private final AdvanceRuns advance;
+
+  public RunRoom(
+      Replica replica,
+      TaskStore tasks,
+      Waits waits,
+      QuestionStore questions,
+      GroupStore groups,
+      RunStore runs) {
+    this.runs = runs;
+    advance = new AdvanceRuns(replica, tasks, waits, questions, groups, runs);
+  }
+
+  @Override
+  public void rebuild(Fleet fleet) {
+    runs.rebuild(fleet);
+  }
+
+  @Override
+  public boolean sweepFirst() {
+    return runs.rows.sweepFirst(runs::due);
+  }
+}

@@ -1,0 +1,217 @@
+package io.caxton.state.run;
+
+import io.caxton.state.budget.BudgetStore;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.group.GroupStore;
+import io.caxton.state.hash.Hash64;
+import io.caxton.state.order.TaskPhase;
+import io.caxton.state.question.QuestionStore;
+import io.caxton.state.queue.TaskFollower;
+import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Progress;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.InboxMessage;
+import io.caxton.v1.RunResult;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
+import java.util.HexFormat;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** How runs begin, end with their task or message, and are forgotten. */
+public final class RunStore implements TaskFollower {
+  private static final int ENTRIES_MAX = 10_000;
+  private static final long RETENTION_MILLIS = 3_600_000;
+  private static final long ENDED_BYTES_MAX = 32 << 20;
+  private static final long ROW_BYTES = 700;
+
+  /** Dead letters and messages may go without a word: so often a run looks for its subject. */
+  private static final long LOOK_MILLIS = 86_400_000;
+
+  private final Replica replica;
+  private final Waits waits;
+  private final QuestionStore questions;
+  private final GroupStore groups;
+  final IndexedRows<StoredRun> rows;
+  final EffectStore effects;
+  final RunParts parts;
+  private final NavigableMap<Long, IndexedRows.Found<StoredRun>> ended = new TreeMap<>();
+  private long endedBytes;
+
+  public RunStore(
+      Replica replica,
+      Waits waits,
+      BudgetStore budgets,
+      QuestionStore questions,
+      GroupStore groups) {
+    this.replica = replica;
+    this.waits = waits;
+    this.questions = questions;
+    this.groups = groups;
+    rows =
+        new IndexedRows<>(
+            replica,
+            FleetTable.RUNS,
+            StoredRun::getId,
+            StoredRun::getId,
+            StoredRun::getDueWallMillis,
+            StoredRun::getOrder);
+    effects = new EffectStore(replica, budgets);
+    parts = new RunParts(replica.bodies());
+  }
+
+  static boolean isFull(StoredRun.Builder run) {
+    return run.getEffects() + run.getChildren() >= ENTRIES_MAX;
+  }
+
+  static RunResult.Builder full() {
+    return RunResult.newBuilder()
+        .setRefusal(Refusals.limit("effects, questions and groups of a run", ENTRIES_MAX));
+  }
+
+  /**
+   * Gives its id, which outside systems see: that of a task is the same after a restore.
+   *
+   * @param birth tells the subject from others that had its name
+   */
+  String begin(Fleet fleet, String subject, long birth) {
+    String id = HexFormat.of().toHexDigits(Hash64.of(fleet.name() + ' ' + subject, birth));
+    while (rows.get(fleet, id) != null) {
+      id += "x";
+    }
+    Progress now = replica.progress();
+    rows.put(
+        fleet,
+        StoredRun.newBuilder()
+            .setId(id)
+            .setSubject(subject)
+            .setOrder(now.nextOrder())
+            .setDueWallMillis(now.wallMillis() + LOOK_MILLIS)
+            .build());
+    return id;
+  }
+
+  @Override
+  public void taskEnded(Fleet fleet, Task task) {
+    afterwards(
+        fleet,
+        task.getRunId(),
+        run -> {
+          parts.close(run, task);
+          if (TaskPhase.isDeadLetter(task)) {
+            abandonIntents(fleet, rows.put(fleet, run.build()).getId());
+          } else {
+            end(fleet, run);
+          }
+        });
+  }
+
+  public void acked(Fleet fleet, InboxMessage message) {
+    afterwards(fleet, message.getRunId(), run -> end(fleet, run));
+  }
+
+  /** Unless it has ended by then: the same sweep may have looked at it. */
+  private void afterwards(Fleet fleet, String runId, Consumer<StoredRun.Builder> change) {
+    if (!runId.isEmpty()) {
+      replica.afterwards(
+          () ->
+              Optional.ofNullable(rows.get(fleet, runId))
+                  .filter(run -> run.getEndedOrder() == 0)
+                  .map(StoredRun::toBuilder)
+                  .ifPresent(change));
+    }
+  }
+
+  /** What was done stays done; what failed has all its tries again. */
+  @Override
+  public void redriven(Fleet fleet, Task task) {
+    rows.put(fleet, rows.get(fleet, task.getRunId()).toBuilder().setSubject(task.getId()).build());
+    effects
+        .of(fleet, task.getRunId())
+        .forEach(effect -> effects.rows.put(fleet, effect.toBuilder().clearFailures().build()));
+  }
+
+  private void abandonIntents(Fleet fleet, String runId) {
+    effects.of(fleet, runId).forEach(effect -> effects.abandon(fleet, effect));
+  }
+
+  private void end(Fleet fleet, StoredRun.Builder run) {
+    Progress now = replica.progress();
+    if (Waits.isMessage(run.getSubject()) && !fleet.inbox().contains(run.getSubject())) {
+      waits.forget(fleet, run.getSubject());
+    }
+    abandonIntents(fleet, run.getId());
+    questions.withdraw(fleet, run.getId());
+    groups.withdraw(fleet, run.getId());
+    keep(
+        fleet,
+        rows.put(
+            fleet,
+            run.setEndedOrder(now.nextOrder())
+                .setDueWallMillis(now.wallMillis() + RETENTION_MILLIS)
+                .build()));
+    while (endedBytes > ENDED_BYTES_MAX) {
+      IndexedRows.Found<StoredRun> oldest = ended.firstEntry().getValue();
+      forget(oldest.fleet(), oldest.row());
+    }
+  }
+
+  private static long bytes(StoredRun run) {
+    return run.getBytes() + ROW_BYTES * (1 + run.getEffects());
+  }
+
+  private void keep(Fleet fleet, StoredRun run) {
+    ended.put(run.getEndedOrder(), new IndexedRows.Found<>(fleet, run));
+    endedBytes += bytes(run);
+  }
+
+  private void forget(Fleet fleet, StoredRun run) {
+    ended.remove(run.getEndedOrder());
+    endedBytes -= bytes(run);
+    effects.of(fleet, run.getId()).forEach(effect -> effects.rows.remove(fleet, effect));
+    replica.bodies().forget(run.getOrder());
+    rows.remove(fleet, run);
+  }
+
+  void due(Fleet fleet, StoredRun run) {
+    if (run.getEndedOrder() != 0) {
+      forget(fleet, run);
+    } else if (isNeeded(fleet, run)) {
+      rows.put(
+          fleet,
+          run.toBuilder().setDueWallMillis(replica.progress().wallMillis() + LOOK_MILLIS).build());
+    } else {
+      end(fleet, run.toBuilder());
+    }
+  }
+
+  private static boolean isNeeded(Fleet fleet, StoredRun run) {
+    if (Waits.isMessage(run.getSubject())) {
+      InboxMessage message = fleet.inbox().get(run.getSubject());
+      return message != null && message.getRunId().equals(run.getId());
+    }
+    Task task = fleet.tasks().get(run.getSubject());
+    return task != null
+        && task.getRunId().equals(run.getId())
+        && (!TaskPhase.isFinished(task) || TaskPhase.isDeadLetter(task));
+  }
+
+  void rebuild(Fleet fleet) {
+    waits.rebuild(fleet);
+    rows.rebuild(fleet);
+    effects.rows.rebuild(fleet);
+    for (StoredRun run : fleet.rows(FleetTable.RUNS).rows().values()) {
+      if (run.getEndedOrder() != 0) {
+        keep(fleet, run);
+      }
+      if (run.getParts() > 0) {
+        replica.bodies().restore(run.getOrder(), 1, run.getParts(), run.getPartsBytes());
+      }
+    }
+  }
+}

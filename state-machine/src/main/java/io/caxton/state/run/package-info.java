@@ -1,0 +1,2 @@
+/** What the handling of one task or message has done so far, through all its attempts. */
+package io.caxton.state.run;

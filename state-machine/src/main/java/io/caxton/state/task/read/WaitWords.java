@@ -1,0 +1,49 @@
+package io.caxton.state.task.read;
+
+import io.caxton.state.check.Checks;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.v1.Budget;
+import io.caxton.v1.Question;
+import io.caxton.v1.TaskGroup;
+
+/** How it stands with the question, group or budget that a task waits for. */
+final class WaitWords {
+  private WaitWords() {}
+
+  /** To follow its name in a sentence. */
+  static String of(FleetView fleet, String what) {
+    String[] words = what.split(" ", 2);
+    return switch (words[0]) {
+      case "question" -> question(fleet.rows(FleetTable.QUESTIONS).get(words[1]));
+      case "group" -> group(fleet.rows(FleetTable.GROUPS).get(words[1]));
+      default -> budget(fleet.rows(FleetTable.BUDGETS).get(words[1]));
+    };
+  }
+
+  private static String question(Question question) {
+    return (question.getDebtor().isEmpty() ? "" : " to " + question.getDebtor())
+        + ": "
+        + Checks.shown(question.getAsked().getText());
+  }
+
+  private static String group(TaskGroup group) {
+    return ": "
+        + (group.getCompleted() + group.getFailed())
+        + " of its "
+        + group.getSize()
+        + " tasks have ended";
+  }
+
+  private static String budget(Budget budget) {
+    return budget == null
+        ? ", which nobody has put yet"
+        : ": of "
+            + budget.getLimit()
+            + ", "
+            + budget.getSpent()
+            + " are spent and "
+            + budget.getReserved()
+            + " reserved";
+  }
+}

@@ -1,0 +1,2 @@
+/** Tasks and messages that no agent is given until something has happened. */
+package io.caxton.state.wait;

@@ -1,0 +1,93 @@
+package io.caxton.state.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.state.group.GroupStore;
+import io.caxton.state.order.TaskPhase;
+import io.caxton.state.question.QuestionStore;
+import io.caxton.state.testing.TestReplica;
+import io.caxton.state.testing.history.RandomHistory;
+import io.caxton.v1.Budget;
+import io.caxton.v1.Charge;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.StoredWait;
+import io.caxton.v1.Task;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What holds of budgets, waits and groups after every record of random histories. */
+class RunInvariantsTest {
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Integer.getInteger("caxton.rounds", 10));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void shouldHoldAfterEveryRecord(int seed) {
+    TestReplica replica = new TestReplica();
+    replica.tick = 0;
+    replica.raiseLevel();
+    RandomHistory history = new RandomHistory(seed);
+    boolean ran = false;
+    for (int i = 0; i < 3_000; i++) {
+      replica.machine.apply(
+          history.next(replica.machine.freeze()),
+          (index, result) -> {
+            if (result.reply().hasOpenSession()) {
+              history.opened(result.reply().getOpenSession().getSessionId());
+            }
+          });
+      FleetView fleet = replica.machine.freeze().fleet("");
+      List<Task> tasks =
+          fleet.rows(FleetTable.TASKS).values().stream()
+              .filter(task -> !TaskPhase.isFinished(task))
+              .toList();
+      reservationsAddUp(fleet, tasks);
+      tasks.forEach(task -> isLookedAfter(fleet, task));
+      ran |= !fleet.rows(FleetTable.RUNS).isEmpty();
+    }
+    assertThat(ran).isTrue();
+  }
+
+  private static void reservationsAddUp(FleetView fleet, List<Task> tasks) {
+    List<Charge> held =
+        Stream.concat(
+                tasks.stream().filter(TaskPhase::isGranted).map(Task::getChargesList),
+                fleet.rows(FleetTable.EFFECTS).values().stream()
+                    .map(RecordedEffect::getReservedList))
+            .flatMap(List::stream)
+            .toList();
+    for (Budget budget : fleet.rows(FleetTable.BUDGETS).values()) {
+      assertThat(budget.getReserved())
+          .isEqualTo(
+              held.stream()
+                  .filter(charge -> charge.getKey().equals(budget.getKey()))
+                  .mapToLong(Charge::getAmount)
+                  .sum());
+    }
+  }
+
+  private static void isLookedAfter(FleetView fleet, Task task) {
+    assertThat(
+            fleet
+                .rows(FleetTable.WAITS)
+                .getOrDefault(task.getId(), StoredWait.getDefaultInstance())
+                .getWhat())
+        .isEqualTo(task.getWaitsFor());
+    if (task.getWaitsFor().startsWith("question ")) {
+      assertThat(fleet.rows(FleetTable.QUESTIONS).get(task.getWaitsFor().split(" ")[1]))
+          .matches(QuestionStore::isOpen);
+    }
+    if (!task.getGroupId().isEmpty()) {
+      assertThat(fleet.rows(FleetTable.GROUPS).get(task.getGroupId())).matches(GroupStore::isOpen);
+    }
+    if (!task.getRunId().isEmpty()) {
+      assertThat(fleet.rows(FleetTable.RUNS).get(task.getRunId()).getEndedOrder()).isZero();
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.caxton.state.testing.history;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.Agent;
+import io.caxton.v1.AnswerQuestionRequest;
+import io.caxton.v1.AskQuestionRequest;
+import io.caxton.v1.BeginEffect;
+import io.caxton.v1.Call;
+import io.caxton.v1.Charge;
+import io.caxton.v1.Command;
+import io.caxton.v1.DeleteBudgetRequest;
+import io.caxton.v1.EndEffect;
+import io.caxton.v1.InboxMessage;
+import io.caxton.v1.MessageId;
+import io.caxton.v1.NewGroup;
+import io.caxton.v1.NewQuestion;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.Part;
+import io.caxton.v1.PutBudgetRequest;
+import io.caxton.v1.Question;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.Spending;
+import io.caxton.v1.SubmitGroupRequest;
+import io.caxton.v1.SubmitTasksRequest;
+import io.caxton.v1.Task;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** The part of a random history with effects, questions, groups and budgets. */
+final class RandomRuns {
+  private final Random random;
+  private final RandomHistory history;
+
+  RandomRuns(Random random, RandomHistory history) {
+    this.random = random;
+    this.history = history;
+  }
+
+  void fill(Command.Builder command) {
+    Call call = history.call();
+    switch (random.nextInt(16)) {
+      case 0, 1 ->
+          command.setPutBudget(
+              PutBudgetRequest.newBuilder()
+                  .setCall(call)
+                  .setLimit(charge(20))
+                  .setPeriodMillis(random.nextInt(2) * 5_000L));
+      case 2 ->
+          command.setDeleteBudget(
+              DeleteBudgetRequest.newBuilder()
+                  .setCall(call)
+                  .setKey(charge(1).getKey())
+                  .setUnit("u"));
+      case 3 ->
+          command.setAskQuestion(
+              AskQuestionRequest.newBuilder()
+                  .setCall(call)
+                  .setQuestionId(history.taskId())
+                  .setQuestion(question())
+                  .setAnswerTo(history.agentId()));
+      case 4, 5 ->
+          command.setAnswerQuestion(
+              AnswerQuestionRequest.newBuilder()
+                  .setCall(call)
+                  .setAnswer("yes")
+                  .setQuestionId(one(FleetTable.QUESTIONS).map(Question::getId).orElse("none")));
+      case 6 ->
+          command.setSubmitGroup(
+              SubmitGroupRequest.newBuilder()
+                  .setCall(call)
+                  .setGroupId(history.taskId())
+                  .setGroup(group())
+                  .setOutcomeTo(history.agentId()));
+      case 7 ->
+          command.setSubmitTasks(SubmitTasksRequest.newBuilder().setCall(call).addTasks(task()));
+      default -> command.setAdvanceRuns(advance().setCall(call));
+    }
+  }
+
+  private <V extends Message> Optional<V> one(FleetTable<V> table) {
+    Map<String, V> rows = new TreeMap<>(history.state().fleet("").rows(table));
+    return rows.values().stream().skip(random.nextInt(rows.size() + 1)).findFirst();
+  }
+
+  private Charge charge(int below) {
+    return Charge.newBuilder()
+        .setKey("b" + random.nextInt(2))
+        .setUnit("u")
+        .setAmount(random.nextInt(below))
+        .build();
+  }
+
+  private NewTask task() {
+    return NewTask.newBuilder()
+        .setQueue(history.queueName())
+        .setOutcomeTo(random.nextBoolean() ? "" : history.agentId())
+        .addCharges(charge(5))
+        .build();
+  }
+
+  private NewGroup group() {
+    return NewGroup.newBuilder()
+        .addTasks(task())
+        .addTasks(task())
+        .setNeeded(random.nextInt(2))
+        .build();
+  }
+
+  private NewQuestion question() {
+    return NewQuestion.newBuilder()
+        .setText("?")
+        .setWithinMillis(random.nextInt(3) * 9_000L)
+        .setRemindEveryMillis(random.nextInt(2) * 7_000L)
+        .setEscalateTo("lead")
+        .setEscalateAfterMillis(3_000)
+        .setNoticeQueue(history.queueName())
+        .build();
+  }
+
+  private AdvanceRunsRequest.Builder advance() {
+    Agent agent = history.agent();
+    AdvanceRunsRequest.Builder request =
+        AdvanceRunsRequest.newBuilder().setAgentId(agent.getId()).setEpoch(agent.getEpoch());
+    for (Task task : history.someOf(agent)) {
+      for (int i = 0; i < 3; i++) {
+        request.addItems(action(8).setTaskId(task.getId()).setFence(task.getFence()));
+      }
+    }
+    InboxMessage message =
+        one(FleetTable.INBOX).orElse(InboxMessage.newBuilder().setConversationId("none").build());
+    return request.addItems(
+        action(6)
+            .setMessage(
+                MessageId.newBuilder()
+                    .setConversationId(message.getConversationId())
+                    .setSeq(message.getSeq())));
+  }
+
+  private RunItem.Builder action(int kinds) {
+    RunItem.Builder item =
+        RunItem.newBuilder().setKey("k" + random.nextInt(2)).setToken(1L + random.nextInt(2));
+    int number = 1 + random.nextInt(2);
+    return switch (random.nextInt(kinds)) {
+      case 0, 1 -> item.setBegin(BeginEffect.newBuilder().setNumber(number).addCharges(charge(5)));
+      case 2, 3 ->
+          item.setEnd(
+              EndEffect.newBuilder()
+                  .setNumber(number)
+                  .setStateValue(2 + random.nextInt(3))
+                  .addSpent(charge(5)));
+      case 4 -> item.setAsk(question());
+      case 5 -> item.setDelegate(group());
+      case 6 ->
+          item.setPart(
+              Part.newBuilder()
+                  .setSeq(number)
+                  .setOffsetBytes(random.nextInt(2))
+                  .setBody(ByteString.copyFromUtf8("ab")));
+      default -> item.setSpending(Spending.newBuilder().addSpent(charge(5)));
+    };
+  }
+}
