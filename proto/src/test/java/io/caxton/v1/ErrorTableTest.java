@@ -7,6 +7,7 @@ import com.google.rpc.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -41,17 +42,21 @@ class ErrorTableTest {
   }
 
   private static String table() {
-    return "| reason | gRPC code | definite | what to do |\n|---|---|---|---|\n"
-        + reasons().stream().map(ErrorTableTest::row).collect(Collectors.joining());
+    StringBuilder table = new StringBuilder("| gRPC code | definite | reasons |\n|---|---|---|\n");
+    reasons().stream()
+        .collect(
+            Collectors.groupingBy(
+                ErrorTableTest::row,
+                LinkedHashMap::new,
+                Collectors.mapping(
+                    reason -> "`" + reason.getName() + "`", Collectors.joining(", "))))
+        .forEach((row, names) -> table.append(row).append(names).append(" |\n"));
+    return table.toString();
   }
 
   private static String row(EnumValueDescriptor reason) {
     ErrorRule rule = reason.getOptions().getExtension(Errors.rule);
-    return "| `%s` | `%s` | %s | %s |\n"
-        .formatted(
-            reason.getName(),
-            Code.forNumber(rule.getGrpcCode()),
-            rule.getDefinite() ? "yes" : "**no**",
-            rule.getAdvice());
+    return "| `%s` | %s | "
+        .formatted(Code.forNumber(rule.getGrpcCode()), rule.getDefinite() ? "yes" : "**no**");
   }
 }

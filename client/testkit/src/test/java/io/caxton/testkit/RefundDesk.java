@@ -5,6 +5,8 @@ import dev.langchain4j.agent.tool.Tool;
 import dev.langchain4j.model.chat.ChatModel;
 import dev.langchain4j.model.openai.OpenAiChatModel;
 import dev.langchain4j.service.AiServices;
+import dev.langchain4j.service.tool.ToolArgumentsErrorHandler;
+import dev.langchain4j.service.tool.ToolExecutionErrorHandler;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.EffectPolicy;
@@ -86,6 +88,8 @@ final class RefundDesk {
         AiServices.builder(Clerk.class)
             .chatModel(new RecordedModel(run, "model", model, paid))
             .tools(RecordedTools.of(run, EffectPolicy.REPEAT, new Tools(run, bank)))
+            .toolArgumentsErrorHandler(ToolArgumentsErrorHandler.sendExceptionMessageToLlm())
+            .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm())
             .build();
     return ByteString.copyFromUtf8(clerk.answer(task.payload().toStringUtf8()));
   }

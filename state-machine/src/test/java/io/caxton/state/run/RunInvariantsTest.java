@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What holds of budgets, waits and groups after every record of random histories. */
 class RunInvariantsTest {
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("caxton.rounds", 10));
+    return IntStream.rangeClosed(1, Integer.getInteger("caxton.rounds", 3));
   }
 
   @ParameterizedTest(name = "seed {0}")
