@@ -68,5 +68,6 @@ final class Stores {
     runs = new RunStore(replica, waits, budgets, questions, groups);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
     mailRouting.onAcked(runs::acked);
+    mailRouting.onRedelivered(runs::redelivered);
   }
 }

@@ -2,6 +2,7 @@ package io.caxton.state.budget;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.TaskFollower;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
@@ -10,8 +11,10 @@ import io.caxton.v1.Budget;
 import io.caxton.v1.Charge;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
@@ -28,6 +31,8 @@ public final class BudgetStore implements TaskFollower {
   private final Replica replica;
   private final Waits waits;
   final IndexedRows<Budget> rows;
+  // The orders of those that this command has changed: each wakes once.
+  private final Set<Long> changed = new HashSet<>();
 
   public BudgetStore(Replica replica, Waits waits) {
     this.replica = replica;
@@ -71,7 +76,7 @@ public final class BudgetStore implements TaskFollower {
       Budget budget = rows.get(fleet, id(charge));
       if (budget == null || charge.getAmount() > free(budget)) {
         String what = "budget " + id(charge);
-        waits.add(fleet, subject, what, charge.getAmount());
+        waits.add(fleet, subject, what, charge.getAmount() + ofGrant(fleet, subject, id(charge)));
         return Optional.of(what);
       }
     }
@@ -120,6 +125,17 @@ public final class BudgetStore implements TaskFollower {
     }
   }
 
+  /** What a running task has reserved itself: it needs that again, too, when it is woken. */
+  private static long ofGrant(Fleet fleet, String subject, String id) {
+    Task task = Waits.isMessage(subject) ? null : fleet.tasks().get(subject);
+    return task == null || !TaskPhase.isGranted(task)
+        ? 0
+        : task.getChargesList().stream()
+            .filter(one -> id(one).equals(id))
+            .mapToLong(Charge::getAmount)
+            .sum();
+  }
+
   /** In the period of now. */
   Budget.Builder current(Budget.Builder budget) {
     long end = budget.getPeriodEndWallMillis();
@@ -136,11 +152,14 @@ public final class BudgetStore implements TaskFollower {
             ? 0
             : (replica.progress().wallMillis() / period + 1) * period);
     Budget stored = rows.put(fleet, budget.clearLookWallMillis().build());
-    replica.afterwards(() -> wake(fleet, rows.get(fleet, id(stored))));
+    if (changed.add(stored.getOrder())) {
+      replica.afterwards(() -> wake(fleet, rows.get(fleet, id(stored))));
+    }
     return stored;
   }
 
   private void wake(Fleet fleet, Budget budget) {
+    changed.remove(budget.getOrder());
     String what = "budget " + id(budget);
     long room = free(budget);
     Optional<StoredWait> next = waits.first(fleet, what);

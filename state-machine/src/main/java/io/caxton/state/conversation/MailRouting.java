@@ -23,6 +23,7 @@ public final class MailRouting implements RouteFollower {
   private final InboxStore inboxes;
   private final ObligationStore obligations;
   private BiConsumer<Fleet, InboxMessage> acked = (fleet, message) -> {};
+  private BiConsumer<Fleet, InboxMessage> redelivered = (fleet, message) -> {};
 
   public MailRouting(
       Replica replica,
@@ -158,6 +159,10 @@ public final class MailRouting implements RouteFollower {
     acked = follower;
   }
 
+  public void onRedelivered(BiConsumer<Fleet, InboxMessage> listener) {
+    redelivered = listener;
+  }
+
   /** Its time to live is over: never a silent drop. */
   public void expire(MessageEntry message) {
     ConversationEntry conversation = message.conversation();
@@ -187,6 +192,7 @@ public final class MailRouting implements RouteFollower {
   public void redeliver(MessageEntry dead) {
     ConversationEntry conversation = dead.conversation();
     deadMessages.drop(dead);
+    redelivered.accept(conversation.fleet(), dead.row());
     InboxMessage.Builder row =
         dead.row().toBuilder().clearDeadTick().clearFailures().clearFailure().clearExpiresTick();
     if (dead.row().getToCapability().isEmpty()) {

@@ -6,17 +6,18 @@ import java.util.TreeMap;
 
 /** The unfinished tasks of one ordering key of a queue, in the order of their submission. */
 final class KeyLane {
-  /** Unique in the fleet, and never changed. */
-  private record Place(long position, int index) implements Comparable<Place> {
+  /** Never changed. One command may submit for several sagas or groups: each counts from 0. */
+  private record Place(long position, int index, String id) implements Comparable<Place> {
     static Place of(Task task) {
-      return new Place(task.getSubmittedPosition(), task.getSubmittedIndex());
+      return new Place(task.getSubmittedPosition(), task.getSubmittedIndex(), task.getId());
     }
 
     @Override
     public int compareTo(Place other) {
-      return position == other.position
-          ? Integer.compare(index, other.index)
-          : Long.compare(position, other.position);
+      if (position != other.position) {
+        return Long.compare(position, other.position);
+      }
+      return index == other.index ? id.compareTo(other.id) : Integer.compare(index, other.index);
     }
   }
 

@@ -38,7 +38,7 @@ final class ReadyFifo {
     this.packed = packed;
   }
 
-  /** Its order must be above that of all before it. */
+  /** At the end, or, if it was amended, where it stood. */
   void add(Task task) {
     add(task.getOrder(), MESSAGE, task);
   }
@@ -52,13 +52,26 @@ final class ReadyFifo {
     if (size == orders.length) {
       resize(size * 2);
     }
-    if (size > 0 && orders[slot(size - 1)] >= order) {
-      throw new IllegalStateException("order does not rise at " + order);
-    }
-    int slot = slot(size++);
+    int slot = slot(size > 0 && orders[slot(size - 1)] >= order ? makeGap(order) : size);
+    size++;
     orders[slot] = order;
     places[slot] = place;
     messages[slot] = message;
+  }
+
+  /** Moves all of a higher order back by one; gives the index that is free then. */
+  private int makeGap(long order) {
+    if (find(order) >= 0) {
+      throw new IllegalStateException("order is there twice: " + order);
+    }
+    compact();
+    int index = size;
+    for (; index > 0 && orders[slot(index - 1)] > order; index--) {
+      orders[slot(index)] = orders[slot(index - 1)];
+      places[slot(index)] = places[slot(index - 1)];
+      messages[slot(index)] = messages[slot(index - 1)];
+    }
+    return index;
   }
 
   boolean isEmpty() {

@@ -4,8 +4,10 @@ import io.caxton.state.check.Characters;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
+import io.caxton.state.result.Refusals;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.AskQuestionRequest;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.FormField;
 import io.caxton.v1.FormType;
 import io.caxton.v1.NewQuestion;
@@ -168,5 +170,31 @@ public final class QuestionChecks {
     } else if (field.getType() == FormType.FORM_TYPE_BOOLEAN && !value.matches("true|false")) {
       checks.fail(path, field.getName(), Checks.shown(value), "it must be true or false");
     }
+  }
+
+  static Optional<Refusal> closed(Question question) {
+    if (QuestionStore.isOpen(question)) {
+      return Optional.empty();
+    }
+    String how =
+        switch (question.getState()) {
+          case QUESTION_STATE_ANSWERED ->
+              "was answered first by "
+                  + Checks.shown(question.getAnsweredBy())
+                  + ": "
+                  + Checks.shown(question.getAnswer());
+          case QUESTION_STATE_EXPIRED -> "was not answered in time";
+          default -> "was withdrawn: its work has ended";
+        };
+    return Optional.of(
+        Refusals.of(
+            ErrorReason.QUESTION_CLOSED,
+            "question \"" + question.getId() + "\" " + how,
+            "answered_by",
+            question.getAnsweredBy(),
+            "position",
+            Long.toString(question.getEndedPosition()),
+            "state",
+            question.getState().name()));
   }
 }

@@ -3,7 +3,6 @@ package io.caxton.state.question;
 import static io.caxton.state.frame.CommandKind.finishing;
 import static io.caxton.state.frame.CommandKind.newWork;
 
-import io.caxton.state.check.Checks;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
@@ -17,7 +16,6 @@ import io.caxton.v1.AnswerQuestionResponse;
 import io.caxton.v1.AskQuestionRequest;
 import io.caxton.v1.AskQuestionResponse;
 import io.caxton.v1.Command;
-import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Question;
 import io.caxton.v1.QuestionState;
 import io.caxton.v1.Refusal;
@@ -77,7 +75,8 @@ public final class QuestionRoom implements Room {
           Refusals.notFound(
               "question", Fleets.nameOf(request.getFleet()), request.getQuestionId()));
     }
-    Optional<Refusal> refusal = closed(question).or(() -> QuestionChecks.fit(question, request));
+    Optional<Refusal> refusal =
+        QuestionChecks.closed(question).or(() -> QuestionChecks.fit(question, request));
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
     }
@@ -93,32 +92,6 @@ public final class QuestionRoom implements Room {
     return Reply.newBuilder()
         .setAnswerQuestion(AnswerQuestionResponse.newBuilder().setApplied(replica.applied()))
         .build();
-  }
-
-  private static Optional<Refusal> closed(Question question) {
-    if (QuestionStore.isOpen(question)) {
-      return Optional.empty();
-    }
-    String how =
-        switch (question.getState()) {
-          case QUESTION_STATE_ANSWERED ->
-              "was answered first by "
-                  + Checks.shown(question.getAnsweredBy())
-                  + ": "
-                  + Checks.shown(question.getAnswer());
-          case QUESTION_STATE_EXPIRED -> "was not answered in time";
-          default -> "was withdrawn: its work has ended";
-        };
-    return Optional.of(
-        Refusals.of(
-            ErrorReason.QUESTION_CLOSED,
-            "question \"" + question.getId() + "\" " + how,
-            "answered_by",
-            question.getAnsweredBy(),
-            "position",
-            Long.toString(question.getEndedPosition()),
-            "state",
-            question.getState().name()));
   }
 
   @Override

@@ -16,7 +16,7 @@ public interface TaskFollower {
     return true;
   }
 
-  /** The grant of a task with charges is over; it is given as it ran. */
+  /** The grant of a task with charges or a run is over; it is given as it ran. */
   default void grantEnded(Fleet fleet, Task task) {}
 
   /** This task was submitted in place of a dead letter. */

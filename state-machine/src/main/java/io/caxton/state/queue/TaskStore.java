@@ -149,7 +149,7 @@ public final class TaskStore {
         forgetOldest(queue);
       }
     }
-    if (before.getChargesCount() > 0
+    if ((before.getChargesCount() > 0 || !before.getRunId().isEmpty())
         && TaskPhase.isGranted(before)
         && !TaskPhase.isGranted(after)) {
       followers.forEach(follower -> follower.grantEnded(queue.fleet(), before));

@@ -104,11 +104,17 @@ public final class RunStore implements TaskFollower {
         run -> {
           parts.close(run, task);
           if (TaskPhase.isDeadLetter(task)) {
-            abandonIntents(fleet, rows.put(fleet, run.build()).getId());
+            rows.put(fleet, run.build());
           } else {
             end(fleet, run);
           }
         });
+  }
+
+  /** Its intents give up their reservations: the task may sleep until they do. */
+  @Override
+  public void grantEnded(Fleet fleet, Task task) {
+    afterwards(fleet, task.getRunId(), run -> abandonIntents(fleet, run.getId()));
   }
 
   public void acked(Fleet fleet, InboxMessage message) {
@@ -131,8 +137,17 @@ public final class RunStore implements TaskFollower {
   @Override
   public void redriven(Fleet fleet, Task task) {
     rows.put(fleet, rows.get(fleet, task.getRunId()).toBuilder().setSubject(task.getId()).build());
+    forgive(fleet, task.getRunId());
+  }
+
+  /** The same for a message that was put aside. */
+  public void redelivered(Fleet fleet, InboxMessage message) {
+    afterwards(fleet, message.getRunId(), run -> forgive(fleet, run.getId()));
+  }
+
+  private void forgive(Fleet fleet, String runId) {
     effects
-        .of(fleet, task.getRunId())
+        .of(fleet, runId)
         .forEach(effect -> effects.rows.put(fleet, effect.toBuilder().clearFailures().build()));
   }
 

@@ -42,7 +42,7 @@ class MailModelTest {
   }
 
   private static MailModel run(long seed) {
-    RandomHistory history = new RandomHistory(seed);
+    RandomHistory history = new RandomHistory(seed).withoutRuns();
     StateMachine machine = new StateMachine(RandomHistory.LIMITS);
     MailModel model = new MailModel();
     for (int i = 0; i < RECORDS; i++) {

@@ -15,6 +15,7 @@ import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.RetryPolicy;
+import io.caxton.v1.Task;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -188,5 +189,18 @@ class OrderingKeyTest {
 
   private void keyed(String id, String key, int priority) {
     replica.submit(NewTask.newBuilder().setId(id).setOrderingKey(key).setPriority(priority));
+  }
+
+  @Test
+  void shouldKeepTwoTasksThatOneCommandSubmittedUnderOneIndex() {
+    KeyLane lane = new KeyLane();
+    Task one = Task.newBuilder().setId("a/0").setSubmittedPosition(7).build();
+    Task other = one.toBuilder().setId("b/0").build();
+    lane.add(one);
+    lane.add(other);
+
+    assertThat(lane.next()).isEqualTo(one);
+    lane.remove(one);
+    assertThat(lane.next()).isEqualTo(other);
   }
 }

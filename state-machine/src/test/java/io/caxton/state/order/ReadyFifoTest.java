@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ReadyFifoTest {
@@ -108,11 +109,11 @@ class ReadyFifoTest {
   }
 
   @Test
-  void shouldStopAtABrokenOrderAndAtATaskThatIsNotThere() {
+  void shouldStopAtATaskThatIsThereTwiceOrNotAtAll() {
     fifo.add(task(4));
     fifo.add(task(6));
     fifo.add(task(8));
-    for (long order : new long[] {8, 7}) {
+    for (long order : new long[] {8, 4}) {
       assertThatThrownBy(() -> fifo.add(task(order))).isInstanceOf(IllegalStateException.class);
     }
     fifo.remove(task(6));
@@ -120,5 +121,22 @@ class ReadyFifoTest {
       assertThatThrownBy(() -> fifo.remove(task(order))).isInstanceOf(IllegalStateException.class);
     }
     assertThat(fifo.tasks()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldPutAnAmendedTaskBackWhereItStood() {
+    List<Task> all = LongStream.rangeClosed(1, 16).mapToObj(ReadyFifoTest::task).toList();
+    all.forEach(fifo::add);
+
+    for (Task amended : all) {
+      fifo.remove(amended);
+      fifo.add(amended);
+    }
+
+    for (Task next : all) {
+      assertThat(fifo.first()).isSameAs(next);
+      fifo.remove(next);
+    }
+    assertThat(fifo.isEmpty()).isTrue();
   }
 }

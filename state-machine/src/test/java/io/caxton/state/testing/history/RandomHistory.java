@@ -57,6 +57,8 @@ public final class RandomHistory {
   private long wallMillis = 1_000_000;
   private State state;
 
+  private boolean runs = true;
+
   public RandomHistory(long seed) {
     random = new Random(seed);
     agents = new RandomAgents(random, this);
@@ -68,6 +70,12 @@ public final class RandomHistory {
     queues = new RandomQueues(random, this);
     sagas = new RandomSagas(random, this);
     upkeep = new RandomUpkeep(random, this);
+  }
+
+  /** For a model that knows neither outcomes in inboxes nor messages that sleep. */
+  public RandomHistory withoutRuns() {
+    runs = false;
+    return this;
   }
 
   /** The next record, made in view of the state. */
@@ -135,7 +143,9 @@ public final class RandomHistory {
   }
 
   private void fill(Command.Builder command) {
-    if (state.header().getFeatureLevel() >= FeatureLevel.INCIDENTS && random.nextInt(6) == 0) {
+    if (runs
+        && state.header().getFeatureLevel() >= FeatureLevel.INCIDENTS
+        && random.nextInt(6) == 0) {
       new RandomRuns(random, this).fill(command);
       return;
     }
