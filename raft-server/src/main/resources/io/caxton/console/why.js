@@ -3,7 +3,7 @@ import {h, link} from './dom.js';
 import {duration} from './format.js';
 
 /** Of all that can be said about a task that waits, what holds it up comes first. */
-const TELLING = ['HELD', 'QUEUE_PAUSED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
+const TELLING = ['HELD', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGRADED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
 
 /** So many different reasons are asked for. */
 const ASKED_MAX = 8;
@@ -80,6 +80,7 @@ export function why(fleet, info, task, known) {
   if (Number(task.finished_tick) > 0) {
     return Number(task.granted_tick) > 0 ? 'took ' + duration(Number(task.finished_tick) - Number(task.granted_tick)) : '';
   }
+  if (task.waits_for) return 'waits for ' + task.waits_for;
   if (Number(task.not_before_tick) > tick) {
     return (failed ? 'tried again in ' : 'begins in ') + duration(Number(task.not_before_tick) - tick) + (failed ? ': ' + failed : '');
   }

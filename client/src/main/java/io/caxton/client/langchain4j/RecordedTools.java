@@ -25,6 +25,12 @@ public final class RecordedTools {
    */
   public static Map<ToolSpecification, ToolExecutor> of(
       Run run, EffectPolicy policy, Object tools) {
+    return of(run, "tool", policy, tools);
+  }
+
+  /** The same under a key of its own, for a second service with these tools. */
+  public static Map<ToolSpecification, ToolExecutor> of(
+      Run run, String key, EffectPolicy policy, Object tools) {
     Map<ToolSpecification, ToolExecutor> all = new LinkedHashMap<>();
     for (Method method : tools.getClass().getDeclaredMethods()) {
       if (method.isAnnotationPresent(Tool.class)) {
@@ -40,7 +46,7 @@ public final class RecordedTools {
             ToolSpecifications.toolSpecificationFrom(method),
             (request, memoryId) ->
                 run.textEffect(
-                    "tool/" + request.name() + '/' + calls.incrementAndGet(),
+                    key + '/' + request.name() + '/' + calls.incrementAndGet(),
                     policy,
                     effect -> plain.execute(request, memoryId)));
       }

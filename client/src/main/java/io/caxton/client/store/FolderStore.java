@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /** A folder of this machine; it is made with the first file. */
@@ -22,7 +23,9 @@ record FolderStore(Path folder) implements ObjectStore {
       Files.createDirectories(folder);
       sync(parent);
     }
-    Path temporary = Files.createTempFile(folder, name, ".tmp");
+    // Not Files.createTempFile: only its owner could read that.
+    Path temporary =
+        folder.resolve(name + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE) + ".tmp");
     try {
       Files.write(temporary, content);
       sync(temporary);

@@ -28,6 +28,15 @@ public final class References {
   private static final int ABOVE_BYTES_MIN = 256;
   private static final Set<String> CONTENTS = Set.of("payload", "result", "body");
 
+  /** The cause of a failure where the store has other bytes than it was given. */
+  public static final class Altered extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private Altered() {
+      super("its object in the store was altered");
+    }
+  }
+
   private final Optional<ObjectStore> store;
   private final int aboveBytes;
 
@@ -59,10 +68,16 @@ public final class References {
       throw new IllegalArgumentException(
           "mediaType is '" + mediaType + "', at most 128 characters of ASCII");
     }
+    // An interrupt is kept for later: this may be the result of a handler that was told to stop.
+    boolean interrupted = Thread.interrupted();
     try {
       store().put(reference.sha256(), bytes.toByteArray());
     } catch (IOException e) {
       throw new UncheckedIOException(reference + " was not stored: " + e.getMessage(), e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
     return text;
   }
@@ -121,7 +136,7 @@ public final class References {
           store().get(reference.sha256() + ending).map(UnsafeByteOperations::unsafeWrap);
       if (found.isPresent()) {
         if (!sha256(found.get()).equals(reference.sha256())) {
-          throw new IOException("its object in the store was altered");
+          throw new Altered();
         }
         return found.get();
       }

@@ -8,7 +8,9 @@ import io.caxton.client.agent.Run;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.ChangeTasksRequest;
+import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
+import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
 import io.caxton.v1.ReadPartsRequest;
 import io.caxton.v1.RecordedEffect;
@@ -227,5 +229,95 @@ class EffectsTest extends RunTestBase {
 
     assertThat(text).hasToString("Hello from 2");
     assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void shouldKeepWhatATryRecordedForTheNextTry() {
+    agent(
+        "q",
+        task ->
+            task.recorded()
+                .effect(
+                    "tool",
+                    EffectPolicy.REPEAT.tries(2, Duration.ZERO),
+                    outer -> {
+                      ByteString paid =
+                          task.recorded().effect("pay", inner -> called(inner.idempotencyKey()));
+                      if (outer.number() == 1) {
+                        throw new IOException("busy");
+                      }
+                      return paid;
+                    }));
+
+    assertThat(result(submit(task("q", "")))).endsWith("/tool/pay");
+    assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void shouldRecordNothingOfAToolThatCatchesItsWait() {
+    agent(
+        "q",
+        task ->
+            task.recorded()
+                .effect(
+                    "tool",
+                    effect -> {
+                      try {
+                        return task.recorded()
+                            .ask("may", NewQuestion.newBuilder().setTo("ops").setText("?").build())
+                            .getAnswerBytes();
+                      } catch (RuntimeException any) {
+                        return bytes("error");
+                      }
+                    }));
+    String id = submit(task("q", ""));
+    client
+        .questions()
+        .answer(
+            AnswerQuestionRequest.newBuilder()
+                .setQuestionId(openQuestion().getId())
+                .setAnswer("yes")
+                .build())
+        .join();
+
+    assertThat(result(id)).isEqualTo("yes");
+  }
+
+  @Test
+  void shouldAskTheOtherSideAfterABrokenConnection() {
+    agent(
+        "q",
+        task ->
+            task.recorded()
+                .effect(
+                    "pay",
+                    EffectPolicy.askOtherSide(effect -> Optional.of(bytes("paid"))),
+                    effect -> {
+                      throw new IOException("Connection reset");
+                    }));
+
+    assertThat(result(submit(task("q", "")))).isEqualTo("paid");
+  }
+
+  @Test
+  void shouldSleepUntilThereIsRoomForTheTaskAndItsEffect() {
+    Charge sixty = Budgets.charge("acme", "cents", 60);
+    client.budgets().put(Budgets.charge("acme", "cents", 100), Duration.ZERO).join();
+    agent(
+        "q",
+        task ->
+            called("began")
+                .concat(
+                    task.recorded()
+                        .effect(
+                            "pay",
+                            EffectPolicy.REPEAT.charging(sixty),
+                            effect -> bytes(" and paid"))));
+    String id = submit(task("q", "").addCharges(sixty));
+    soon().until(() -> !calls.isEmpty() && budget().getReserved() == 0);
+    client.budgets().put(Budgets.charge("acme", "cents", 120), Duration.ZERO).join();
+
+    assertThat(result(id)).isEqualTo("began and paid");
+    assertThat(calls).hasSize(2);
   }
 }

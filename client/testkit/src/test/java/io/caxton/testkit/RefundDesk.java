@@ -39,7 +39,7 @@ final class RefundDesk {
               .setQueue("research")
               .setPayload(ByteString.copyFromUtf8(order))
               .build();
-      return run.delegate("research/" + order, task).toStringUtf8();
+      return run.delegate("task", task).toStringUtf8();
     }
 
     @Tool("Refunds an order, if a person agrees")
@@ -53,13 +53,11 @@ final class RefundDesk {
               .setWithinMillis(Duration.ofDays(3).toMillis())
               .setDefaultAnswer("no")
               .build();
-      if (!run.ask("approval/" + order, question).getAnswer().equals("yes")) {
+      if (!run.ask("approval", question).getAnswer().equals("yes")) {
         return "refused";
       }
       return run.textEffect(
-          "pay/" + order,
-          EffectPolicy.REPEAT,
-          effect -> bank.pay(effect.idempotencyKey(), order, cents));
+          "pay", EffectPolicy.REPEAT, effect -> bank.pay(effect.idempotencyKey(), order, cents));
     }
   }
 
@@ -80,6 +78,7 @@ final class RefundDesk {
 
   private static ByteString handle(TaskContext task, ChatModel model, Bank bank) {
     Run run = task.recorded();
+    // It waits for: caxton budget put desk tokens 1000000 --every 1d
     EffectPolicy paid =
         EffectPolicy.REPEAT
             .tries(5, Duration.ofSeconds(1))

@@ -23,7 +23,7 @@ final class RunCatalogue {
           bug(
               "second-answer",
               "an answer counts though there was one",
-              "question.QuestionRoom",
+              "question.QuestionChecks",
               "closed",
               1,
               NeverRefused.class),

@@ -37,6 +37,7 @@ public final class LowLane {
 
   private static final long HELD_BYTES_MAX = 16 << 20;
   private static final long RETRY_MILLIS = 500;
+  private static final long SEEN_NANOS_MAX = 200_000_000;
   private static final long RECENT_NANOS = 5_000_000_000L;
 
   private record Held(
@@ -45,11 +46,14 @@ public final class LowLane {
       Supplier<CompletableFuture<Result>> propose,
       CompletableFuture<Result> answer) {}
 
+  private record Seen(State state, long nanos) {}
+
   private final BooleanSupplier degraded;
   private final Supplier<State> state;
   private final Executor replies;
   private volatile long criticalNanos = System.nanoTime() - RECENT_NANOS;
 
+  private volatile Optional<Seen> seen = Optional.empty();
   // Guarded by this.
   private final Deque<Held> held = new ArrayDeque<>();
   private long heldBytes;
@@ -64,6 +68,9 @@ public final class LowLane {
   /** Whether a client's command has to take this lane. */
   public boolean isFor(Command command) {
     if (!degraded.getAsBoolean()) {
+      if (seen.isPresent()) {
+        seen = Optional.empty();
+      }
       return false;
     }
     Criticality criticality = criticality(command);
@@ -97,7 +104,7 @@ public final class LowLane {
   }
 
   private boolean isLow(SubmitTasksRequest request) {
-    Map<String, Queue> queues = state.get().queues(request.getFleet());
+    Map<String, Queue> queues = recent().queues(request.getFleet());
     for (NewTask task : request.getTasksList()) {
       Queue queue = queues.get(QueueDefaults.nameOf(task.getQueue()));
       if (queue == null || queue.getCriticality() != Criticality.CRITICALITY_LOW) {
@@ -110,11 +117,24 @@ public final class LowLane {
   /** Whether this agent is one of those that wait now. */
   public boolean holdsBack(String fleet, String agentId) {
     return degraded.getAsBoolean()
-        && state
-            .get()
-            .agent(fleet, agentId)
-            .filter(agent -> agent.getCriticality() == Criticality.CRITICALITY_LOW)
-            .isPresent();
+        && isLowAgent(recent(), fleet, agentId)
+        && isLowAgent(state.get(), fleet, agentId);
+  }
+
+  private static boolean isLowAgent(State view, String fleet, String agentId) {
+    return view.agent(fleet, agentId)
+        .filter(agent -> agent.getCriticality() == Criticality.CRITICALITY_LOW)
+        .isPresent();
+  }
+
+  /** The newest state would cost every critical call a freeze. */
+  private State recent() {
+    long now = System.nanoTime();
+    Seen last =
+        seen.filter(one -> now - one.nanos < SEEN_NANOS_MAX)
+            .orElseGet(() -> new Seen(state.get(), now));
+    seen = Optional.of(last);
+    return last.state;
   }
 
   /** Proposes it in its turn; OVERLOADED, which is definite, if that is long in coming. */

@@ -135,7 +135,7 @@ public final class Api implements AutoCloseable {
     WholeBodies whole = new WholeBodies(node.engine()::bodies, node.otherBodies());
     streams = new StreamLimit(bounds.streamsMax());
     health = new Health(node.consensus(), node.engine(), admission, streams);
-    claims = new WaitingClaims(writes, ready(node.engine().live()), node.replies());
+    claims = new WaitingClaims(writes, ready(node.engine().live(), writes), node.replies());
     inboxes =
         new WaitingReceives(
             writes,
@@ -228,7 +228,7 @@ public final class Api implements AutoCloseable {
     recent.look();
   }
 
-  private static WaitingClaims.Ready ready(LiveState state) {
+  private static WaitingClaims.Ready ready(LiveState state, Writes writes) {
     return new WaitingClaims.Ready() {
       @Override
       public boolean has(String fleet, String queue, String capability) {
@@ -243,6 +243,11 @@ public final class Api implements AutoCloseable {
       @Override
       public Set<String> freeCapabilities(String fleet, String agentId) {
         return state.freeCapabilities(fleet, agentId);
+      }
+
+      @Override
+      public boolean holdsBack(String fleet, String agentId) {
+        return writes.holdsBack(fleet, agentId);
       }
     };
   }

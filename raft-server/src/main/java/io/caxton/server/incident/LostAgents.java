@@ -68,7 +68,12 @@ final class LostAgents {
             lease);
     long patience = row.getObjectiveMillis();
     IncidentPhases.Builder phases = IncidentPhases.newBuilder().setDiscoveryMillis(lease);
-    reporter.record(row.setObjectiveMillis(lease + patience).setPhases(phases).setOpen(true));
+    reporter.record(
+        row.setObjectiveMillis(lease + patience)
+            .setPhases(phases)
+            .setOpen(true)
+            .setAgents(1)
+            .setTasks(first.of.tasks().size()));
     List<Effect.AgentLost> settled = new ArrayList<>();
     while (gathers(first, losses) || !losses.isEmpty()) {
       Loss next = losses.peek();
@@ -85,8 +90,11 @@ final class LostAgents {
     if (phases.getRedistributionMillis() > patience) {
       row.setRemark("nobody has taken some of the tasks");
     }
+    // Tasks wait while agents recover: that time counts once.
+    long recovery = settled.stream().mapToLong(this::recoveryMillis).max().orElse(0);
     phases
-        .setReconciliationMillis(settled.stream().mapToLong(this::recoveryMillis).max().orElse(0))
+        .setReconciliationMillis(recovery)
+        .setRedistributionMillis(Math.max(0, phases.getRedistributionMillis() - recovery))
         .setResumptionMillis(reporter.writeMillis());
     reporter.record(
         row.setOpen(false)

@@ -14,6 +14,10 @@ import io.caxton.v1.Question;
 import io.caxton.v1.QuestionState;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunResult;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** Takes one effect from where the cluster has it to its end. */
@@ -30,6 +35,7 @@ final class EffectTries {
   private static final int FAILURE_CHARACTERS_MAX = 340;
   private static final int RESULT_BYTES_MAX = 256 << 10;
   private static final long PAUSE_MILLIS_MAX = 60_000;
+  private static final int STORE_TRIES_MAX = 30;
   private static final String FAILED_BY = "failed, says ";
 
   private record OneTry(String idempotencyKey, int number, Map<List<String>, Charge> used)
@@ -47,6 +53,7 @@ final class EffectTries {
   private String runId = "";
   private Optional<ByteString> result = Optional.empty();
   private int timeouts;
+  private int storeFailures;
 
   EffectTries(LiveRun run, String key, EffectPolicy policy, EffectCall<ByteString> call) {
     this.run = run;
@@ -97,7 +104,7 @@ final class EffectTries {
           found.get());
     }
     if (timeouts >= policy.tries()) {
-      throw new IllegalStateException("effect '" + key + "' took too long: its outcome is unknown");
+      throw new IllegalStateException("effect '" + key + "' got no answer: its outcome is unknown");
     }
     return attempt(
         number + 1,
@@ -171,8 +178,7 @@ final class EffectTries {
     }
     List<Throwable> causes =
         Stream.<Throwable>iterate(thrown, Objects::nonNull, Throwable::getCause).limit(10).toList();
-    if (causes.stream()
-        .anyMatch(cause -> cause.getClass().getSimpleName().endsWith("TimeoutException"))) {
+    if (causes.stream().anyMatch(this::leavesDoubt)) {
       timeouts++;
       return end(end.setState(EffectState.EFFECT_STATE_UNKNOWN));
     }
@@ -181,8 +187,16 @@ final class EffectTries {
         end, causes.stream().anyMatch(Suspended.class::isInstance) ? "" : thrown.toString());
   }
 
+  /** Where a call must not simply be repeated, a broken connection may have carried it. */
+  private boolean leavesDoubt(Throwable cause) {
+    return cause.getClass().getSimpleName().endsWith("TimeoutException")
+        || ((policy.hold().isPresent() || policy.lookUp().isPresent())
+            && cause instanceof IOException
+            && !(cause instanceof ConnectException || cause instanceof UnknownHostException));
+  }
+
   private RecordedEffect done(EndEffect.Builder end, ByteString given) {
-    ByteString slim = run.references().slim(given);
+    ByteString slim = slim(given);
     if (slim.size() > RESULT_BYTES_MAX) {
       return failed(
           end,
@@ -196,6 +210,23 @@ final class EffectTries {
     RecordedEffect effect = end(end.setState(EffectState.EFFECT_STATE_DONE).setResult(slim));
     result = Optional.of(run.references().load(given));
     return effect;
+  }
+
+  /** It is paid for: a store that fails is waited for, unless the cluster can keep the result. */
+  private ByteString slim(ByteString given) {
+    while (true) {
+      try {
+        return run.references().slim(given);
+      } catch (UncheckedIOException notStored) {
+        if (given.size() <= RESULT_BYTES_MAX) {
+          return given;
+        }
+        if (++storeFailures == STORE_TRIES_MAX || run.isStopped()) {
+          throw notStored;
+        }
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+      }
+    }
   }
 
   private RecordedEffect failed(EndEffect.Builder end, String why) {

@@ -2,6 +2,7 @@ package io.caxton.client.agent.effect;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Run;
@@ -17,6 +18,7 @@ import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.Spending;
 import io.caxton.v1.TaskOutcome;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
@@ -35,7 +38,19 @@ import java.util.regex.Pattern;
 public final class LiveRun implements Run {
   private static final Pattern KEY = Pattern.compile("[A-Za-z0-9._:/-]{1,100}");
 
+  /** A try that is under way. What it records itself has keys below its own. */
+  private static final class Outer {
+    final String prefix;
+    final Set<String> keys = new HashSet<>();
+    boolean suspended;
+
+    Outer(String key) {
+      prefix = key + '/';
+    }
+  }
+
   private final RunLine line;
+  private final Map<Thread, Outer> outers = new ConcurrentHashMap<>();
   private final RunItem subject;
   private final BooleanSupplier stopped;
   private final Set<String> keys = ConcurrentHashMap.newKeySet();
@@ -67,6 +82,10 @@ public final class LiveRun implements Run {
       result = handler.call();
     } catch (Exception | Error thrown) {
       run.get().ifPresent(LiveRun::finish);
+      if (thrown instanceof CompletionException
+          && thrown.getCause() instanceof EffectFailed failed) {
+        throw failed;
+      }
       throw thrown;
     }
     run.get().ifPresent(LiveRun::finish);
@@ -89,7 +108,10 @@ public final class LiveRun implements Run {
 
   @Override
   public ByteString effect(String key, EffectPolicy policy, EffectCall<ByteString> call) {
-    take(key);
+    return perform(take(key), policy, call);
+  }
+
+  private ByteString perform(String key, EffectPolicy policy, EffectCall<ByteString> call) {
     int from = parts.length();
     ByteString result =
         results.containsKey(key)
@@ -102,7 +124,7 @@ public final class LiveRun implements Run {
                       if (policy.says()) {
                         parts.rewind(from);
                       }
-                      return call.call(effect);
+                      return below(key, () -> call.call(effect));
                     })
                 .run();
     if (policy.says()) {
@@ -111,16 +133,36 @@ public final class LiveRun implements Run {
     return result;
   }
 
+  private ByteString below(String key, Callable<ByteString> call) throws Exception {
+    Outer outer = new Outer(key);
+    Outer before = outers.put(Thread.currentThread(), outer);
+    try {
+      ByteString result = call.call();
+      // It has caught that it waits: what it gives is no result.
+      if (outer.suspended) {
+        requireAwake();
+      }
+      return result;
+    } finally {
+      outers.compute(Thread.currentThread(), (thread, mine) -> before);
+    }
+  }
+
+  private Optional<Outer> outer() {
+    return Optional.ofNullable(outers.get(Thread.currentThread()));
+  }
+
   @Override
   public CompletableFuture<ByteString> effectAsync(
       String key, EffectPolicy policy, EffectCall<ByteString> call) {
+    String whole = take(key);
     CompletableFuture<ByteString> result = new CompletableFuture<>();
     Thread thread =
         Thread.ofVirtual()
             .unstarted(
                 () -> {
                   try {
-                    result.complete(effect(key, policy, call));
+                    result.complete(perform(whole, policy, call));
                   } catch (RuntimeException | Error failure) {
                     result.completeExceptionally(failure);
                   } finally {
@@ -134,8 +176,7 @@ public final class LiveRun implements Run {
 
   @Override
   public Question ask(String key, NewQuestion question) {
-    take(key);
-    return answered(key, question);
+    return answered(take(key), question);
   }
 
   Question answered(String key, NewQuestion question) {
@@ -144,11 +185,11 @@ public final class LiveRun implements Run {
 
   @Override
   public List<TaskOutcome> delegate(String key, NewGroup group) {
-    take(key);
+    String whole = take(key);
     NewGroup traced =
         group.toBuilder().clearTasks().addAllTasks(Traced.tasks(group.getTasksList())).build();
     return line
-        .outcomes(begin(item(key).setDelegate(references().slim(traced))).getChildId())
+        .outcomes(begin(item(whole).setDelegate(references().slim(traced))).getChildId())
         .stream()
         .map(
             outcome ->
@@ -158,7 +199,7 @@ public final class LiveRun implements Run {
 
   @Override
   public void say(String part) {
-    parts.add(ByteString.copyFromUtf8(part));
+    parts().add(ByteString.copyFromUtf8(part));
   }
 
   @Override
@@ -166,7 +207,7 @@ public final class LiveRun implements Run {
     if (percent < 0 || percent > 100) {
       throw new IllegalArgumentException("percent is " + percent + ", 0 to 100");
     }
-    parts.percent(percent);
+    parts().percent(percent);
   }
 
   @Override
@@ -174,15 +215,25 @@ public final class LiveRun implements Run {
     send(item("").setSpending(Spending.newBuilder().addAllSpent(List.of(used))));
   }
 
-  private void take(String key) {
+  /** Gives the key as it is recorded. */
+  private String take(String given) {
+    String key = outer().map(outer -> outer.prefix + given).orElse(given);
     requireAwake();
     if (!KEY.matcher(key).matches()) {
       throw new FinalFailure("key is '" + key + "', 1 to 100 characters of [A-Za-z0-9._:/-]");
     }
-    if (!keys.add(key)) {
+    if (!outer().map(outer -> outer.keys).orElse(keys).add(key)) {
       throw new FinalFailure(
           "key '" + key + "' is used twice in one run: in a loop, add the round");
     }
+    return key;
+  }
+
+  private PartWriter parts() {
+    if (subject.getTaskId().isEmpty()) {
+      throw new IllegalStateException("only the run of a task has parts, not that of a message");
+    }
+    return parts;
   }
 
   RunItem.Builder item(String key) {
@@ -217,6 +268,7 @@ public final class LiveRun implements Run {
 
   void requireAwake() {
     if (!waitsFor.isEmpty()) {
+      outer().ifPresent(outer -> outer.suspended = true);
       throw new Suspended(waitsFor);
     }
   }

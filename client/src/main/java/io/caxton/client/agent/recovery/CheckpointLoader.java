@@ -5,6 +5,7 @@ import io.caxton.client.CaxtonException;
 import io.caxton.client.Checkpoints;
 import io.caxton.client.agent.state.Sha256;
 import io.caxton.client.agent.state.StateStore;
+import io.caxton.client.store.References;
 import io.caxton.v1.Checkpoint;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.StateReference;
@@ -64,6 +65,8 @@ final class CheckpointLoader {
     ByteString bytes;
     try {
       bytes = where.load(reference.getUri());
+    } catch (References.Altered altered) {
+      throw new Damaged(reference.getUri() + ": " + altered.getMessage());
     } catch (IOException notReached) {
       throw new UncheckedIOException(
           "could not load the state at " + reference.getUri(), notReached);

@@ -5,6 +5,7 @@ import io.caxton.client.agent.state.StateStore;
 import io.caxton.client.store.References;
 import io.caxton.text.ReferenceText;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /** Keeps an agent's states where its client keeps all else that is large. */
 public record ReferencedStates(References references) implements StateStore {
@@ -18,6 +19,10 @@ public record ReferencedStates(References references) implements StateStore {
     if (!uri.startsWith(ReferenceText.PREFIX)) {
       throw new IOException("it is in a StateStore, which this agent was not given");
     }
-    return references.load(ByteString.copyFromUtf8(uri));
+    try {
+      return references.load(ByteString.copyFromUtf8(uri));
+    } catch (UncheckedIOException failed) {
+      throw failed.getCause();
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.caxton.client.agent.step;
 
 import io.caxton.client.AgentMessages;
 import io.caxton.client.CaxtonException;
+import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.life.AgentLife;
@@ -153,7 +154,7 @@ final class MessageWorker<S> implements Runnable {
       throw over;
     } catch (Suspended waits) {
       inbox.giveBack(message, Duration.ZERO, Inbox.Failed.NOT);
-    } catch (StepRefused again) {
+    } catch (StepRefused | EffectFailed again) {
       failed(message, again, 1);
     } catch (FinalFailure last) {
       if (refuse(message, last)) {

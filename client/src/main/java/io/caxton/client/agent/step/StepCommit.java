@@ -15,6 +15,7 @@ import io.caxton.v1.CommitRequest;
 import io.caxton.v1.CommitResponse;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NewEvent;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -202,6 +203,8 @@ final class StepCommit<S> {
     List<AgentEvent> more = new ArrayList<>();
     try {
       new EventReader(fleet, agent.id()).read(memory.seq() + 1, 0, more::addAll);
+    } catch (UncheckedIOException storeFailed) {
+      return Found.NOT_KNOWN;
     } catch (CaxtonException notRead) {
       if (agent.endsWith(notRead)) {
         throw new AgentOver();

@@ -62,7 +62,7 @@ public final class QuestionCommand {
               page -> join(client.questions().list(request.setPage(page).build())),
               ListQuestionsResponse::getQuestionsList,
               ListQuestionsResponse::getNextPageToken);
-      Table table = new Table("ID", "STATE", "TO", "ASKED", "CHOICES", "TEXT");
+      Table table = new Table("ID", "STATE", "TO", "ASKED", "CHOICES", "PERMITS", "TEXT");
       all.items()
           .forEach(
               one ->
@@ -72,6 +72,7 @@ public final class QuestionCommand {
                       one.getDebtor(),
                       Names.wall(one.getAskedWallMillis()),
                       String.join("|", one.getAsked().getChoicesList()),
+                      one.getAsked().getPermits(),
                       one.getAsked().getText()));
       print(
           () -> all.object("questions"),

@@ -46,6 +46,9 @@ public final class StoreCommand {
     @Option(names = "--yes", description = "Do it; without this nothing is changed.")
     private boolean yes;
 
+    @Option(names = "--adopt", description = "The store is this cluster's, whatever it looks like.")
+    private boolean adopt;
+
     @Override
     public int run(CaxtonClient client) throws IOException {
       try (ObjectStore store =
@@ -68,14 +71,23 @@ public final class StoreCommand {
             join(client.cluster().node(client.cluster().leaderAddress().orElseThrow()).get())
                 .getClusterKeyBytes()
                 .toByteArray();
-        if (!Arrays.equals(store.get(OWNER).orElse(owner), owner)) {
+        if (!adopt && !Arrays.equals(store.get(OWNER).orElse(owner), owner)) {
           throw new CommandFailure(
               ExitCode.USAGE,
               "this store is another cluster's",
-              "If this cluster was restored from that one, delete the object 'cluster' in it.");
+              "If this cluster was restored from that one, add --adopt.");
         }
         Pruning plan = Pruning.plan(store, referred, before);
-        if (yes && !plan.setAside().isEmpty()) {
+        if (!adopt
+            && !plan.setAside().isEmpty()
+            && plan.missing().size() == referred.size()
+            && store.get(OWNER).isEmpty()) {
+          throw new CommandFailure(
+              ExitCode.USAGE,
+              "this cluster refers to nothing in this store, and has never pruned it",
+              "If the store is this cluster's, add --adopt.");
+        }
+        if (yes && (adopt || plan.missing().size() < referred.size())) {
           store.put(OWNER, owner);
         }
         if (yes) {

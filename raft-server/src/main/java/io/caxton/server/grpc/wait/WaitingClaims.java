@@ -36,6 +36,11 @@ public final class WaitingClaims {
 
     /** Without that of which the agent runs as many tasks as it takes at once. */
     Set<String> freeCapabilities(String fleet, String agentId);
+
+    /** Whether the agent is of low criticality, and such wait now. */
+    default boolean holdsBack(String fleet, String agentId) {
+      return false;
+    }
   }
 
   private final Writes writes;
@@ -50,7 +55,7 @@ public final class WaitingClaims {
 
   private boolean hasReady(WaitingLines.Key place) {
     if (place.name().equals(HELD_BACK)) {
-      return !writes.holdsBack(place.fleet(), place.agentId());
+      return !ready.holdsBack(place.fleet(), place.agentId());
     }
     return !place.name().isEmpty()
         && ready.has(place.fleet(), place.name(), place.capability())
@@ -147,7 +152,7 @@ public final class WaitingClaims {
   public List<WaitingLines.Key> places(ClaimTasksRequest request) {
     String fleet = Fleets.nameOf(request.getFleet());
     String agentId = request.getAgentId();
-    if (writes.holdsBack(fleet, agentId)) {
+    if (ready.holdsBack(fleet, agentId)) {
       return List.of(new WaitingLines.Key(fleet, HELD_BACK, "", agentId));
     }
     Set<String> all = ready.capabilities(fleet, agentId);

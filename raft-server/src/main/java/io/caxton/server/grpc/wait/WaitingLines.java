@@ -218,13 +218,13 @@ public final class WaitingLines {
     replies.execute(() -> waiter.wake.accept(waiter));
   }
 
-  /** Any place may have got something. */
+  /** Any place may have got something: wakes all who find some. */
   public void lookEverywhere() {
-    List<Key> awaited;
+    List<Waiter> all;
     synchronized (this) {
-      awaited = List.copyOf(waiting.keySet());
+      all = waiting.values().stream().flatMap(Deque::stream).distinct().toList();
     }
-    wakeLeftOver(awaited);
+    all.stream().filter(waiter -> any(waiter.keys)).forEach(this::wake);
   }
 
   /** Nothing more comes here: everybody is woken. */

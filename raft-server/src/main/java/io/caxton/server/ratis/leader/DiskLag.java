@@ -9,6 +9,10 @@ final class DiskLag {
   private static final int LONG_BEHIND = 3;
   private static final int IN_TIME = -3;
 
+  /** One that is made leader again stays for five minutes: the others may be worse off. */
+  private static final int CALM_LOOKS = 3_000;
+
+  private int calmLooks;
   private long flushedBefore;
   private boolean behindBefore;
   private int score;
@@ -19,6 +23,10 @@ final class DiskLag {
    * @param behind whether enough others have more than this node has flushed
    */
   boolean look(long flushedIndex, boolean behind) {
+    if (calmLooks > 0) {
+      calmLooks--;
+      return false;
+    }
     boolean moved = flushedIndex != flushedBefore;
     if (behind) {
       score += behindBefore && !moved ? LONG_BEHIND : 1;
@@ -29,6 +37,7 @@ final class DiskLag {
     behindBefore = behind;
     boolean slow = score >= SCORE_MAX;
     if (slow) {
+      calmLooks = CALM_LOOKS;
       score = 0;
     }
     return slow;
