@@ -32,6 +32,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   private final BatchKind<I, Q, R, V> kind;
   private final int callsMax;
   private final int itemsMax;
+  private final int itemsWorthACall;
 
   /** How many items the last answer advised a call to have at most. */
   private volatile int itemsAdvised = Integer.MAX_VALUE;
@@ -58,6 +59,12 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   private final Set<Batch<I, Q, R, V>> batches = ConcurrentHashMap.newKeySet();
 
   public Batcher(Calls calls, BatchKind<I, Q, R, V> kind) {
+    this(calls, kind, ITEMS_WORTH_A_CALL);
+  }
+
+  /** For items that come in bursts, and whose caller waits for the last one anyway. */
+  public Batcher(Calls calls, BatchKind<I, Q, R, V> kind, int itemsWorthACall) {
+    this.itemsWorthACall = itemsWorthACall;
     this.calls = calls;
     this.kind = kind;
     boolean gather = calls.config().gather();
@@ -117,7 +124,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   private boolean mayCall() {
     int underWay = callsInFlight.get();
     int items = waiting.get();
-    return (underWay < callsMax && items >= Math.min(itemsMax, ITEMS_WORTH_A_CALL))
+    return (underWay < callsMax && items >= Math.min(itemsMax, itemsWorthACall))
         || (underWay == 0 && !lingers(items));
   }
 

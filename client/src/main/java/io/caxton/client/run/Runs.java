@@ -19,6 +19,8 @@ import java.util.function.Function;
 
 /** What the handlers of one fleet have recorded. */
 public final class Runs {
+  private static final int ITEMS_WORTH_A_CALL = 500;
+
   private final Calls calls;
   private final String fleet;
 
@@ -69,6 +71,6 @@ public final class Runs {
               item.complete(result);
               return Optional.empty();
             });
-    return new Batcher<>(calls, kind)::offer;
+    return new Batcher<>(calls, kind, ITEMS_WORTH_A_CALL)::offer;
   }
 }

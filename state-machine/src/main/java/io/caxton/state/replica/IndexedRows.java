@@ -7,13 +7,17 @@ import io.caxton.state.time.Timer;
 import io.caxton.state.time.TimerHeap;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** The rows of one table in all fleets: by id, sorted by a name, and due by the wall clock. */
 public final class IndexedRows<V extends Message> {
@@ -82,12 +86,12 @@ public final class IndexedRows<V extends Message> {
 
   /** Those whose names begin so, in their order; to be collected before any is changed. */
   public Stream<V> below(Fleet fleet, String prefix) {
-    NavigableMap<String, Entry> names = names(fleet);
-    return Stream.iterate(
-            names.ceilingEntry(prefix),
-            at -> at != null && at.getKey().startsWith(prefix),
-            at -> names.higherEntry(at.getKey()))
-        .map(at -> get(fleet, at.getValue().id));
+    // The view's own stream would count its entries first.
+    Iterator<Entry> entries =
+        names(fleet).subMap(prefix, prefix + Character.MAX_VALUE).values().iterator();
+    return StreamSupport.stream(
+            Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false)
+        .map(entry -> get(fleet, entry.id));
   }
 
   private NavigableMap<String, Entry> names(Fleet fleet) {

@@ -180,8 +180,8 @@ abstract class Drill extends ClientCommand {
 
   /** Looks again and again, also while the cluster does not answer. */
   final <T> T await(String complaint, Supplier<Optional<T>> look) {
-    String last = "";
-    while (System.nanoTime() - beganNanos < within.toNanos()) {
+    String last;
+    do {
       try {
         Optional<T> found = look.get();
         if (found.isPresent()) {
@@ -192,7 +192,7 @@ abstract class Drill extends ClientCommand {
         last = ": " + notNow.getMessage();
       }
       LockSupport.parkNanos(PAUSE_NANOS);
-    }
+    } while (System.nanoTime() - beganNanos < within.toNanos());
     throw new CommandFailure(
         ExitCode.FAILED,
         "given up after " + Text.millis((double) within.toMillis()) + ": " + complaint + last,

@@ -16,6 +16,8 @@ import io.caxton.v1.IncidentKind;
 import io.caxton.v1.NoteDrillRequest;
 import io.caxton.v1.ReadOptions;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -56,6 +58,17 @@ final class RestoreDrill extends Drill {
             ExitCode.USAGE,
             "backup " + id + " is of another cluster, " + backup.getClusterKey(),
             "Name the place of this cluster's backups.");
+      }
+      Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+      if (Files.getFileStore(temporary).getUsableSpace() < 2 * Backups.bytes(backup)) {
+        throw new CommandFailure(
+            ExitCode.UNAVAILABLE,
+            "no drill: "
+                + temporary
+                + " has less than "
+                + Text.bytes(2 * Backups.bytes(backup))
+                + " free",
+            "Run it on a machine that has.");
       }
       return "Restores backup %s (%s) into a temporary server on this machine, and removes that."
           .formatted(id, Text.bytes(Backups.bytes(backup)));
