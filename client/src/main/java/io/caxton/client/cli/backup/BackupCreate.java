@@ -36,8 +36,6 @@ import picocli.CommandLine.Option;
         "Copies all fleets of a running cluster as they are at one position, with all that was"
             + " acknowledged before. Only what is new is copied.")
 final class BackupCreate extends ClientCommand {
-  private static final long PROGRESS_NANOS = 10_000_000_000L;
-
   @Mixin private BackupPlace place;
 
   @Option(
@@ -56,9 +54,6 @@ final class BackupCreate extends ClientCommand {
 
   @Option(names = "--full", description = "Also copy what the backup before has.")
   private boolean full;
-
-  private long copiedBytes;
-  private long toldNanos;
 
   @Override
   public int run(CaxtonClient client) throws IOException, InterruptedException {
@@ -86,8 +81,6 @@ final class BackupCreate extends ClientCommand {
 
   private void create(CaxtonClient client, Backups backups) throws IOException {
     long began = System.nanoTime();
-    copiedBytes = 0;
-    toldNanos = began;
     ListQueuesRequest anyRead =
         ListQueuesRequest.newBuilder().setPage(Page.newBuilder().setSize(1)).build();
     long acknowledged = join(client.queues().list(anyRead)).getInfo().getPosition();
@@ -115,15 +108,6 @@ final class BackupCreate extends ClientCommand {
     }
   }
 
-  private ExportSnapshotResponse counted(ExportSnapshotResponse part) {
-    copiedBytes += part.getSerializedSize();
-    if (System.nanoTime() - toldNanos > PROGRESS_NANOS) {
-      toldNanos = System.nanoTime();
-      err().println(Text.bytes(copiedBytes) + " copied");
-    }
-    return part;
-  }
-
   /** The best first: that of the last backup has the same runs, and a leader has most to do. */
   private static List<ClusterNode> nodes(CaxtonClient client, String lastNodeId) {
     Comparator<GetNodeResponse> best =
@@ -147,7 +131,7 @@ final class BackupCreate extends ClientCommand {
               .addAllKnownFiles(writer.knownFiles())
               .build();
       try (Stream<ExportSnapshotResponse> parts = nodes.get(i).exportSnapshot(request)) {
-        return writer.write(parts.map(this::counted).iterator());
+        return writer.write(parts.iterator());
       } catch (CaxtonException failure) {
         if (i == nodes.size() - 1 || failure.reason() == ErrorReason.PERMISSION_DENIED) {
           throw failure;
