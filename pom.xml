@@ -86,7 +86,7 @@
     <!-- What every JVM of ours is started with. The Unsafe option exists from JDK 23 on; the first
          flag lets a JDK 21 or 22 pass over it. bin/caxton chooses by version instead. -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <test.jvm.flags>-Xmx1g</test.jvm.flags>
+    <test.jvm.flags>-Xmx1g -Xms256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseParallelGC -XX:+UseTransparentHugePages</test.jvm.flags>
   </properties>
 
   <!-- Whoever builds without tests wants to use Caxton, not to change it. -->
@@ -490,6 +490,10 @@
             <fork>true</fork>
             <showWarnings>true</showWarnings>
             <compilerArgs>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
               <arg>-parameters</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>

@@ -176,13 +176,7 @@ class BackupTest {
     Process process =
         Shell.start(
             Stream.concat(
-                    Stream.of(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.caxton.client.cli.Main"),
-                    Stream.of(command))
+                    QuickJava.command("io.caxton.client.cli.Main").stream(), Stream.of(command))
                 .toList());
     Awaitility.await()
         .pollInterval(Duration.ofMillis(2))

@@ -1,5 +1,6 @@
 package io.caxton.jepsen;
 
+import io.caxton.jepsen.node.ServerCommand;
 import io.caxton.jepsen.node.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
             + context.getRequiredTestMethod().getName();
     folder = TestFolder.fresh(name);
     Awaitility.setDefaultTimeout(PATIENCE);
+    ServerCommand.quickStart().forEach(System::setProperty);
     long seed = Long.getLong("caxton.seed", ThreadLocalRandom.current().nextInt(1_000_000));
     random = new Random(seed);
     System.out.printf(

@@ -4,15 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.caxton.jepsen.demo.DemoCommand;
 import io.caxton.jepsen.node.ServerCommand;
-import io.caxton.jepsen.node.StartCache;
-import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -157,34 +152,16 @@ class DemoTest {
         .getAsJsonObject();
   }
 
-  private static Path demos() {
-    try {
-      return Path.of(DemoCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new AssertionError(e);
-    }
-  }
-
   private Process demo(Path temporary, String... options) throws IOException {
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                System.getProperty("java.home") + "/bin/java",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                // What starts are remembered for comes first; the demos lie behind it.
-                StartCache.classPath() + File.pathSeparator + demos(),
-                "io.caxton.client.cli.Main",
-                "demo"));
+        QuickJava.command("-Djava.io.tmpdir=" + temporary, "io.caxton.client.cli.Main", "demo");
     command.addAll(Arrays.asList(options));
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectOutput(clusters.folder().resolve("demo.json").toFile())
             .redirectError(clusters.folder().resolve("demo.log").toFile());
     builder.environment().put("LC_ALL", "C.UTF-8");
-    List<String> serverFlags = new ArrayList<>(ServerCommand.FLAGS);
-    serverFlags.addAll(StartCache.SERVER.flags(ServerCommand.FLAGS));
-    builder.environment().put("CAXTON_SERVER_FLAGS", String.join("\n", serverFlags));
+    builder.environment().putAll(ServerCommand.quickStart());
     return builder.start();
   }
 }

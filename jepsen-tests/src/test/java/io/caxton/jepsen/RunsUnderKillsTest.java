@@ -69,14 +69,10 @@ class RunsUnderKillsTest {
   private void startHost() throws IOException {
     host =
         new ProcessBuilder(
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                RunsHost.class.getName(),
-                String.join(",", cluster.clientAddresses()),
-                "http://127.0.0.1:" + counter.getAddress().getPort() + "/")
+                QuickJava.command(
+                    RunsHost.class.getName(),
+                    String.join(",", cluster.clientAddresses()),
+                    "http://127.0.0.1:" + counter.getAddress().getPort() + "/"))
             .redirectErrorStream(true)
             .redirectOutput(
                 ProcessBuilder.Redirect.appendTo(clusters.folder().resolve("host.log").toFile()))

@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * The command line of a further JVM with our classes: java, flags and class path as bin/caxton
@@ -32,18 +32,20 @@ public final class JavaProgram {
 
   private static List<String> command(
       String flagsVariable, String flags, String main, List<String> arguments) {
-    Map<String, String> environment = System.getenv();
+
     List<String> command = new ArrayList<>(ownSession());
-    command.add(
-        environment.getOrDefault("CAXTON_JAVA", System.getProperty("java.home") + "/bin/java"));
-    String given = environment.get(flagsVariable);
-    command.addAll(given == null ? List.of(flags.split(" ")) : given.lines().toList());
+    command.add(given("CAXTON_JAVA").orElse(System.getProperty("java.home") + "/bin/java"));
+    command.addAll(given(flagsVariable).orElse(flags.replace(' ', '\n')).lines().toList());
     command.add("-cp");
-    command.add(
-        environment.getOrDefault("CAXTON_CLASS_PATH", System.getProperty("java.class.path")));
+    command.add(given("CAXTON_CLASS_PATH").orElse(System.getProperty("java.class.path")));
     command.add(main);
     command.addAll(arguments);
     return command;
+  }
+
+  /** A system property goes before the variable of its name. */
+  private static Optional<String> given(String variable) {
+    return Optional.ofNullable(System.getProperty(variable, System.getenv(variable)));
   }
 
   /**

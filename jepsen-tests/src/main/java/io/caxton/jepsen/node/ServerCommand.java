@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The command line of a server: this JVM's own java, and its class path or another build's. */
 public final class ServerCommand {
@@ -18,6 +19,7 @@ public final class ServerCommand {
           "-Xmx320m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          "-XX:+UseTransparentHugePages",
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+ExitOnOutOfMemoryError",
           "--enable-native-access=ALL-UNNAMED",
@@ -25,6 +27,29 @@ public final class ServerCommand {
           "-Dcaxton.log=INFO");
 
   private ServerCommand() {}
+
+  /**
+   * Flags and class path with which any program of ours starts soon, under the names that {@code
+   * JavaProgram} reads.
+   */
+  public static Map<String, String> quickStart() {
+    List<String> flags = new ArrayList<>(FLAGS);
+    flags.addAll(StartCache.SERVER.flags(FLAGS));
+    String server = String.join("\n", flags);
+    // What starts are remembered for comes first.
+    String classPath =
+        Stream.of(StartCache.classPath(), classPath())
+            .flatMap(path -> Arrays.stream(path.split(File.pathSeparator)))
+            .distinct()
+            .collect(Collectors.joining(File.pathSeparator));
+    return Map.of(
+        "CAXTON_SERVER_FLAGS",
+        server,
+        "CAXTON_AGENT_FLAGS",
+        server.replace("\n-Dcaxton.log=INFO", ""),
+        "CAXTON_CLASS_PATH",
+        classPath);
+  }
 
   static List<String> of(
       List<String> prefix,
