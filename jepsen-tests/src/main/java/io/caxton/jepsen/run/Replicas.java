@@ -40,7 +40,8 @@ final class Replicas {
   static Verdict check(TestBed bed) {
     Replicas replicas = new Replicas(bed);
     try {
-      GetDigestResponse live = ReplicaAgreement.check(replicas.nodes);
+      ReplicaAgreement.check(replicas.nodes);
+      GetDigestResponse live = replicas.restartAllButOne();
       Optional<String> wrong = replicas.restart(live);
       if (wrong.isEmpty()) {
         replicas.afterSnapshots();
@@ -56,6 +57,16 @@ final class Replicas {
     } catch (StatusRuntimeException silent) {
       return Check.unknown("a node gave no digest: " + silent.getMessage());
     }
+  }
+
+  /**
+   * A restart of all is itself written to the log, so only one who lives can tell that the state is
+   * the same.
+   */
+  private GetDigestResponse restartAllButOne() {
+    bed.nodes().stream().skip(1).forEach(TestNode::kill);
+    bed.cluster().restartDown();
+    return ReplicaAgreement.check(nodes);
   }
 
   /** What is wrong after all were killed and started. */

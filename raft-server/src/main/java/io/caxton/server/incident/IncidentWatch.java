@@ -15,6 +15,7 @@ public final class IncidentWatch implements AutoCloseable {
   private final Reporter.Node node;
   private volatile Optional<Term> led = Optional.empty();
   private Optional<Vacancy> vacancy = Optional.empty();
+  private Optional<Vacancy> start = Optional.empty();
   private String leader = "";
   private long term = -1;
   private long heardAt = Reporter.nowMillis() - ManagementFactory.getRuntimeMXBean().getUptime();
@@ -59,10 +60,25 @@ public final class IncidentWatch implements AutoCloseable {
     timeouts =
         node.consensus().gauges().getOrDefault("raft_election_timeouts", () -> 0).getAsLong();
     vacancy = Optional.empty();
-    if (open.isStart() || timeouts != before) {
-      led.map(Term::reporter)
-          .ifPresent(reporter -> reporter.follow(() -> open.report(reporter, now, appliedIndex)));
+    boolean waited = open.isStart() || timeouts != before;
+    Optional<Vacancy> recentStart = start.filter(first -> first.isRecent(now));
+    if (open.isStart()) {
+      open.filled(now);
+      start = Optional.of(open);
     }
+    led.map(Term::reporter)
+        .ifPresent(
+            reporter ->
+                reporter.follow(
+                    () -> {
+                      if (recentStart
+                          .filter(first -> first.isUntoldStartOfAll(reporter))
+                          .isPresent()) {
+                        recentStart.get().until(open).report(reporter, now, appliedIndex);
+                      } else if (waited) {
+                        open.report(reporter, now, appliedIndex);
+                      }
+                    }));
   }
 
   /** Every second. */

@@ -11,12 +11,14 @@ final class Vacancy {
   private static final long SETTLED_MILLIS = 700;
 
   private static final long LOOK_MILLIS = 20;
+  private static final long RECENT_MILLIS = 60_000;
 
   private final String lostLeader;
   private final long heardAt;
   private final long noticedAt;
   private final long appliedIndex;
   private OptionalLong electedAt = OptionalLong.empty();
+  private long filledAt;
 
   /**
    * @param lostLeader empty if this process has not had one
@@ -34,6 +36,46 @@ final class Vacancy {
 
   void elected(boolean yes, long now) {
     electedAt = yes ? OptionalLong.of(electedAt.orElse(now)) : OptionalLong.empty();
+  }
+
+  void filled(long now) {
+    filledAt = now;
+  }
+
+  boolean isRecent(long now) {
+    return now - filledAt < RECENT_MILLIS;
+  }
+
+  /**
+   * Whether all members of an older cluster started with this one, and their first leader was
+   * replaced before it could report that. Asks them.
+   */
+  boolean isUntoldStartOfAll(Reporter reporter) {
+    Reporter.Node node = reporter.node();
+    StateHeader header = node.state().get().header();
+    long ago = Reporter.nowMillis() - heardAt;
+    long slack = (filledAt - heardAt) / 2;
+    long since = node.wallClock().getAsLong() - ago - slack;
+    return header.getTick() > ago
+        && header.getIncidentLog().getIncidentsList().stream()
+            .noneMatch(row -> row.getSubject().isEmpty() && row.getBeganWallMillis() >= since)
+        && node.consensus().status().members().stream()
+            .allMatch(
+                member ->
+                    node.peers()
+                        .of(member)
+                        .filter(
+                            view ->
+                                Math.abs(Reporter.nowMillis() - view.getUptimeMillis() - heardAt)
+                                    <= slack)
+                        .isPresent());
+  }
+
+  /** This one and a later one as one. */
+  Vacancy until(Vacancy later) {
+    Vacancy both = new Vacancy(lostLeader, heardAt, noticedAt, appliedIndex);
+    both.electedAt = later.electedAt;
+    return both;
   }
 
   /** This node has led since {@code ledAt}, with the log applied up to {@code ledIndex}. */
