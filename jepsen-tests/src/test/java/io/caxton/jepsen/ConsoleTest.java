@@ -12,9 +12,11 @@ import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.cli.demo.Shop;
 import io.caxton.jepsen.node.TestNode;
+import io.caxton.v1.AskQuestionRequest;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.NewMessage;
+import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewSagaStep;
 import io.caxton.v1.OpenConversationRequest;
 import io.caxton.v1.Performative;
@@ -105,6 +107,21 @@ class ConsoleTest extends ConsoleTestBase {
 
     go("overview", "japanese", "1 task failed for good");
     killLeader();
+    CaxtonException.join(
+        client
+            .questions()
+            .ask(
+                AskQuestionRequest.newBuilder()
+                    .setQuestionId("refund")
+                    .setQuestion(
+                        NewQuestion.newBuilder()
+                            .setTo("finance")
+                            .setText(SCRIPT)
+                            .addChoices("yes")
+                            .addChoices("no"))
+                    .build()));
+    go("overview", "finance is asked: " + SCRIPT);
+    act("yes", "refund is answered");
     go("queues", "idle", "work");
     go("tasks", "waits", "No agent with capability", SCRIPT);
     go("task?id=dies", SCRIPT, "attempt 1 at worker ended");

@@ -1,4 +1,5 @@
 import {call, HERE, lately} from '../api.js';
+import {change} from '../ask.js';
 import {address, facts, h, link, table} from '../dom.js';
 import {area} from '../draw.js';
 import {ago, count, duration, plural, state} from '../format.js';
@@ -27,6 +28,7 @@ async function load({fleet}) {
     past: [...look('waiting ' + fleet, at, waiting)],
     members: lately('members', members) ?? [],
     stuck: lately('stuck ' + fleet, () => stuck(fleet)) ?? [],
+    questions: lately('questions ' + fleet, async () => (await call('questions/list', {fleet, read: HERE, page: {size: 20}})).questions) ?? [],
   };
 }
 
@@ -69,9 +71,19 @@ async function stuck(fleet) {
   });
 }
 
-function needs({agents, members, queues, stuck}, fleet) {
+/** A choice is a button; a text or a form is given on the command line. */
+function answers({id, asked, permits_sha256: hash}, fleet) {
+  if (asked.choices.length === 0 || asked.form.length > 0) return h('span.soft', {}, 'See: caxton question answer --help');
+  return asked.choices.flatMap(answer => [
+    change(answer, 'Answers “' + asked.text + '” with “' + answer + '”, for good.' + (asked.permits && ' It is about: ' + asked.permits),
+      'questions/answer', {fleet, question_id: id, answer, by: 'console', permits_sha256: hash}, () => id + ' is answered'), ' ']);
+}
+
+function needs({agents, members, questions, queues, stuck}, fleet) {
   return [
     ...members.flatMap(member => troubles(member).map(cause => [h('b', {}, member.id), cause, ''])),
+    ...questions.map(question => [h('b', {}, question.id),
+      [(question.debtor || 'Somebody') + ' is asked: ' + question.asked.text + ' ', answers(question, fleet)], ago(question.asked_wall_millis)]),
     ...stuck.map(({id, since, remark}) => [link('task', {fleet, id}, id), told(fleet, remark), ago(since)]),
     ...agents.map(agent => [link('agent', {fleet, id: agent.id}, agent.id), ['The agent is ', state('AGENT_STATE', agent.state)],
       ago(Number(agent.ended_wall_millis) || agent.registered_wall_millis)]),
