@@ -153,7 +153,7 @@ public final class Snapshots {
 
   /** Counts the record; under the state lock. */
   boolean isDue(Record record, long bodyBytes) {
-    logBytes += record.getSerializedSize();
+    logBytes += LogWeight.bytes(record);
     bodyMemory.set(bodyBytes);
     boolean due =
         logBytes >= logBytesBound()

@@ -109,10 +109,12 @@ public final class TaskGlance {
       return value;
     }
     value &= 0x7F;
+    int at = next;
     for (int shift = 7; ; shift += 7) {
-      byte part = bytes[next++];
+      byte part = bytes[at++];
       value |= (long) (part & 0x7F) << shift;
       if (part >= 0) {
+        next = at;
         return value;
       }
     }

@@ -3,7 +3,6 @@ package io.caxton.state.queue;
 import io.caxton.v1.Task;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -34,8 +33,9 @@ final class SubmittedTasks extends AbstractList<Task> {
    * @param scans a new one each time, all over the same tasks
    */
   SubmittedTasks(Supplier<TaskScan> scans) {
-    this.size = (int) Math.min(Integer.MAX_VALUE, Arrays.stream(scans.get().count()).sum());
-    this.stretch = after(scans, null, FIRST_MAX);
+    FirstTasks first = new FirstTasks(null, FIRST_MAX);
+    this.size = (int) Math.min(Integer.MAX_VALUE, scans.get().countInto(first));
+    this.stretch = first.sorted();
     this.scans = size > FIRST_MAX ? Optional.of(scans) : Optional.empty();
   }
 

@@ -11,6 +11,7 @@ import io.caxton.state.view.State;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -80,25 +81,57 @@ public final class TaskScan {
         first.add(ListedTask.of(task));
       }
     }
-    for (RowsView rows : packed) {
-      rows.forEach(
-          group -> mayMatch(group) && first.mayTake(group),
-          (number, row) -> addPacked(rows, number, row, first),
-          group -> group.isBySubmission() && !first.mayTake(glance.submittedPosition()));
-    }
+    packed.forEach(rows -> into(first, rows));
   }
 
-  private void addPacked(RowsView rows, int number, RowBytes row, FirstTasks first) {
-    if (mayMatch(row)
-        && first.mayTake(glance.submittedPosition())
-        && (glanceTells() || TaskReads.matches(layered.parse(row), filter))) {
-      first.add(
-          new ListedTask(
-              glance.submittedPosition(),
-              glance.submittedIndex(),
-              null,
-              rows.later(number, glanceTells() ? row : row.copy())));
+  private void into(FirstTasks first, RowsView rows) {
+    rows.forEach(
+        group -> mayMatch(group) && first.mayTake(group),
+        (number, row) -> {
+          if (mayMatch(row) && first.mayTake(glance.submittedPosition()) && restMatches(row)) {
+            first.add(listed(rows, number, row));
+          }
+        },
+        group -> group.isBySubmission() && !first.mayTake(glance.submittedPosition()));
+  }
+
+  /** As {@link #into}, and gives how many match: rows in memory are looked at once for both. */
+  long countInto(FirstTasks first) {
+    long[] counts = new long[TaskState.values().length];
+    for (Task task : messages.values()) {
+      if (matches(task)) {
+        counts[task.getStateValue()]++;
+        first.add(ListedTask.of(task));
+      }
     }
+    for (RowsView rows : packed) {
+      if (rows instanceof DiskSegment.View) {
+        count(rows, counts, (number, row) -> {});
+        into(first, rows);
+      } else {
+        count(
+            rows,
+            counts,
+            (number, row) -> {
+              if (first.mayTake(glance.submittedPosition())) {
+                first.add(listed(rows, number, row));
+              }
+            });
+      }
+    }
+    return Arrays.stream(counts).sum();
+  }
+
+  private ListedTask listed(RowsView rows, int number, RowBytes row) {
+    return new ListedTask(
+        glance.submittedPosition(),
+        glance.submittedIndex(),
+        null,
+        rows.later(number, glanceTells() ? row : row.copy()));
+  }
+
+  private boolean restMatches(RowBytes row) {
+    return glanceTells() || TaskReads.matches(layered.parse(row), filter);
   }
 
   private boolean glanceTells() {
@@ -127,16 +160,19 @@ public final class TaskScan {
         counts[task.getStateValue()]++;
       }
     }
-    for (RowsView rows : packed) {
-      rows.forEach(
-          group -> mayMatch(group) && !isCounted(rows, group, counts),
-          (number, row) -> {
-            if (mayMatch(row) && (glanceTells() || TaskReads.matches(layered.parse(row), filter))) {
-              counts[glance.stateNumber()]++;
-            }
-          });
-    }
+    packed.forEach(rows -> count(rows, counts, (number, row) -> {}));
     return counts;
+  }
+
+  private void count(RowsView rows, long[] counts, RowsView.Visitor lookedAt) {
+    rows.forEach(
+        group -> mayMatch(group) && !isCounted(rows, group, counts),
+        (number, row) -> {
+          if (mayMatch(row) && restMatches(row)) {
+            counts[glance.stateNumber()]++;
+            lookedAt.row(number, row);
+          }
+        });
   }
 
   /** A group of one state is counted without a look at its rows, if all of them match. */
