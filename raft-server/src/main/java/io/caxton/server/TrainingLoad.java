@@ -1,17 +1,23 @@
 package io.caxton.server;
 
 import com.google.protobuf.ByteString;
+import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AgentsGrpc;
+import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Call;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.CompleteTasksRequest;
 import io.caxton.v1.Completion;
 import io.caxton.v1.CountTasksRequest;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EndEffect;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.RegisterAgentRequest;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SessionsGrpc;
 import io.caxton.v1.StreamGrantsRequest;
 import io.caxton.v1.StreamGrantsResponse;
@@ -34,6 +40,7 @@ final class TrainingLoad {
   private static final String PUSHED = "pushed";
   private static final String DEEP = "deep";
   private static final int SECONDS_MAX = 100;
+  private static final int EFFECTS = 100;
 
   private final ManagedChannel channel;
   private final TasksGrpc.TasksBlockingStub tasks;
@@ -83,7 +90,7 @@ final class TrainingLoad {
         }
       }
       submit(DEEP, 1_000);
-      complete(
+      List<Grant> claimed =
           tasks
               .claimTasks(
                   ClaimTasksRequest.newBuilder()
@@ -93,7 +100,9 @@ final class TrainingLoad {
                       .addQueues(DEEP)
                       .setMaxTasks(20)
                       .build())
-              .getGrantsList());
+              .getGrantsList();
+      claimed.stream().findFirst().ifPresent(this::recordEffects);
+      complete(claimed);
       tasks.countTasks(
           CountTasksRequest.newBuilder().setFilter(TaskFilter.newBuilder().setQueue(DEEP)).build());
     }
@@ -116,6 +125,25 @@ final class TrainingLoad {
             .setCall(next())
             .addAllTasks(Collections.nCopies(count, task))
             .build());
+  }
+
+  private void recordEffects(Grant grant) {
+    AdvanceRunsRequest.Builder request =
+        AdvanceRunsRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
+    RunItem.Builder item =
+        RunItem.newBuilder().setTaskId(grant.getTaskId()).setFence(grant.getFence()).setToken(1);
+    for (int i = 0; i < EFFECTS; i++) {
+      request.addItems(item.setKey("e" + i).setBegin(BeginEffect.newBuilder().setNumber(1)));
+      request.addItems(
+          item.setEnd(
+              EndEffect.newBuilder()
+                  .setNumber(1)
+                  .setState(EffectState.EFFECT_STATE_DONE)
+                  .setResult(PAYLOAD)));
+    }
+    RunsGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS)
+        .advanceRuns(request.build());
   }
 
   private void complete(List<Grant> grants) {

@@ -79,7 +79,7 @@ public final class FeatureGate {
 
   private Finding lookBelow(Message message, FieldDescriptor field, String path, int level) {
     if (!field.isRepeated()) {
-      return message.hasField(field)
+      return message.hasField(field) && look((Message) message.getField(field), "", level) != null
           ? look((Message) message.getField(field), path + field.getName() + ".", level)
           : null;
     }

@@ -24,9 +24,10 @@ public final class IndexedRows<V extends Message> {
   /** A row, and where it is. */
   public record Found<V>(Fleet fleet, V row) {}
 
-  private static final class Entry extends Timer {
+  private static final class Entry<V> extends Timer {
     final Fleet fleet;
     final String id;
+    V row;
 
     Entry(Fleet fleet, String id) {
       this.fleet = fleet;
@@ -40,8 +41,8 @@ public final class IndexedRows<V extends Message> {
   private final Function<V, String> name;
   private final ToLongFunction<V> due;
   private final ToLongFunction<V> order;
-  private final TimerHeap<Entry> timers;
-  private final Map<Fleet, NavigableMap<String, Entry>> byName = new HashMap<>();
+  private final TimerHeap<Entry<V>> timers;
+  private final Map<Fleet, NavigableMap<String, Entry<V>>> byName = new HashMap<>();
 
   /**
    * Rows that are never due.
@@ -80,21 +81,21 @@ public final class IndexedRows<V extends Message> {
 
   /** Null if there is none. */
   public V named(Fleet fleet, String rowName) {
-    Entry entry = names(fleet).get(rowName);
-    return entry == null ? null : get(fleet, entry.id);
+    Entry<V> entry = names(fleet).get(rowName);
+    return entry == null ? null : entry.row;
   }
 
   /** Those whose names begin so, in their order; to be collected before any is changed. */
   public Stream<V> below(Fleet fleet, String prefix) {
     // The view's own stream would count its entries first.
-    Iterator<Entry> entries =
+    Iterator<Entry<V>> entries =
         names(fleet).subMap(prefix, prefix + Character.MAX_VALUE).values().iterator();
     return StreamSupport.stream(
             Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false)
-        .map(entry -> get(fleet, entry.id));
+        .map(entry -> entry.row);
   }
 
-  private NavigableMap<String, Entry> names(Fleet fleet) {
+  private NavigableMap<String, Entry<V>> names(Fleet fleet) {
     return byName.getOrDefault(fleet, Collections.emptyNavigableMap());
   }
 
@@ -106,7 +107,7 @@ public final class IndexedRows<V extends Message> {
 
   public void remove(Fleet fleet, V row) {
     replica.fleets().touch(fleet);
-    Entry entry = names(fleet).remove(name.apply(row));
+    Entry<V> entry = names(fleet).remove(name.apply(row));
     timers.clear(entry);
     fleet.rows(table).remove(entry.id);
     if (names(fleet).isEmpty()) {
@@ -119,11 +120,12 @@ public final class IndexedRows<V extends Message> {
     fleet.rows(table).rows().values().forEach(row -> index(fleet, row));
   }
 
-  private Entry index(Fleet fleet, V row) {
-    Entry entry =
+  private Entry<V> index(Fleet fleet, V row) {
+    Entry<V> entry =
         byName
             .computeIfAbsent(fleet, unseen -> new TreeMap<>())
-            .computeIfAbsent(name.apply(row), unseen -> new Entry(fleet, id.apply(row)));
+            .computeIfAbsent(name.apply(row), unseen -> new Entry<>(fleet, id.apply(row)));
+    entry.row = row;
     long at = due.applyAsLong(row);
     if (at == 0) {
       timers.clear(entry);
@@ -138,8 +140,8 @@ public final class IndexedRows<V extends Message> {
     if (!timers.isDue(replica.progress().wallMillis())) {
       return false;
     }
-    Entry first = timers.first();
-    handle.accept(first.fleet, get(first.fleet, first.id));
+    Entry<V> first = timers.first();
+    handle.accept(first.fleet, first.row);
     return true;
   }
 }

@@ -24,6 +24,7 @@ import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskGroup;
+import java.util.List;
 import java.util.Optional;
 
 /** Records what handlers do, for who holds the task or message now. */
@@ -63,11 +64,51 @@ final class AdvanceRuns {
     Agent agent = fleet.agents().get(request.getAgentId());
     AdvanceRunsResponse.Builder response =
         AdvanceRunsResponse.newBuilder().setApplied(replica.applied());
-    for (RunItem item : request.getItemsList()) {
-      response.addResults(
-          item.hasMessage() ? ofMessage(fleet, agent, item) : ofTask(fleet, agent, item));
+    List<RunItem> items = request.getItemsList();
+    while (response.getResultsCount() < items.size()) {
+      RunItem item = items.get(response.getResultsCount());
+      RunResult.Builder result =
+          item.hasMessage() ? ofMessage(fleet, agent, item) : ofTask(fleet, agent, item);
+      response.addResults(result);
+      if (!result.getRunId().isEmpty() && isEffect(item)) {
+        moreEffects(fleet, agent, result.getRunId(), items, response);
+      }
     }
     return Reply.newBuilder().setAdvanceRuns(response).build();
+  }
+
+  /** Those that follow the last one answered, of the same holder: their run is stored once. */
+  private void moreEffects(
+      Fleet fleet,
+      Agent agent,
+      String runId,
+      List<RunItem> items,
+      AdvanceRunsResponse.Builder response) {
+    int from = response.getResultsCount();
+    int to = from;
+    while (to < items.size()
+        && isEffect(items.get(to))
+        && haveOneHolder(items.get(from - 1), items.get(to))) {
+      to++;
+    }
+    if (to == from) {
+      return;
+    }
+    StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
+    for (RunItem item : items.subList(from, to)) {
+      response.addResults(act(fleet, run, agent, item).setRunId(runId));
+    }
+    runs.rows.put(fleet, run.build());
+  }
+
+  private static boolean isEffect(RunItem item) {
+    return item.hasBegin() || item.hasEnd();
+  }
+
+  private static boolean haveOneHolder(RunItem one, RunItem other) {
+    return one.getFence() == other.getFence()
+        && one.getTaskId().equals(other.getTaskId())
+        && one.getMessage().equals(other.getMessage());
   }
 
   private RunResult.Builder ofTask(Fleet fleet, Agent agent, RunItem item) {
@@ -117,19 +158,21 @@ final class AdvanceRuns {
 
   private RunResult.Builder advance(Fleet fleet, String runId, Agent agent, RunItem item) {
     StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
-    RunResult.Builder result =
-        switch (item.getActionCase()) {
-          case BEGIN -> runs.effects.begin(fleet, run, agent, item);
-          case END -> runs.effects.end(fleet, run, item);
-          case ASK -> ask(fleet, run, item);
-          case DELEGATE -> delegate(fleet, run, item);
-          case PART ->
-              runs.parts.add(run, item).map(AdvanceRuns::refused).orElseGet(RunResult::newBuilder);
-          case SPENDING, ACTION_NOT_SET ->
-              throw new IllegalStateException("was not checked: " + item);
-        };
+    RunResult.Builder result = act(fleet, run, agent, item);
     runs.rows.put(fleet, run.build());
     return result.setRunId(runId);
+  }
+
+  private RunResult.Builder act(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
+    return switch (item.getActionCase()) {
+      case BEGIN -> runs.effects.begin(fleet, run, agent, item);
+      case END -> runs.effects.end(fleet, run, item);
+      case ASK -> ask(fleet, run, item);
+      case DELEGATE -> delegate(fleet, run, item);
+      case PART ->
+          runs.parts.add(run, item).map(AdvanceRuns::refused).orElseGet(RunResult::newBuilder);
+      case SPENDING, ACTION_NOT_SET -> throw new IllegalStateException("was not checked: " + item);
+    };
   }
 
   private RunResult.Builder ask(Fleet fleet, StoredRun.Builder run, RunItem item) {

@@ -110,7 +110,9 @@ final class EffectStore {
     if (end.getState() == EffectState.EFFECT_STATE_UNKNOWN) {
       return asItIs(abandon(fleet, effect));
     }
-    budgets.settle(fleet, effect.getReservedList(), end.getSpentList(), true);
+    if (effect.getReservedCount() + end.getSpentCount() > 0) {
+      budgets.settle(fleet, effect.getReservedList(), end.getSpentList(), true);
+    }
     run.setBytes(run.getBytes() + end.getSerializedSize());
     return asItIs(
         rows.put(

@@ -28,7 +28,21 @@ import picocli.CommandLine.Option;
     description = "Measures recorded effects: intent, an empty call, result.",
     footer = {"", "Example:", "  caxton bench agents --batch 100"})
 public final class AgentsBench extends Bench {
-  private static final int HANDLERS = 4;
+  @Option(
+      names = "--handlers",
+      paramLabel = "N",
+      defaultValue = "20",
+      description = "That run at once (default: ${DEFAULT-VALUE}).")
+  private int handlers;
+
+  @Option(
+      names = "--batches",
+      paramLabel = "N",
+      defaultValue = "5",
+      description =
+          "That a handler makes for one task, whose own cost counts too (default:"
+              + " ${DEFAULT-VALUE}).")
+  private int batches;
 
   @Option(
       names = "--batch",
@@ -40,7 +54,7 @@ public final class AgentsBench extends Bench {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "90",
+      defaultValue = "120",
       description = "Its first 10 are cold, its last 10 warm (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
@@ -52,6 +66,8 @@ public final class AgentsBench extends Bench {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Range.check("--batch", batch, 1, 10_000);
+    Range.check("--batches", batches, 1, 10_000 / batch);
+    Range.check("--handlers", handlers, 1, 1_000);
     Range.check("--seconds", seconds, 1, 3_600);
     Range.check("--payload-bytes of results", options.payloadBytes, 0, 256 << 10);
     try (BenchHome home = BenchHome.open(options)) {
@@ -63,7 +79,7 @@ public final class AgentsBench extends Bench {
           Agent.builder(client)
               .id(queue)
               .queues(queue)
-              .concurrency(HANDLERS)
+              .concurrency(handlers)
               .handler(task -> handle(client, task.recorded(), result))
               .start()) {
         CaxtonException.join(
@@ -71,7 +87,7 @@ public final class AgentsBench extends Bench {
                 .tasks()
                 .submitAll(
                     Collections.nCopies(
-                        HANDLERS, NewTask.newBuilder().setQueue(agent.id()).build())));
+                        handlers, NewTask.newBuilder().setQueue(agent.id()).build())));
         timeline = Timeline.watch(meter, home.pids(), seconds, this::say);
         over = true;
       }
@@ -85,7 +101,7 @@ public final class AgentsBench extends Bench {
   }
 
   private ByteString handle(CaxtonClient client, Run run, ByteString result) {
-    long began = System.nanoTime();
+
     if (!over) {
       client.tasks().submit(NewTask.newBuilder().setQueue(queue).build());
     }
@@ -94,11 +110,14 @@ public final class AgentsBench extends Bench {
           calls.increment();
           return result;
         };
-    IntStream.range(0, batch)
-        .mapToObj(i -> run.effectAsync("e" + i, EffectPolicy.REPEAT, call))
-        .toList()
-        .forEach(CompletableFuture::join);
-    meter.answered(began, batch);
+    for (int first = 0; first < batches * batch; first += batch) {
+      long began = System.nanoTime();
+      IntStream.range(first, first + batch)
+          .mapToObj(i -> run.effectAsync("e" + i, EffectPolicy.REPEAT, call))
+          .toList()
+          .forEach(CompletableFuture::join);
+      meter.answered(began, batch);
+    }
     return ByteString.EMPTY;
   }
 }
