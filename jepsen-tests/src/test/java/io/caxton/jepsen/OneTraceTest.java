@@ -17,7 +17,6 @@ import io.opentelemetry.context.Scope;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,14 +89,7 @@ class OneTraceTest {
 
   private Process firstAgent(String address, String endpoint) throws IOException {
     return Children.adopt(
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ChargingAgent.class.getName(),
-                address,
-                endpoint)
+        new ProcessBuilder(QuickJava.command(ChargingAgent.class.getName(), address, endpoint))
             .redirectErrorStream(true)
             .redirectOutput(Redirect.to(clusters.folder().resolve("agent.log").toFile()))
             .start());

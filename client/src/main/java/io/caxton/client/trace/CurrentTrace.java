@@ -29,6 +29,16 @@ public interface CurrentTrace {
   /** The thread goes on in this one; in none if it is empty. */
   Scope enter(String traceparent);
 
+  /** The work, for another thread: it runs in the trace that this one is in now. */
+  default Runnable carry(Runnable work) {
+    String traceparent = traceparent();
+    return () -> {
+      try (Scope trace = enter(traceparent)) {
+        work.run();
+      }
+    };
+  }
+
   /** Without OpenTelemetry. */
   final class NoTrace implements CurrentTrace {
     private static final Scope NOTHING = () -> {};

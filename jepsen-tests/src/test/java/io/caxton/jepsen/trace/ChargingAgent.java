@@ -3,6 +3,7 @@ package io.caxton.jepsen.trace;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.Agent;
+import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.TaskContext;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
@@ -50,7 +51,17 @@ public final class ChargingAgent {
 
   /** Its first attempt never ends. */
   private ByteString charge(TaskContext task) throws InterruptedException {
-    telemetry.getTracer("shop").spanBuilder("charge " + task.attempt()).startSpan().end();
+    String name = "charge " + task.attempt();
+    // Beside the handler and with a time-out: two threads away from it.
+    task.recorded()
+        .effectAsync(
+            "charge-" + task.attempt(),
+            EffectPolicy.REPEAT.timeout(Duration.ofMinutes(1)),
+            effect -> {
+              telemetry.getTracer("shop").spanBuilder(name).startSpan().end();
+              return ByteString.EMPTY;
+            })
+        .join();
     telemetry.getSdkTracerProvider().forceFlush().join(10, TimeUnit.SECONDS);
     if (task.attempt() == 1) {
       Thread.sleep(Duration.ofMinutes(10));

@@ -5,6 +5,7 @@ import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Suspended;
+import io.caxton.client.trace.CurrentTrace;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
@@ -248,7 +249,7 @@ final class EffectTries {
       return work.call();
     }
     FutureTask<T> task = new FutureTask<>(work);
-    Thread.ofVirtual().start(task);
+    Thread.ofVirtual().start(CurrentTrace.OF_PROGRAM.carry(task));
     try {
       return task.get(policy.timeout().get().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {

@@ -8,6 +8,7 @@ import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.store.References;
+import io.caxton.client.trace.CurrentTrace;
 import io.caxton.client.trace.Traced;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
@@ -160,15 +161,16 @@ public final class LiveRun implements Run {
     Thread thread =
         Thread.ofVirtual()
             .unstarted(
-                () -> {
-                  try {
-                    result.complete(perform(whole, policy, call));
-                  } catch (RuntimeException | Error failure) {
-                    result.completeExceptionally(failure);
-                  } finally {
-                    beside.remove(Thread.currentThread());
-                  }
-                });
+                CurrentTrace.OF_PROGRAM.carry(
+                    () -> {
+                      try {
+                        result.complete(perform(whole, policy, call));
+                      } catch (RuntimeException | Error failure) {
+                        result.completeExceptionally(failure);
+                      } finally {
+                        beside.remove(Thread.currentThread());
+                      }
+                    }));
     beside.add(thread);
     thread.start();
     return result;
