@@ -130,10 +130,14 @@ public final class Watch implements AutoCloseable {
       DefiniteFailure last = (DefiniteFailure) failure.orElseThrow();
       if (last.details().containsKey("restored")) {
         long from = Long.parseLong(last.details().get("first_position")) - 1;
-        if (listener.onRestored(from)) {
-          position = from;
-          open(request, listener);
-          return;
+        try {
+          if (listener.onRestored(from)) {
+            position = from;
+            open(request, listener);
+            return;
+          }
+        } catch (RuntimeException ofListener) {
+          last.addSuppressed(ofListener);
         }
       }
       started.completeExceptionally(last);

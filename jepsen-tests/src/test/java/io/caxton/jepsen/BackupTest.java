@@ -13,6 +13,7 @@ import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.StatefulAgent;
 import io.caxton.client.agent.state.Step;
 import io.caxton.client.cluster.LocalCluster;
+import io.caxton.client.store.ObjectStore;
 import io.caxton.jepsen.host.Shell;
 import io.caxton.jepsen.node.FreePorts;
 import io.caxton.jepsen.node.TestNode;
@@ -24,12 +25,14 @@ import io.caxton.v1.WatchRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -96,6 +99,7 @@ class BackupTest {
                 WatchRequest.newBuilder().addNouns(Noun.NOUN_AGENT).build(), new GoingOn()));
     for (int round = 1; round <= ROUNDS; round++) {
       // given a backup made under load, and more that was acknowledged after it
+      System.out.println("round " + round + " of " + ROUNDS);
       writer.step(text -> new Step().event("kept"));
       submit("deep", DEEP_TASKS).join();
       CompletableFuture<?> load = submit("work", 2_000);
@@ -271,6 +275,38 @@ class BackupTest {
         .startsWith("000002-")
         .hasLineCount(1);
     Cli.run("task", "get", "second", "--dir=" + cluster.dir()).succeeded();
+  }
+
+  @Test
+  void shouldCarryLargePayloadsThroughABucket() throws IOException {
+    String endpoint = serveBucket();
+    Awaitility.await()
+        .until(
+            () ->
+                Cli.run("backup", "list", "s3://bucket/caxton/", "--s3-endpoint=" + endpoint)
+                    .output()
+                    .contains("there is no backup"));
+    ObjectStore store = ObjectStore.at("s3://bucket/caxton/", Optional.of(URI.create(endpoint)));
+    client =
+        clusters.closing(clusters.of(1).start().client(builder -> builder.store(store, 1_000)));
+    clusters.closing(
+        Agent.builder(client)
+            .id("sizer")
+            .handler(task -> ByteString.copyFromUtf8(task.payload().size() + " bytes"))
+            .start());
+
+    client
+        .tasks()
+        .submit(
+            NewTask.newBuilder()
+                .setId("large")
+                .setPayload(ByteString.copyFrom(new byte[5_000_000]))
+                .build())
+        .join();
+
+    assertThat(client.tasks().await("large", Clusters.PATIENCE).join().getResult().toStringUtf8())
+        .isEqualTo("5000000 bytes");
+    assertThat(Path.of(path("buckets"), "bucket", "caxton")).isNotEmptyDirectory();
   }
 
   private String serveBucket() throws IOException {

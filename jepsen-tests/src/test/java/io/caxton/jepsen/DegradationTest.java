@@ -90,6 +90,15 @@ class DegradationTest {
                 .getRemarks(0)
                 .getText())
         .contains("of low criticality", "low disk");
+    disk.resize(315);
+    String at = "--addresses=" + client.cluster().leaderAddress().orElseThrow();
+    Awaitility.await()
+        .until(
+            () ->
+                Cli.run("task", "submit", "x", "--queue=low", "--timeout=2s", at)
+                    .output()
+                    .contains("kept for more critical work"));
+    ask.submit("still-urgent", "urgent");
     disk.resize(1_000);
     Awaitility.await().until(() -> Tasks.ended(ask.task("low")) && Tasks.ended(ask.task("idle")));
   }

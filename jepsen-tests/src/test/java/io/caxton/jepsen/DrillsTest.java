@@ -9,9 +9,14 @@ import io.caxton.client.cli.cluster.ClusterRecoveries;
 import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.cluster.LocalNode;
 import io.caxton.client.cluster.Readiness;
+import io.caxton.jepsen.client.RawNode;
+import io.caxton.v1.GetNodeRequest;
+import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentKind;
 import io.caxton.v1.ReadOptions;
+import io.caxton.v1.TransferLeadershipRequest;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -81,6 +86,11 @@ class DrillsTest {
     drill(0, IncidentKind.INCIDENT_KIND_RESTARTED, "all");
     drill(0, IncidentKind.INCIDENT_KIND_RESTORED, "restore", backups);
 
+    assertThat(caxton("drill", "restore", backups, "--within=1ms", "--yes").output())
+        .contains("given up after");
+
+    reportsARestartWhoseFirstLeaderHandsOver();
+
     // and without a node there is none, until another has its place
     cluster.node("n1").kill();
     assertThat(caxton("drill", "leader", "--yes").output()).contains("misses n1");
@@ -91,6 +101,40 @@ class DrillsTest {
     Awaitility.await()
         .until(() -> caxton("cluster", "recoveries").output().contains("removed from the members"));
     caxton("cluster", "verify").succeeded();
+  }
+
+  private void reportsARestartWhoseFirstLeaderHandsOver() throws IOException {
+    cluster.killAll();
+    cluster.startAll();
+    List<RawNode> nodes =
+        cluster.nodes().stream()
+            .map(node -> clusters.closing(new RawNode(node.id(), node.place().clientAddress())))
+            .toList();
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> nodes.stream().anyMatch(DrillsTest::handsOver));
+    Awaitility.await()
+        .until(
+            () ->
+                incidents().stream()
+                    .anyMatch(
+                        row ->
+                            row.getKind() == IncidentKind.INCIDENT_KIND_RESTARTED
+                                && row.getDrill().isEmpty()));
+  }
+
+  private static boolean handsOver(RawNode node) {
+    try {
+      GetNodeResponse view = node.cluster().getNode(GetNodeRequest.getDefaultInstance());
+      if (!view.getReady() || !view.getLeaderId().equals(node.id())) {
+        return false;
+      }
+      node.cluster().transferLeadership(TransferLeadershipRequest.getDefaultInstance());
+      return true;
+    } catch (StatusRuntimeException notYet) {
+      node.reconnect();
+      return false;
+    }
   }
 
   private Incident drill(int exitCode, IncidentKind kind, String... words) throws IOException {

@@ -283,7 +283,9 @@ public final class LocalCluster {
     if (2 * whole.size() > nodes.size()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          String.join(", ", whole) + " have their data: that is a majority, and nothing is lost",
+          "the data of "
+              + String.join(", ", whole)
+              + " is there: that is a majority, and nothing is lost",
           "Start them: caxton cluster start --dir " + dir);
     }
   }

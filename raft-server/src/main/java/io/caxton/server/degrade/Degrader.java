@@ -17,12 +17,15 @@ public final class Degrader {
   /** A longer time between two looks was a pause of the process. */
   private static final long ELAPSED_MILLIS_MAX = 150;
 
+  /** After so long another node has led: what this one saw before says nothing. */
+  private static final long FORGET_NANOS = 10_000_000_000L;
+
   private final Proposer proposer;
   private final LowLane lane;
   private final FreeSpace disk;
   private final BooleanSupplier degraded;
   private final long overloadItems;
-  private final Overload overload = new Overload();
+  private Overload overload = new Overload();
   private long lookedNanos = System.nanoTime();
   private String proposedCause = "";
   private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
@@ -43,6 +46,9 @@ public final class Degrader {
   /** Ten times a second or more, from one thread. */
   public void look() {
     long now = System.nanoTime();
+    if (now - lookedNanos > FORGET_NANOS) {
+      overload = new Overload();
+    }
     long elapsedMillis = Math.min(ELAPSED_MILLIS_MAX, (now - lookedNanos) / 1_000_000);
     lookedNanos = now;
     String ofLoad =

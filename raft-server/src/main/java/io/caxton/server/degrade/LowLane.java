@@ -81,6 +81,11 @@ public final class LowLane {
         && System.nanoTime() - criticalNanos < RECENT_NANOS;
   }
 
+  /** False unless the cluster is degraded. */
+  public boolean bringsLowWork(Command command) {
+    return degraded.getAsBoolean() && criticality(command) == Criticality.CRITICALITY_LOW;
+  }
+
   /** LOW, NORMAL for all above it, or unspecified for what brings no work. */
   private Criticality criticality(Command command) {
     return switch (command.getRequestCase()) {

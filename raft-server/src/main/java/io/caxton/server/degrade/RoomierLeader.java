@@ -5,6 +5,7 @@ import io.caxton.server.peer.PeerViews;
 import io.caxton.server.storage.FreeSpace;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.NodeAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ public final class RoomierLeader {
         voters.stream()
             .flatMap(voter -> peers.of(voter).stream())
             .filter(view -> view.getReady() && view.getDiskHasRoom())
+            .sorted(Comparator.comparingLong(GetNodeResponse::getAppliedIndex).reversed())
             .toList();
     if (2 * roomy.size() > voters.size()) {
       String next = consensus.transferLeadership(Optional.of(roomy.getFirst().getNodeId())).join();

@@ -6,6 +6,7 @@ import io.caxton.state.view.State;
 import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentKind;
 import io.caxton.v1.IncidentPhases;
+import io.caxton.v1.Queue;
 import io.caxton.v1.RecoveryRecord;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -103,10 +104,18 @@ final class LostAgents {
             .setTasks(settled.stream().mapToLong(lost -> lost.tasks().size()).sum()));
   }
 
+  /** What waits for an answer or in a paused queue does not wait for an agent. */
   private boolean hasWaitingTask(Effect.AgentLost lost) {
     State state = reporter.node().state().get();
     return lost.tasks().stream()
         .flatMap(task -> state.task(lost.fleet(), task.getTaskId()).stream())
+        .filter(
+            task ->
+                task.getWaitsFor().isEmpty()
+                    && !state
+                        .queues(lost.fleet())
+                        .getOrDefault(task.getQueue(), Queue.getDefaultInstance())
+                        .getPaused())
         .anyMatch(task -> task.getFence() < lost.position() && !TaskPhase.isFinished(task));
   }
 

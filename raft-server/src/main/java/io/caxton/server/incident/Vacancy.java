@@ -11,6 +11,7 @@ final class Vacancy {
   private static final long SETTLED_MILLIS = 700;
 
   private static final long LOOK_MILLIS = 20;
+  private static final long REDIAL_MILLIS = 200;
   private static final long RECENT_MILLIS = 60_000;
 
   private final String lostLeader;
@@ -64,6 +65,11 @@ final class Vacancy {
                 member ->
                     node.peers()
                         .of(member)
+                        .or(
+                            () -> {
+                              reporter.pause(REDIAL_MILLIS);
+                              return node.peers().of(member);
+                            })
                         .filter(
                             view ->
                                 Math.abs(Reporter.nowMillis() - view.getUptimeMillis() - heardAt)

@@ -31,6 +31,11 @@ public final class FreeSpace {
     return freeBytes < bytesMin;
   }
 
+  /** Less than a quarter above the bound. */
+  public boolean isNearlyLow() {
+    return freeBytes - bytesMin / 4 < bytesMin;
+  }
+
   /** Far from low: twice the bound is free. */
   public boolean hasRoom() {
     return freeBytes / 2 >= bytesMin;

@@ -76,8 +76,13 @@ abstract class Drill extends ClientCommand {
     err().println(plan);
     beganNanos = System.nanoTime();
     NoteDrillRequest.Builder note = NoteDrillRequest.newBuilder().setDrill(spec.name());
-    cause(note);
-    await("not every node serves", () -> Optional.of(unready()).filter(List::isEmpty));
+    try {
+      cause(note);
+      await("not every node serves", () -> Optional.of(unready()).filter(List::isEmpty));
+    } catch (CommandFailure failure) {
+      markWhatItCaused();
+      throw failure;
+    }
     List<Incident> rows = join(client.cluster().noteDrill(note.build())).getIncidentsList();
     boolean met = rows.stream().noneMatch(Incident::getMissed);
     print(
@@ -95,6 +100,24 @@ abstract class Drill extends ClientCommand {
                 rows.stream().map(ProtoJson::of).toList()),
         () -> ClusterRecoveries.text(rows));
     return met ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void markWhatItCaused() {
+    try {
+      List<Long> ids = incidents().stream().map(Incident::getId).filter(id -> id > lastId).toList();
+      if (!ids.isEmpty()) {
+        join(
+            client
+                .cluster()
+                .noteDrill(
+                    NoteDrillRequest.newBuilder()
+                        .setDrill(spec.name())
+                        .addAllIncidentIds(ids)
+                        .build()));
+      }
+    } catch (CaxtonException notNow) {
+      err().println("its rows are not marked as a drill: " + notNow.getMessage());
+    }
   }
 
   private void requireSafety() {
@@ -193,9 +216,13 @@ abstract class Drill extends ClientCommand {
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     } while (System.nanoTime() - beganNanos < within.toNanos());
-    throw new CommandFailure(
+    throw givenUp(complaint + last);
+  }
+
+  final CommandFailure givenUp(String complaint) {
+    return new CommandFailure(
         ExitCode.FAILED,
-        "given up after " + Text.millis((double) within.toMillis()) + ": " + complaint + last,
+        "given up after " + Text.millis((double) within.toMillis()) + ": " + complaint,
         "See 'caxton cluster status' and 'caxton cluster recoveries'.");
   }
 }

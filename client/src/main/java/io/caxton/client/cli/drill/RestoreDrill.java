@@ -20,6 +20,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -83,7 +89,7 @@ final class RestoreDrill extends Drill {
         TemporaryCluster trial = new TemporaryCluster("drill", 1, false, List.of());
         CaxtonClient restored =
             CaxtonClient.builder().addresses(trial.cluster().addresses()).build()) {
-      Restoring.restore(backups, backups.get(id), Restoring.data(trial.cluster()));
+      fetch(backups, trial);
       long fetchMillis = (System.nanoTime() - began) / 1_000_000;
       trial.start(trial.cluster()::startAll);
       new Readiness(trial.cluster(), restored).awaitLeader(within);
@@ -105,6 +111,26 @@ final class RestoreDrill extends Drill {
           row.setSubject(id)
               .setBeganWallMillis(beganWallMillis)
               .setObjectiveMillis(objective.toMillis()));
+    }
+  }
+
+  private void fetch(Backups backups, TemporaryCluster trial)
+      throws IOException, InterruptedException {
+    try (ExecutorService aside = Executors.newVirtualThreadPerTaskExecutor()) {
+      Callable<String> restore =
+          () -> {
+            Restoring.restore(backups, backups.get(id), Restoring.data(trial.cluster()));
+            return id;
+          };
+      aside.invokeAny(List.of(restore), within.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException late) {
+      throw givenUp("the backup is not fetched");
+    } catch (ExecutionException failed) {
+      switch (failed.getCause()) {
+        case IOException ofFiles -> throw ofFiles;
+        case RuntimeException other -> throw other;
+        default -> throw new IllegalStateException(failed.getCause());
+      }
     }
   }
 }

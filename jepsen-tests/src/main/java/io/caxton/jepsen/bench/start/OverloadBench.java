@@ -131,16 +131,23 @@ public final class OverloadBench extends Bench {
           .put("low_waiting", queue(client, work).getPendingTasks());
       long began = System.nanoTime();
       low.stop(DRAIN_MILLIS);
-      while (queue(client, work).getCompletedTotal() < low.meter().acked()
+      // A submit whose answer came too late may be stored, too.
+      long accepted =
+          Math.clamp(
+              queue(client, work).getSubmittedTotal(),
+              low.meter().acked(),
+              low.meter().acked() + low.meter().failed());
+      while (queue(client, work).getCompletedTotal() < accepted
           && System.nanoTime() - began < 2 * DRAIN_MILLIS * 1_000_000) {
         TimeUnit.MILLISECONDS.sleep(100);
       }
       report
-          .put("low_accepted", low.meter().acked())
+          .put("low_accepted", accepted)
           .put("low_failed", low.meter().failed())
           .put("all_done_after_seconds", (System.nanoTime() - began) / 1e9);
       return List.of(
-          new Stored("low tasks", low.meter().acked(), queue(client, work).getCompletedTotal()));
+          new Stored(
+              "low tasks", accepted, Math.min(accepted, queue(client, work).getCompletedTotal())));
     }
   }
 

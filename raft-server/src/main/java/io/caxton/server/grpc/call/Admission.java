@@ -8,6 +8,7 @@ import io.caxton.state.frame.Priority;
 import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Whether this node has room for what a client's command brings. Thread-safe. */
 public final class Admission {
@@ -51,6 +52,16 @@ public final class Admission {
     if ((fills || bringsBodies(request)) && bodyMemory.isNearlyFull()) {
       throw RefusedException.retryLater(
           ErrorReason.OVERLOADED, bodyMemory.describe(), MEMORY_RETRY_MILLIS);
+    }
+  }
+
+  /** Throws DISK_LOW for new work of low criticality while there is still room for other work. */
+  void checkReserve(Priority priority, BooleanSupplier low) {
+    if (priority == Priority.NEW_WORK && freeSpace.isNearlyLow() && low.getAsBoolean()) {
+      throw RefusedException.retryLater(
+          ErrorReason.DISK_LOW,
+          freeSpace.describe() + "; the rest is kept for more critical work",
+          DISK_RETRY_MILLIS);
     }
   }
 

@@ -65,6 +65,7 @@ public final class Writes {
   public CompletableFuture<Result> propose(Command checked) {
     Priority priority = Commands.priority(checked);
     admission.check(checked, priority);
+    admission.checkReserve(priority, () -> lane.bringsLowWork(checked));
     return lane.isFor(checked)
         ? lane.enter(checked, () -> submit(withFingerprint(checked), priority))
         : submit(withFingerprint(checked), priority);
