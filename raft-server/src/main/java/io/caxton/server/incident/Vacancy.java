@@ -72,7 +72,7 @@ final class Vacancy {
                             })
                         .filter(
                             view ->
-                                Math.abs(Reporter.nowMillis() - view.getUptimeMillis() - heardAt)
+                                Math.abs(Reporter.nowMillis() - view.getUptimeMillis() - noticedAt)
                                     <= slack)
                         .isPresent());
   }
