@@ -30,7 +30,6 @@ public final class AgentLife implements Life {
   /** Of all that happens to agents; programs configure it by this name. */
   public static final System.Logger LOG = System.getLogger("io.caxton.client.agent");
 
-  private static final long TICK_MILLIS = 10;
   private static final long LEAVE_MILLIS = 2_000;
 
   private final AgentConfig config;
@@ -102,8 +101,9 @@ public final class AgentLife implements Life {
       long sentNanos,
       Optional<AgentLife> before) {
     AgentLife agent = new AgentLife(config, work, registered, sentNanos, before);
+    long idleMillis = Watchdog.idleMillis(registered.getLeaseMillis());
     agent.timer.scheduleWithFixedDelay(
-        agent.watchdog::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        agent.watchdog::tick, idleMillis, idleMillis, TimeUnit.MILLISECONDS);
     return agent;
   }
 
@@ -298,6 +298,10 @@ public final class AgentLife implements Life {
 
   RunningTasks runs() {
     return runs;
+  }
+
+  Watchdog watchdog() {
+    return watchdog;
   }
 
   Renewals renewals() {

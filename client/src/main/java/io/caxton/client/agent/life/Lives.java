@@ -156,7 +156,9 @@ public final class Lives<L extends Life> {
           stop(new StopReason(kind, "could not come back: " + failed));
           return;
         }
-        mayHaveBegun |= failed instanceof CaxtonException refusal && !refusal.definite();
+        mayHaveBegun |=
+            failed instanceof CaxtonException refusal
+                && (!refusal.definite() || refusal.reason() == ErrorReason.AGENT_LOST);
         log(Level.WARNING, "could not come back yet, and tries again: " + failed.getMessage());
       }
       pause(pauseMillis);
@@ -178,12 +180,16 @@ public final class Lives<L extends Life> {
     }
   }
 
-  /** Cluster, network or the store of its state are away, or too many come back at once. */
+  /**
+   * Cluster, network or the store of its state are away, too many come back at once, or it was lost
+   * once more on its way back.
+   */
   private static boolean passes(Throwable failed) {
     return failed instanceof UncheckedIOException
         || (failed instanceof CaxtonException refusal
             && (!refusal.definite()
                 || isForNow(refusal.reason())
+                || refusal.reason() == ErrorReason.AGENT_LOST
                 || refusal.reason() == ErrorReason.LIMIT_REACHED
                 || refusal.reason() == ErrorReason.RECOVERY_BUSY));
   }
@@ -216,7 +222,8 @@ public final class Lives<L extends Life> {
   /**
    * Why the agent must not begin again; empty if no newer instance is registered.
    *
-   * @param mayBeOurs a registration of this process had no answer, so the newer one may be it
+   * @param mayBeOurs a registration of this process had no answer or was lost again, so the newer
+   *     one may be it
    */
   private Optional<StopReason> newer(AgentEpoch mine, boolean mayBeOurs, Duration atMost) {
     Agents agents = config.client().fleet(config.fleet()).agents();

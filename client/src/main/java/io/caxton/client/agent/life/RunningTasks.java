@@ -123,6 +123,7 @@ final class RunningTasks {
     synchronized (this) {
       open++;
     }
+    agent.watchdog().watchClosely();
     return true;
   }
 

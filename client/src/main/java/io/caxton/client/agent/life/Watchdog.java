@@ -2,16 +2,55 @@ package io.caxton.client.agent.life;
 
 import io.caxton.client.agent.StopReason;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Looks at all leases every few milliseconds: renews, extends, and interrupts in time. */
+/**
+ * Looks at all leases: renews, extends, and interrupts in time. Every few milliseconds while the
+ * agent holds a task, else seldom: a process may have thousands of agents.
+ */
 final class Watchdog {
   /** A new stream delivers what was lost at its start; later answers cannot be that old. */
   private static final long REDELIVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long BUSY_MILLIS = 10;
+  private static final long BUSY_MILLIS_MAX = 250;
+  private static final long IDLE_MILLIS_MAX = 500;
+  private static final int IDLE_LOOKS_IN_A_LEASE = 30;
+
+  /** Of all agents of the process together: more would leave its network threads no time. */
+  private static final int LOOKS_PER_MILLI = 4;
+
+  private static final AtomicInteger LIVING = new AtomicInteger();
+
   private final AgentLife agent;
+  private final AtomicBoolean soon = new AtomicBoolean();
 
   Watchdog(AgentLife agent) {
     this.agent = agent;
+    LIVING.incrementAndGet();
+    agent.stopped().thenRun(LIVING::decrementAndGet);
+  }
+
+  static long idleMillis(long leaseMillis) {
+    return Math.clamp(leaseMillis / IDLE_LOOKS_IN_A_LEASE, BUSY_MILLIS, IDLE_MILLIS_MAX);
+  }
+
+  /** From now on until the agent holds nothing. Any thread. */
+  void watchClosely() {
+    if (!soon.get() && soon.compareAndSet(false, true)) {
+      agent.later(
+          Math.clamp(LIVING.get() / LOOKS_PER_MILLI, BUSY_MILLIS, BUSY_MILLIS_MAX),
+          this::tickClosely);
+    }
+  }
+
+  private void tickClosely() {
+    soon.set(false);
+    tick();
+    if (agent.runs().held() > 0) {
+      watchClosely();
+    }
   }
 
   void tick() {
