@@ -86,7 +86,7 @@
     <!-- What every JVM of ours is started with. The Unsafe option exists from JDK 23 on; the first
          flag lets a JDK 21 or 22 pass over it. bin/caxton chooses by version instead. -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <test.jvm.flags>-Xmx1g -Xms256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseParallelGC -XX:+UseTransparentHugePages</test.jvm.flags>
+    <test.jvm.flags>-Xmx1g</test.jvm.flags>
   </properties>
 
   <!-- Whoever builds without tests wants to use Caxton, not to change it. -->

@@ -14,6 +14,8 @@
   <name>Caxton: consistency tests, benchmarks and demos</name>
 
   <properties>
+    <!-- The servers of a test need the processors more than an optimising compiler does. -->
+    <test.jvm.flags>-Xmx1g -Xms256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseParallelGC -XX:+UseTransparentHugePages</test.jvm.flags>
     <caxton.lib>${maven.multiModuleProjectDirectory}/target/caxton/lib</caxton.lib>
     <!-- Whose Java API must go on working: the newest folder in src/released. -->
     <caxton.released>6a4b22d</caxton.released>
