@@ -547,6 +547,8 @@
             </goals>
             <configuration>
               <version>[21,)</version>
+              <!-- Also if Maven's own is new enough: without a toolchain, tools run on the java of the PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
