@@ -30,8 +30,11 @@ public final class FeatureLevel {
    */
   public static final int INCIDENTS = 6;
 
+  /** There are shared values and their conflicts, and what was done apart is merged. */
+  public static final int APART = 7;
+
   /** The highest that this build knows. */
-  public static final int NEWEST = INCIDENTS;
+  public static final int NEWEST = APART;
 
   private FeatureLevel() {}
 
