@@ -38,6 +38,7 @@
     <gson.version>2.13.2</gson.version>
     <guava.version>33.7.2-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jqwik.version>1.9.3</jqwik.version>
     <junit.version>6.1.3</junit.version>
     <kotlin.version>2.4.21</kotlin.version>
     <kotlinx-collections-immutable.version>0.5.2</kotlinx-collections-immutable.version>
@@ -347,6 +348,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.jqwik</groupId>
+        <artifactId>jqwik</artifactId>
+        <version>${jqwik.version}</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>

@@ -6,7 +6,10 @@ import io.caxton.client.run.Groups;
 import io.caxton.client.run.Questions;
 import io.caxton.client.run.Runs;
 import io.caxton.client.store.References;
+import io.caxton.client.value.Conflicts;
+import io.caxton.client.value.Values;
 import io.caxton.v1.WatchRequest;
+import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -108,6 +111,19 @@ public final class CaxtonClient implements AutoCloseable {
 
   public Budgets budgets() {
     return own.budgets();
+  }
+
+  public Values values() {
+    return own.values();
+  }
+
+  public Conflicts conflicts() {
+    return own.conflicts();
+  }
+
+  /** For how long this client has looked for a leader in vain; zero while it has one. */
+  public Duration leaderless() {
+    return Duration.ofNanos(calls.leader().leaderlessNanos());
   }
 
   public References references() {

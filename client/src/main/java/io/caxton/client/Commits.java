@@ -5,6 +5,8 @@ import io.caxton.client.trace.Traced;
 import io.caxton.v1.CommitRequest;
 import io.caxton.v1.CommitResponse;
 import io.caxton.v1.CommitsGrpc;
+import io.caxton.v1.MergeStepsRequest;
+import io.caxton.v1.MergeStepsResponse;
 import java.util.concurrent.CompletableFuture;
 
 /** Steps of agents that happen as a whole or not at all. */
@@ -30,5 +32,13 @@ public final class Commits {
                 .setEpoch(agent.epoch())
                 .build(),
         0);
+  }
+
+  /** Steps that were taken apart; sets the fleet. Each counts once, however often it is sent. */
+  public CompletableFuture<MergeStepsResponse> merge(MergeStepsRequest request) {
+    return calls.write(
+        CommitsGrpc.getMergeStepsMethod(),
+        request.toBuilder().setFleet(fleet).build(),
+        request.getAllowApart());
   }
 }

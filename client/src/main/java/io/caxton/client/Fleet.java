@@ -6,6 +6,8 @@ import io.caxton.client.run.Groups;
 import io.caxton.client.run.Questions;
 import io.caxton.client.run.Runs;
 import io.caxton.client.store.References;
+import io.caxton.client.value.Conflicts;
+import io.caxton.client.value.Values;
 import io.caxton.v1.WatchRequest;
 
 /** The calls that work in one fleet. Keep the object: it gathers its callers' calls. */
@@ -24,6 +26,7 @@ public final class Fleet {
   private final Recoveries recoveries;
   private final Schedules schedules;
   private final Sagas sagas;
+  private final Values values;
 
   Fleet(Calls calls, String name) {
     this.calls = calls;
@@ -40,6 +43,7 @@ public final class Fleet {
     recoveries = new Recoveries(calls, name);
     schedules = new Schedules(calls, name);
     sagas = new Sagas(calls, name);
+    values = new Values(calls, name);
   }
 
   public String name() {
@@ -108,6 +112,14 @@ public final class Fleet {
 
   public Budgets budgets() {
     return new Budgets(calls, name);
+  }
+
+  public Values values() {
+    return values;
+  }
+
+  public Conflicts conflicts() {
+    return new Conflicts(calls, name);
   }
 
   /** See {@link ClientBuilder#store}. */

@@ -9,6 +9,8 @@ import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.ClusterGrpc;
+import io.caxton.v1.CommitsGrpc;
+import io.caxton.v1.ConflictsGrpc;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.CutOffRequest;
@@ -17,6 +19,7 @@ import io.caxton.v1.ExplainRecoveryRequest;
 import io.caxton.v1.ExplainRouteRequest;
 import io.caxton.v1.ExplainTaskRequest;
 import io.caxton.v1.GetAgentRequest;
+import io.caxton.v1.GetConflictRequest;
 import io.caxton.v1.GetConversationRequest;
 import io.caxton.v1.GetDigestRequest;
 import io.caxton.v1.GetGroupRequest;
@@ -28,12 +31,14 @@ import io.caxton.v1.GetRouteRequest;
 import io.caxton.v1.GetSagaRequest;
 import io.caxton.v1.GetScheduleRequest;
 import io.caxton.v1.GetTaskRequest;
+import io.caxton.v1.GetValueRequest;
 import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.Label;
 import io.caxton.v1.ListAgentsRequest;
 import io.caxton.v1.ListBudgetsRequest;
 import io.caxton.v1.ListCheckpointsRequest;
+import io.caxton.v1.ListConflictsRequest;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListDeadMessagesRequest;
 import io.caxton.v1.ListEffectsRequest;
@@ -44,6 +49,8 @@ import io.caxton.v1.ListRoutesRequest;
 import io.caxton.v1.ListSagasRequest;
 import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListTasksRequest;
+import io.caxton.v1.ListValuesRequest;
+import io.caxton.v1.MergeStepsRequest;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NoteDrillRequest;
 import io.caxton.v1.QuestionsGrpc;
@@ -57,6 +64,8 @@ import io.caxton.v1.SchedulesGrpc;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TasksGrpc;
 import io.caxton.v1.TransferLeadershipRequest;
+import io.caxton.v1.UpdateValuesRequest;
+import io.caxton.v1.ValuesGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,6 +222,16 @@ final class BadReads {
     unknown(
         QuestionsGrpc.getGetQuestionMethod(),
         GetQuestionRequest.newBuilder().setQuestionId("nobody"));
+    list(ValuesGrpc.getListValuesMethod(), ListValuesRequest.getDefaultInstance());
+    list(ValuesGrpc.getGetValueMethod(), GetValueRequest.newBuilder().setName("nobody").build());
+    list(ConflictsGrpc.getListConflictsMethod(), ListConflictsRequest.getDefaultInstance());
+    unknown(ValuesGrpc.getGetValueMethod(), GetValueRequest.newBuilder().setName("nobody"));
+    unknown(ConflictsGrpc.getGetConflictMethod(), GetConflictRequest.newBuilder().setId("no/body"));
+    invalid(ValuesGrpc.getUpdateValuesMethod(), UpdateValuesRequest.newBuilder(), "updates");
+    invalid(
+        CommitsGrpc.getMergeStepsMethod(),
+        MergeStepsRequest.newBuilder().setAgentId("good"),
+        "steps");
     unknown(GroupsGrpc.getGetGroupMethod(), GetGroupRequest.newBuilder().setGroupId("nobody"));
     list(AgentsGrpc.getListAgentsMethod(), ListAgentsRequest.getDefaultInstance());
     list(TasksGrpc.getListTasksMethod(), ListTasksRequest.getDefaultInstance());

@@ -47,6 +47,14 @@ class JepsenTest {
     judge(run("tasks", List.of("kill", "pause", "partition"), 3, true));
   }
 
+  @Test
+  void shouldMergeOnceWhatAnIslandTookThoughItLosesPower() throws InterruptedException {
+    ownHosts();
+    RunResult result = run("apart", List.of("island"), 3, false);
+    judge(result);
+    assertThat(result.toMap().toString()).containsPattern("kept_apart=[1-9]");
+  }
+
   /** From the build that was released to this one, back, and forth again, as operators do it. */
   @Test
   void shouldServeAndAgreeWhileNodesAreUpgradedOneByOne() throws InterruptedException {

@@ -223,5 +223,6 @@ final class Housekeeping implements AutoCloseable {
     timer.shutdownNow();
     diskTimer.shutdownNow();
     lookouts.incidents().close();
+    lookouts.apart().close();
   }
 }

@@ -1,5 +1,6 @@
 package io.caxton.server;
 
+import io.caxton.server.apart.Apart;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.Settings;
 import io.caxton.server.consensus.ConsensusStatus;
@@ -13,9 +14,10 @@ import io.caxton.state.result.Effect;
 import java.util.List;
 
 /**
- * Who looks out for trouble of the cluster as a whole: losses, overload, a leader short of disk.
+ * Who looks out for trouble of the cluster as a whole: losses, splits, overload, a leader short of
+ * disk.
  */
-record Lookouts(IncidentWatch incidents, Degrader degrader, RoomierLeader roomier) {
+record Lookouts(IncidentWatch incidents, Degrader degrader, RoomierLeader roomier, Apart apart) {
   static Lookouts of(Config config, Api.Node node, Api api) {
     return new Lookouts(
         new IncidentWatch(
@@ -40,12 +42,14 @@ record Lookouts(IncidentWatch incidents, Degrader degrader, RoomierLeader roomie
             node.freeSpace(),
             node.engine().live()::isDegraded,
             config.get(Settings.OVERLOAD_ITEMS)),
-        new RoomierLeader(node.consensus(), node.freeSpace(), node.peers(), node.blocking()));
+        new RoomierLeader(node.consensus(), node.freeSpace(), node.peers(), node.blocking()),
+        node.apart());
   }
 
   void look(ConsensusStatus status, boolean leading, int featureLevel) {
     boolean kept = featureLevel >= FeatureLevel.INCIDENTS;
     incidents.look(status, leading, kept);
+    apart.look(status);
     if (leading && kept) {
       degrader.look();
     }

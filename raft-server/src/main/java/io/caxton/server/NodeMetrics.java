@@ -3,6 +3,7 @@ package io.caxton.server;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.jvm.GarbageCollectorMetricSet;
 import com.codahale.metrics.jvm.MemoryUsageGaugeSet;
+import io.caxton.server.apart.Apart;
 import io.caxton.server.backup.LastBackup;
 import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.Engine;
@@ -106,6 +107,10 @@ final class NodeMetrics {
         "state_memory_bytes_max", "What it may take before new work is refused", memory::bytesMax);
     gauge("body_memory_bytes", "Events and messages that no snapshot has yet", bodies::bytes);
     gauge(
+        "conflicts_open",
+        "Conflicts that wait for a decision",
+        () -> engine.views().newest().openConflicts());
+    gauge(
         "compensations_stuck",
         "Compensations that wait for somebody to resolve them",
         () -> engine.views().newest().heldCompensations());
@@ -117,7 +122,9 @@ final class NodeMetrics {
     gauge("pending_bytes", "Commands that wait or are under way", leader.proposer()::pendingBytes);
   }
 
-  void readiness(Housekeeping housekeeping) {
+  void readiness(Housekeeping housekeeping, Apart apart) {
+    gauge("apart", "1 while this node reaches no majority", () -> apart.isApart() ? 1 : 0);
+    gauge("apart_bytes", "What it has kept apart and is not merged yet", apart::keptBytes);
     gauge("ready", "1 if this node serves", () -> housekeeping.ready() ? 1 : 0);
     gauge(
         "apply_lag_entries",

@@ -135,8 +135,7 @@ final class NodeServer implements AutoCloseable {
         new GrpcTermProbe(channels, peerClocks, stateMemory::heard, storage::clusterKey);
     ReadBarrier barrier =
         new ReadBarrier(consensus, engine.views(), proposer, probe, threads.replies(), selfId);
-    FreeSpace freeSpace =
-        new FreeSpace(config.get(Settings.DATA_DIR), config.get(Settings.DISK_FREE_BYTES_MIN));
+    FreeSpace freeSpace = storage.freeSpace();
     LevelRaiser levels =
         new LevelRaiser(
             selfId,
@@ -179,6 +178,14 @@ final class NodeServer implements AutoCloseable {
             new LowLane(engine.live()::isDegraded, engine.views()::newest, threads.replies()),
             barrier,
             freeSpace,
+            storage.apart(
+                consensus,
+                engine,
+                channels,
+                freeSpace,
+                threads.blocking(),
+                wallClock,
+                () -> closing),
             stateMemory,
             bodyMemory,
             peerSnapshots,
@@ -236,7 +243,7 @@ final class NodeServer implements AutoCloseable {
     metrics.state(engine, stateMemory, bodyMemory);
     metrics.contents(engine, snapshots, wallClock);
     metrics.leadership(leader);
-    metrics.readiness(housekeeping);
+    metrics.readiness(housekeeping, node.apart());
     metrics.checks(digests, rebuild, replicas);
     metrics.surroundings(freeSpace, clockKeeper, api, storage.lastBackup());
     metricsServer =
@@ -316,13 +323,8 @@ final class NodeServer implements AutoCloseable {
 
   /** One line for whoever started it. */
   String banner() {
-    return "node "
-        + config.get(Settings.NODE_ID)
-        + " serves clients at "
-        + clientAddress()
-        + ", metrics at "
-        + adminPort.url(metricsServer)
-        + "/metrics";
+    return "node %s serves clients at %s, metrics at %s/metrics"
+        .formatted(config.get(Settings.NODE_ID), clientAddress(), adminPort.url(metricsServer));
   }
 
   /** Hands leadership over, then leaves in order. What was acknowledged is on disk. */

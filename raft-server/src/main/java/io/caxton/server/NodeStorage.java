@@ -1,5 +1,6 @@
 package io.caxton.server;
 
+import io.caxton.server.apart.Apart;
 import io.caxton.server.backup.LastBackup;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.Peer;
@@ -10,10 +11,12 @@ import io.caxton.server.consensus.Halt;
 import io.caxton.server.consensus.Replicated;
 import io.caxton.server.consensus.SnapshotFetcher;
 import io.caxton.server.engine.BodyMemory;
+import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.SnapshotPace;
 import io.caxton.server.engine.Snapshots;
 import io.caxton.server.error.StartException;
 import io.caxton.server.peer.PeerChannels;
+import io.caxton.server.peer.PeerKept;
 import io.caxton.server.peer.PeerSnapshots;
 import io.caxton.server.ratis.RatisConsensus;
 import io.caxton.server.ratis.RatisOptions;
@@ -23,6 +26,7 @@ import io.caxton.server.ratis.peer.RatisTls;
 import io.caxton.server.storage.DataDirectory;
 import io.caxton.server.storage.DataDirectoryException;
 import io.caxton.server.storage.FirstStart;
+import io.caxton.server.storage.FreeSpace;
 import io.caxton.server.storage.Identity;
 import io.caxton.server.storage.PeerIdentity;
 import io.caxton.state.limit.FeatureLevel;
@@ -37,10 +41,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** What this node has on disk, opened in order, and what is built on it. */
@@ -192,6 +198,38 @@ final class NodeStorage implements AutoCloseable {
       PeerChannels channels, Supplier<ConsensusStatus> status, BooleanSupplier closing) {
     return new PeerSnapshots(
         config.get(Settings.NODE_ID), store, channels, this::clusterKey, status, closing);
+  }
+
+  /** Reads what this node has kept apart. */
+  Apart apart(
+      Consensus consensus,
+      Engine engine,
+      PeerChannels channels,
+      FreeSpace disk,
+      Executor blocking,
+      LongSupplier wallClock,
+      BooleanSupplier closing) {
+    return new Apart(
+        new Apart.Node(
+            config.get(Settings.NODE_ID),
+            config.get(Settings.DATA_DIR).resolve("apart"),
+            consensus::status,
+            engine.views()::newest,
+            this::foundedAt,
+            consensus::takeSnapshot,
+            new PeerKept(channels, this::clusterKey, consensus::status),
+            disk,
+            blocking,
+            wallClock,
+            closing,
+            config.get(Settings.APART_AFTER_MILLIS),
+            config.get(Settings.APART_BYTES_MAX),
+            config.get(Settings.APART_MILLIS_MAX),
+            config.get(Settings.RECOVERY_OBJECTIVE_MILLIS)));
+  }
+
+  FreeSpace freeSpace() {
+    return new FreeSpace(config.get(Settings.DATA_DIR), config.get(Settings.DISK_FREE_BYTES_MIN));
   }
 
   Consensus consensus(

@@ -1,6 +1,7 @@
 package io.caxton.state;
 
 import io.caxton.state.agent.AgentRoom;
+import io.caxton.state.apart.ApartRoom;
 import io.caxton.state.budget.BudgetRoom;
 import io.caxton.state.checkpoint.CheckpointRoom;
 import io.caxton.state.commit.CommitRoom;
@@ -23,6 +24,7 @@ import io.caxton.state.saga.SagaRoom;
 import io.caxton.state.schedule.ScheduleRoom;
 import io.caxton.state.session.SessionRoom;
 import io.caxton.state.task.TaskRoom;
+import io.caxton.state.value.ValueRoom;
 import io.caxton.v1.Command;
 import io.caxton.v1.Reply;
 import java.util.ArrayList;
@@ -111,17 +113,15 @@ final class Rooms {
                       stores.groups,
                       stores.runs)),
           new Noun<>(IncidentRoom.COMMANDS, stores -> new IncidentRoom(stores.replica)),
+          new Noun<>(CommitRoom.COMMANDS, Rooms::commits),
           new Noun<>(
-              CommitRoom.COMMANDS,
+              ValueRoom.COMMANDS,
+              stores -> new ValueRoom(stores.replica, stores.values, stores.conflicts)),
+          new Noun<>(
+              ApartRoom.COMMANDS,
               stores ->
-                  new CommitRoom(
-                      stores.replica,
-                      stores.queues,
-                      stores.tasks,
-                      stores.conversations,
-                      stores.inboxes,
-                      stores.obligations,
-                      stores.mailRouting)));
+                  new ApartRoom(
+                      stores.replica, stores.values, stores.conflicts, commits(stores).late())));
 
   private final Replica replica;
   private final List<Room> rooms = new ArrayList<>();
@@ -145,6 +145,18 @@ final class Rooms {
       rooms.add(noun.open(stores, handlers));
     }
     bind(ReplicaRoom.COMMANDS, new ReplicaRoom(stores.replica, rooms), handlers);
+  }
+
+  private static CommitRoom commits(Stores stores) {
+    return new CommitRoom(
+        stores.replica,
+        stores.queues,
+        stores.tasks,
+        stores.conversations,
+        stores.inboxes,
+        stores.obligations,
+        stores.mailRouting,
+        stores.values);
   }
 
   private static <R> void bind(

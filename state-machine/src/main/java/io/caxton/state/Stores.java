@@ -3,6 +3,7 @@ package io.caxton.state;
 import io.caxton.state.agent.AgentStore;
 import io.caxton.state.budget.BudgetStore;
 import io.caxton.state.checkpoint.UploadStore;
+import io.caxton.state.conflict.ConflictStore;
 import io.caxton.state.conversation.ConversationStore;
 import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.conversation.MailRouting;
@@ -20,6 +21,7 @@ import io.caxton.state.saga.SagaStore;
 import io.caxton.state.schedule.ScheduleStore;
 import io.caxton.state.session.Sessions;
 import io.caxton.state.task.SubmitTasks;
+import io.caxton.state.value.ValueStore;
 import io.caxton.state.wait.Waits;
 import java.util.List;
 
@@ -44,6 +46,8 @@ final class Stores {
   final QuestionStore questions;
   final GroupStore groups;
   final RunStore runs;
+  final ConflictStore conflicts;
+  final ValueStore values;
 
   Stores(Limits limits) {
     replica = new Replica(limits);
@@ -66,6 +70,8 @@ final class Stores {
     questions = new QuestionStore(replica, waits, mail, submits);
     groups = new GroupStore(replica, tasks, submits, waits, mail);
     runs = new RunStore(replica, waits, budgets, questions, groups);
+    conflicts = new ConflictStore(replica);
+    values = new ValueStore(replica, conflicts);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
     mailRouting.onAcked(runs::acked);
     mailRouting.onRedelivered(runs::redelivered);

@@ -3,6 +3,7 @@ package io.caxton.client.agent;
 import io.caxton.client.AgentEpoch;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
+import io.caxton.client.agent.apart.ApartEpoch;
 import io.caxton.client.agent.life.AgentConfig;
 import io.caxton.client.agent.life.Lives;
 import io.caxton.client.agent.recovery.LiveState;
@@ -12,6 +13,7 @@ import io.caxton.client.agent.state.Step;
 import io.caxton.client.agent.step.AgentOver;
 import io.caxton.client.agent.step.StatefulLife;
 import io.caxton.v1.Checkpoint;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -66,6 +68,11 @@ public final class StatefulAgent<S> implements AutoCloseable {
     return lives.awaitStopped();
   }
 
+  /** Present from its first step apart until it has recovered. */
+  public Optional<StepsApart> apart() {
+    return lives.now().apart().flatMap(ApartEpoch::kept);
+  }
+
   /** The last event in the state. */
   public long seq() {
     LiveState<S> memory = lives.now().memory();
@@ -95,13 +102,27 @@ public final class StatefulAgent<S> implements AutoCloseable {
    *     the state after its return tells whether it counts
    */
   public void step(Function<S, Step> decision) {
-    StatefulLife<S> life = lives.living();
+    boolean taken;
+    do {
+      taken = step(lives.living(), decision);
+    } while (!taken);
+  }
+
+  /** False if that epoch ended before the step was sent or kept: it is for the next one. */
+  private boolean step(StatefulLife<S> life, Function<S, Step> decision) {
     try {
       life.steps().own(() -> decision.apply(life.memory().state()));
+      return true;
+    } catch (AgentOver over) {
+      if (over.isBeforeStep()
+          && life.apart().isPresent()
+          && !stopped().isDone()
+          && !Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      throw new IllegalStateException("agent " + id() + " has stopped", over);
     } catch (RuntimeException unchecked) {
-      throw unchecked instanceof AgentOver
-          ? new IllegalStateException("agent " + id() + " has stopped", unchecked)
-          : unchecked;
+      throw unchecked;
     } catch (Exception interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("agent " + id() + " was interrupted", interrupted);

@@ -1,9 +1,12 @@
 package io.caxton.client.agent;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.agent.apart.LocalJournal;
+import io.caxton.client.agent.life.AgentConfig;
 import io.caxton.client.agent.recovery.ReferencedStates;
 import io.caxton.client.agent.recovery.StatefulConfig;
 import io.caxton.client.agent.state.CheckpointPolicy;
+import io.caxton.client.agent.state.ConflictHandler;
 import io.caxton.client.agent.state.MessageHandler;
 import io.caxton.client.agent.state.Milestone;
 import io.caxton.client.agent.state.PartitionedState;
@@ -13,7 +16,10 @@ import io.caxton.client.agent.state.RunMessageHandler;
 import io.caxton.client.agent.state.StateStore;
 import io.caxton.client.agent.state.StateType;
 import io.caxton.client.agent.state.StepTaskHandler;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,7 +30,12 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
   /** The cluster's own bound for the bytes of a checkpoint. */
   private static final long INLINE_BYTES_MAX = 64L << 20;
 
+  private static final long JOURNAL_BYTES = 64L << 20;
+
   private final StateType<S> type;
+  private Optional<Path> journalFolder = Optional.empty();
+  private long journalBytesMax;
+  private final Map<String, ConflictHandler<S>> onConflict = new LinkedHashMap<>();
   private Optional<RunMessageHandler<S>> onMessage = Optional.empty();
   private Optional<StepTaskHandler<S>> onTask = Optional.empty();
   private Optional<RecoveredHandler<S>> onRecovered = Optional.empty();
@@ -44,6 +55,7 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
 
   StatefulAgentBuilder(CaxtonClient client, StateType<S> type) {
     super(client);
+
     this.type = type;
     client
         .references()
@@ -77,6 +89,36 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
   /** Called once, when the state is rebuilt, before the first message and task. */
   public StatefulAgentBuilder<S> onRecovered(RecoveredHandler<S> handler) {
     onRecovered = Optional.of(handler);
+    return this;
+  }
+
+  /** As {@link #apart(Path, long)}, with 64 MiB. */
+  public StatefulAgentBuilder<S> apart(Path folder) {
+    return apart(folder, JOURNAL_BYTES);
+  }
+
+  /**
+   * Goes on while no leader is found: with the messages that it holds, beyond its lease, and with
+   * steps of its own. These are synced to a local journal in the folder, and merged when a leader
+   * is found or the agent starts again; then it recovers under a new epoch. A step that does not
+   * fit what happened meanwhile becomes a conflict: see {@link StateType#mergesEvents}.
+   *
+   * @param bytesMax of the journal; a step beyond it fails
+   */
+  public StatefulAgentBuilder<S> apart(Path folder, long bytesMax) {
+    if (bytesMax < 1) {
+      throw new IllegalArgumentException("bytesMax is " + bytesMax + ", at least 1");
+    }
+    journalFolder = Optional.of(folder);
+    journalBytesMax = bytesMax;
+    return this;
+  }
+
+  /**
+   * Decides the conflicts whose ids begin so: with the name of a value or an agent, and a slash.
+   */
+  public StatefulAgentBuilder<S> onConflict(String idPrefix, ConflictHandler<S> handler) {
+    onConflict.put(idPrefix, Objects.requireNonNull(handler));
     return this;
   }
 
@@ -186,10 +228,11 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
     if (onMessage.isEmpty() && onTask.isEmpty()) {
       throw new IllegalArgumentException("agent " + id() + " needs onMessage or onTask");
     }
-    return new StatefulAgent<>(config(onTask.isPresent()), stateConfig());
+    AgentConfig agent = config(onTask.isPresent());
+    return new StatefulAgent<>(agent, stateConfig(agent));
   }
 
-  private StatefulConfig<S> stateConfig() {
+  private StatefulConfig<S> stateConfig(AgentConfig agent) {
     return new StatefulConfig<>(
         type,
         onMessage,
@@ -208,6 +251,11 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
         patience,
         onMilestone,
         messageTriesMax,
+        journalFolder.map(
+            folder ->
+                new LocalJournal(
+                    agent.client().fleet(agent.fleet()), agent.id(), folder, journalBytesMax)),
+        Map.copyOf(onConflict),
         new ReentrantLock(true));
   }
 }

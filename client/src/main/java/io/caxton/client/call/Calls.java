@@ -1,6 +1,7 @@
 package io.caxton.client.call;
 
 import io.caxton.client.failure.CallFailure;
+import io.caxton.client.node.ApartChoice;
 import io.caxton.client.node.ClientConfig;
 import io.caxton.client.node.Connections;
 import io.caxton.client.node.HomeNode;
@@ -143,6 +144,20 @@ public final class Calls implements AutoCloseable {
   public <Q, R> void mutate(
       MethodDescriptor<Q, R> method, Function<Call, Q> request, long waitNanos, Answer<R> answer) {
     new Mutation<>(this, method, request, answer, waitNanos, ownDeadlineNanos(waitNanos)).start();
+  }
+
+  /** A call that changes something and names itself, so that it counts once without a session. */
+  public <Q, R> CompletableFuture<R> write(
+      MethodDescriptor<Q, R> method, Q request, boolean allowsApart) {
+    FutureAnswer<R> answer = new FutureAnswer<>(this);
+    new Request<>(
+            this, leaderOrApart(allowsApart), method, request, answer, true, 0, ownDeadlineNanos(0))
+        .next();
+    return answer;
+  }
+
+  public NodeChoice leaderOrApart(boolean allowsApart) {
+    return new ApartChoice(leader(), home(), allowsApart);
   }
 
   public <Q, R> CompletableFuture<R> read(

@@ -146,12 +146,20 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
                 () ->
                     CallFailure.of(
                         CallFailure.Cause.CONNECTION, true, why + "; no node is known to lead"));
-    settle(failure);
+    settle(
+        calls
+            .leader()
+            .split()
+            .filter(split -> !failure.message().contains(split))
+            .map(split -> failure.withMessage(failure.message() + "; " + split))
+            .orElse(failure));
   }
 
   private void settle(CallFailure failure) {
     boolean definite =
-        !mutating || (failure.definite() && (!unknown || Reasons.decidedByLog(failure.reason())));
+        !mutating
+            || (failure.definite()
+                && (!unknown || (choice.hasOneLog() && Reasons.decidedByLog(failure.reason()))));
     answer.failed(failure.withDefinite(definite));
   }
 

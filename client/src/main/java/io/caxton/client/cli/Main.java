@@ -16,6 +16,8 @@ import io.caxton.client.cli.run.StoreCommand;
 import io.caxton.client.cli.saga.SagaCommand;
 import io.caxton.client.cli.schedule.ScheduleCommand;
 import io.caxton.client.cli.task.TaskCommand;
+import io.caxton.client.cli.value.ConflictCommand;
+import io.caxton.client.cli.value.ValueCommand;
 import io.caxton.client.console.StandardOutput;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -51,6 +53,8 @@ import picocli.CommandLine.HelpCommand;
       EffectCommand.class,
       QuestionCommand.class,
       BudgetCommand.class,
+      ValueCommand.class,
+      ConflictCommand.class,
       StoreCommand.class,
       WatchCommand.class
     },

@@ -8,6 +8,7 @@ import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.saga.SagaText;
 import io.caxton.client.cli.schedule.ScheduleText;
 import io.caxton.client.cli.text.Names;
+import io.caxton.client.cli.value.ValueText;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -49,7 +50,9 @@ final class WatchCommand extends ClientCommand {
     CHECKPOINT(Noun.NOUN_CHECKPOINT),
     CONVERSATION(Noun.NOUN_CONVERSATION),
     SCHEDULE(Noun.NOUN_SCHEDULE),
-    SAGA(Noun.NOUN_SAGA);
+    SAGA(Noun.NOUN_SAGA),
+    VALUE(Noun.NOUN_VALUE),
+    CONFLICT(Noun.NOUN_CONFLICT);
 
     private final Noun noun;
 
@@ -69,7 +72,8 @@ final class WatchCommand extends ClientCommand {
       paramLabel = "NOUN",
       split = ",",
       description =
-          "Only of these: agent, route, task, journal, checkpoint, conversation, schedule, saga.")
+          "Only of these: agent, route, task, journal, checkpoint, conversation, schedule, saga;"
+              + " value and conflict come only if named.")
   private List<Thing> things = List.of();
 
   @Option(names = "--prefix", paramLabel = "TEXT", description = "Only ids that start so.")
@@ -160,6 +164,8 @@ final class WatchCommand extends ClientCommand {
                   + " "
                   + change.getCheckpoint().getVersion();
           case SCHEDULE -> schedule(change.getSchedule());
+          case VALUE -> ValueText.line(change.getValue());
+          case CONFLICT -> ValueText.line(change.getConflict());
           case RESOURCE_NOT_SET -> "(unknown)";
         };
     boolean removed = change.getKind() == Change.Kind.KIND_REMOVED;

@@ -2,8 +2,14 @@ package io.caxton.client.node;
 
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.failure.Pauses;
+import io.caxton.text.ApartText;
+import io.caxton.v1.Apartness;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.GetNodeResponse;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -51,6 +57,8 @@ public final class LeaderFinder implements NodeChoice {
   // Guarded by this.
   private LeaderSearch search;
   private long term;
+  private long searchedSinceNanos;
+  private final Map<Node, Apartness> apart = new HashMap<>();
   private Optional<Doubted> doubted = Optional.empty();
   private long foundNanos = System.nanoTime() - HINT_DOUBTFUL_NANOS;
 
@@ -111,6 +119,7 @@ public final class LeaderFinder implements NodeChoice {
     if (search == null && !connections.closed()) {
       long rest = foundNanos + Pauses.shortNanos() - System.nanoTime();
       search = new LeaderSearch(connections, this);
+      searchedSinceNanos = System.nanoTime();
       connections.later(Math.max(0, rest), search::start);
     }
   }
@@ -123,6 +132,7 @@ public final class LeaderFinder implements NodeChoice {
       }
       by.stop();
       search = null;
+      apart.clear();
       doubted = Optional.empty();
       term = itsTerm;
       foundNanos = System.nanoTime();
@@ -130,6 +140,38 @@ public final class LeaderFinder implements NodeChoice {
     }
     announce(node);
     tick(System.nanoTime());
+  }
+
+  synchronized void described(LeaderSearch by, Node node, GetNodeResponse answer) {
+    if (search == by && answer.hasApart()) {
+      apart.put(node, answer.getApart());
+    } else {
+      apart.remove(node);
+    }
+  }
+
+  synchronized void notApart(Node node) {
+    apart.remove(node);
+  }
+
+  /**
+   * While no leader is found: of the nodes that say they are apart, the one with the newest state.
+   */
+  public synchronized Optional<Node> apartNode() {
+    return apart.keySet().stream()
+        .max(
+            Comparator.comparingLong((Node node) -> apart.get(node).getPosition())
+                .thenComparing(Node::address));
+  }
+
+  /** What that node says of its part. */
+  public synchronized Optional<String> split() {
+    return apartNode().map(apart::get).map(ApartText::of);
+  }
+
+  /** For how long no node has said that it leads, although all were asked; 0 while one does. */
+  public synchronized long leaderlessNanos() {
+    return search == null ? 0 : System.nanoTime() - searchedSinceNanos;
   }
 
   private boolean persists(Node node, long itsTerm) {

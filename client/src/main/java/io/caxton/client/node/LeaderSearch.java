@@ -77,6 +77,7 @@ final class LeaderSearch {
     @Override
     public void onNext(GetNodeResponse answer) {
       node.heard();
+      finder.described(LeaderSearch.this, node, answer);
       if (answer.getRole() == NodeRole.NODE_ROLE_LEADER && answer.getReady()) {
         connections.atLevel(answer.getFeatureLevel());
         finder.found(LeaderSearch.this, node, answer.getTerm());
@@ -88,6 +89,7 @@ final class LeaderSearch {
 
     @Override
     public void onError(Throwable error) {
+      finder.notApart(node);
       askAgain(node);
     }
 

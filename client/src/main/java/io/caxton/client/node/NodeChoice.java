@@ -23,6 +23,14 @@ public interface NodeChoice {
     return false;
   }
 
+  /**
+   * False if a refusal by the cluster's log says nothing of an earlier try, which may be kept
+   * apart.
+   */
+  default boolean hasOneLog() {
+    return true;
+  }
+
   /** This node and no other. */
   record At(Node node) implements NodeChoice {
     @Override

@@ -8,6 +8,7 @@ import io.caxton.jepsen.bench.journal.RecoveryBench;
 import io.caxton.jepsen.bench.machine.CoreBench;
 import io.caxton.jepsen.bench.machine.MachineBench;
 import io.caxton.jepsen.bench.outage.FailoverBench;
+import io.caxton.jepsen.bench.outage.MergeBench;
 import io.caxton.jepsen.bench.outage.RestartBench;
 import io.caxton.jepsen.bench.start.AgentsBench;
 import io.caxton.jepsen.bench.start.OverloadBench;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
       ReadBench.class,
       FailoverBench.class,
       RestartBench.class,
+      MergeBench.class,
       StartBench.class,
       OverloadBench.class,
       AgentsBench.class,

@@ -250,7 +250,8 @@ final class Catalogue {
               AgentCatalogue.ENTRIES,
               QueueCatalogue.ENTRIES,
               SagaCatalogue.ENTRIES,
-              RunCatalogue.ENTRIES)
+              RunCatalogue.ENTRIES,
+              MergeCatalogue.ENTRIES)
           .flatMap(List::stream)
           .toList();
 

@@ -8,6 +8,7 @@ import io.caxton.client.console.Progress;
 import io.caxton.client.console.Range;
 import io.caxton.client.console.Text;
 import io.caxton.jepsen.demo.agents.AgentsCommand;
+import io.caxton.jepsen.demo.apart.ApartCommand;
 import io.caxton.jepsen.demo.files.FileOutcome;
 import io.caxton.jepsen.demo.files.FilesOptions;
 import io.caxton.jepsen.demo.files.FilesReport;
@@ -31,7 +32,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     mixinStandardHelpOptions = true,
-    subcommands = {HundredCommand.class, AgentsCommand.class, WorkCommand.class},
+    subcommands = {
+      HundredCommand.class,
+      AgentsCommand.class,
+      WorkCommand.class,
+      ApartCommand.class
+    },
     description =
         "Indexes every file of a folder with a real cluster and real agents, kills leaders and"
             + " agents while they work, and compares the result with a plain sequential pass.",
@@ -51,7 +57,8 @@ import picocli.CommandLine.Option;
       "  caxton demo --json | jq .outage_millis",
       "  caxton demo hundred --kill-at before-commit",
       "  caxton demo agents --agents 200 --seconds 120",
-      "  caxton demo work --agents 12 --seconds 300"
+      "  caxton demo work --agents 12 --seconds 300",
+      "  caxton demo apart"
     })
 public final class DemoCommand implements AddedCommand, Callable<Integer> {
   private static final int AGENTS_MAX = 100;

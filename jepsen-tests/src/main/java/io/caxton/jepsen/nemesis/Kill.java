@@ -24,6 +24,10 @@ final class Kill implements Nemesis {
           case 1, 2 -> List.of(stage.leader().get());
           default -> List.of(stage.anyAlive(random));
         };
+    return of(stage, victims, random);
+  }
+
+  static Fault of(Stage stage, List<TestNode> victims, Random random) {
     String names = stage.names(victims);
     victims.stream().filter(TestNode::isAlive).forEach(TestNode::killAsync);
     victims.forEach(TestNode::kill);

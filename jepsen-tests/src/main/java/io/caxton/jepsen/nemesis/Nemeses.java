@@ -17,6 +17,7 @@ public final class Nemeses {
         new Pause(),
         new Partition(),
         new Split(),
+        new Island(),
         new Loss(),
         new Delay(),
         new Clock(),

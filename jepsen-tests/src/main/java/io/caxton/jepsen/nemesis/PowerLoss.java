@@ -44,6 +44,10 @@ final class PowerLoss implements Nemesis {
           case 1 -> List.of(stage.leader().get());
           default -> List.of(stage.anyAlive(random));
         };
+    return of(stage, victims, random);
+  }
+
+  static Fault of(Stage stage, List<TestNode> victims, Random random) {
     String names = stage.names(victims);
     List<LoopDisk> disks =
         victims.stream().map(victim -> stage.bed().disk(victim).orElseThrow()).toList();

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -30,6 +31,7 @@ public final class TestBed implements AutoCloseable {
   private final Map<String, LoopDisk> disks = new LinkedHashMap<>();
   private final Optional<NodeShim> shim;
   private final List<TestNode> retired = new ArrayList<>();
+  private final Map<Long, String> guests = new ConcurrentHashMap<>();
   private int lastNumber;
 
   /**
@@ -108,11 +110,17 @@ public final class TestBed implements AutoCloseable {
   }
 
   private Map<Long, String> processes() {
-    Map<Long, String> processes = new HashMap<>();
+    Map<Long, String> processes = new HashMap<>(guests);
     nodes().stream()
         .filter(TestNode::isAlive)
         .forEach(node -> processes.put(node.pid(), host(node)));
     return processes;
+  }
+
+  /** Of a plain bed: this process, which has not dialled yet, is on a host that links can name. */
+  public void place(Process process, String host) {
+    guests.put(process.pid(), host);
+    process.onExit().thenRun(() -> guests.remove(process.pid()));
   }
 
   private static Path tools(Plan plan) {
@@ -130,6 +138,10 @@ public final class TestBed implements AutoCloseable {
             // Small enough that snapshots are written, loaded and installed within seconds.
             .set("snapshot-log-bytes", 64 << 10)
             .set("log-entries-kept", 200);
+    if (plan.build().isEmpty()) {
+      // Within short faults, too. Released builds do not know the setting.
+      node.set("apart-after-millis", 700);
+    }
     if (plan.relaxed()) {
       node.set("election-timeout-min-millis", 500).set("election-timeout-max-millis", 1_000);
     }

@@ -1,6 +1,7 @@
 package io.caxton.jepsen.run;
 
 import io.caxton.jepsen.workload.Workload;
+import io.caxton.jepsen.workload.apart.ApartWorkload;
 import io.caxton.jepsen.workload.commit.CommitWorkload;
 import io.caxton.jepsen.workload.conversation.ConversationWorkload;
 import io.caxton.jepsen.workload.counter.CounterWorkload;
@@ -41,7 +42,8 @@ public final class Workloads {
         new ZombieWorkload(),
         new DeadWorkload(),
         new SchedulesWorkload(),
-        new RunsWorkload());
+        new RunsWorkload(),
+        new ApartWorkload());
   }
 
   public static Optional<Workload> named(String name) {

@@ -3,6 +3,7 @@ package io.caxton.jepsen.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.jepsen.history.History;
+import io.caxton.jepsen.workload.apart.MergeChecker;
 import io.caxton.jepsen.workload.commit.CommitChecker;
 import io.caxton.jepsen.workload.conversation.ConversationChecker;
 import io.caxton.jepsen.workload.counter.CounterChecker;
@@ -72,6 +73,7 @@ class RecordedHistoriesTest {
       case "tasks" -> new TasksChecker(TasksChecker.DRIFT_PERCENT);
       case "sagas" -> new SagaChecker();
       case "runs" -> new RunChecker();
+      case "merge" -> new MergeChecker();
       case "keys" -> new KeyRules();
       case "dead" -> new DeadChecker(3);
       case "schedules" -> new ScheduleChecker();

@@ -33,6 +33,7 @@ public final class Samples {
     samples.addAll(TaskSamples.of(story));
     samples.addAll(SagaSamples.of(story));
     samples.addAll(RunSamples.of(story));
+    samples.addAll(ValueSamples.of(story));
     samples.addAll(ScheduleSamples.of(story));
     samples.addAll(ConversationSamples.begin(story));
     samples.addAll(MemorySamples.of(story));

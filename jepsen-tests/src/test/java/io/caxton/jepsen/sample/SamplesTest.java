@@ -7,6 +7,7 @@ import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.Call;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.CommitsGrpc;
+import io.caxton.v1.ConflictsGrpc;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
@@ -17,6 +18,7 @@ import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SagasGrpc;
 import io.caxton.v1.SchedulesGrpc;
 import io.caxton.v1.TasksGrpc;
+import io.caxton.v1.ValuesGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -38,6 +40,8 @@ class SamplesTest {
             QuestionsGrpc.getServiceDescriptor(),
             GroupsGrpc.getServiceDescriptor(),
             BudgetsGrpc.getServiceDescriptor(),
+            ValuesGrpc.getServiceDescriptor(),
+            ConflictsGrpc.getServiceDescriptor(),
             SchedulesGrpc.getServiceDescriptor(),
             ConversationsGrpc.getServiceDescriptor(),
             JournalsGrpc.getServiceDescriptor(),

@@ -230,6 +230,33 @@ public final class Settings {
           86_400_000,
           "What every other kind of incident may take.");
 
+  public static final Setting<Long> APART_AFTER_MILLIS =
+      Setting.number(
+          "apart-after-millis",
+          2_000,
+          100,
+          3_600_000,
+          "So long without a majority, and a node keeps the updates that allow it. Too short: it"
+              + " does so in elections.");
+
+  public static final Setting<Long> APART_BYTES_MAX =
+      Setting.number(
+          "apart-bytes-max",
+          192 << 20,
+          1 << 10,
+          1L << 40,
+          "What a node that is apart keeps on disk, and in its heap; then it refuses with"
+              + " LIMIT_REACHED.");
+
+  public static final Setting<Long> APART_MILLIS_MAX =
+      Setting.number(
+          "apart-millis-max",
+          86_400_000,
+          0,
+          604_800_000,
+          "For how long it takes such updates; 0: never. What it has taken is kept until it is"
+              + " merged.");
+
   public static final Setting<Long> STREAMS_MAX =
       Setting.number(
           "streams-max",

@@ -87,6 +87,17 @@ public final class RefusedException extends RuntimeException {
         refusal.build(), leaderId.isPresent() ? OptionalLong.empty() : OptionalLong.of(20));
   }
 
+  /** As a node without a leader says it, and why there is none. */
+  public static RefusedException notLeaderApart(String split, long sinceWallMillis) {
+    RefusedException plain = notLeader(Optional.empty(), Optional.empty());
+    return new RefusedException(
+        plain.refusal.toBuilder()
+            .setMessage(plain.getMessage() + ": " + split)
+            .addDetails(detail("apart_since_wall_millis", Long.toString(sinceWallMillis)))
+            .build(),
+        plain.retryDelayMillis);
+  }
+
   private static Detail detail(String key, String value) {
     return Detail.newBuilder().setKey(key).setValue(value).build();
   }

@@ -1,5 +1,7 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.apart.Apart;
+import io.caxton.server.apart.Merger;
 import io.caxton.server.backup.LastBackup;
 import io.caxton.server.backup.SnapshotExport;
 import io.caxton.server.consensus.Consensus;
@@ -9,6 +11,9 @@ import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.LiveState;
 import io.caxton.server.engine.StateMemory;
 import io.caxton.server.engine.TakenDigests;
+import io.caxton.server.grpc.apart.CommitsService;
+import io.caxton.server.grpc.apart.ConflictsService;
+import io.caxton.server.grpc.apart.ValuesService;
 import io.caxton.server.grpc.call.Admission;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.Writes;
@@ -37,7 +42,6 @@ import io.caxton.server.trace.TaskTraces;
 import io.caxton.server.verify.FilesCheck;
 import io.caxton.server.verify.ReplicaCheck;
 import io.caxton.state.result.Effect;
-import io.caxton.v1.CommitsGrpc;
 import io.caxton.v1.GetIdentityRequest;
 import io.caxton.v1.GetIdentityResponse;
 import io.caxton.v1.GetNodeResponse;
@@ -79,6 +83,7 @@ public final class Api implements AutoCloseable {
       LowLane lane,
       ReadBarrier barrier,
       FreeSpace freeSpace,
+      Apart apart,
       StateMemory stateMemory,
       BodyMemory bodyMemory,
       SnapshotFiles snapshotFiles,
@@ -126,15 +131,24 @@ public final class Api implements AutoCloseable {
             node.lane(),
             selfId,
             bounds.quorumSilenceMillisMax(),
+            node.apart()::refuseIfApart,
             node.traces());
+    Merger merger = node.apart().merger(writes::proposeAdmitted);
     Reads reads =
         new Reads(
-            node.barrier(), node.engine().views(), lists, scans, pages, node.consensus(), selfId);
+            node.barrier(),
+            node.engine().views(),
+            lists,
+            scans,
+            pages,
+            node.consensus(),
+            node.apart()::refuseIfApart,
+            selfId);
     measures = node.measures();
     traces = node.traces();
     WholeBodies whole = new WholeBodies(node.engine()::bodies, node.otherBodies());
     streams = new StreamLimit(bounds.streamsMax());
-    health = new Health(node.consensus(), node.engine(), admission, streams);
+    health = new Health(node.consensus(), node.engine(), admission, streams, node.apart());
     claims = new WaitingClaims(writes, ready(node.engine().live(), writes), node.replies());
     inboxes =
         new WaitingReceives(
@@ -165,7 +179,9 @@ public final class Api implements AutoCloseable {
             new JournalsService(reads, bodies),
             new CheckpointsService(reads, bodies),
             new ConversationsService(writes, reads, inboxes, bodies, pushes, streams),
-            new CommitsGrpc.CommitsImplBase() {},
+            new CommitsService(node.apart(), merger),
+            new ValuesService(writes, reads, node.apart()),
+            new ConflictsService(reads),
             new RecoveriesService(reads, recoveries),
             new SchedulesService(writes, reads),
             new SagasService(reads),
@@ -200,7 +216,9 @@ public final class Api implements AutoCloseable {
                 node.digests(),
                 node.blocking(),
                 node.wallClock(),
-                node.stateMemory()::bytesMax));
+                node.stateMemory()::bytesMax,
+                node.apart(),
+                merger));
     services =
         own.stream().<BindableService>map(service -> new CommandCalls(service, writes)).toList();
   }
@@ -211,6 +229,7 @@ public final class Api implements AutoCloseable {
     if (backupAge >= 0) {
       view.setBackupAgeSeconds(backupAge);
     }
+    node.apart().now().ifPresent(view::setApart);
     return view.setClusterKey(node.clusterKey().get())
         .setDiskHasRoom(node.freeSpace().hasRoom())
         .addAllHealth(health(view.getReady()))

@@ -31,7 +31,8 @@ final class CommandCalls implements BindableService {
           RequestCase.RECEIVE_MESSAGES,
           RequestCase.BEGIN_RECOVERY,
           RequestCase.RENEW_AGENTS,
-          RequestCase.PUT_SCHEDULE);
+          RequestCase.PUT_SCHEDULE,
+          RequestCase.UPDATE_VALUES);
 
   private static final Map<Descriptor, FieldDescriptor> REQUESTS =
       Command.getDescriptor().getFields().stream()

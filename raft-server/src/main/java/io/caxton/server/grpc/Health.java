@@ -1,9 +1,11 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.apart.Apart;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.grpc.call.Admission;
 import io.caxton.server.grpc.stream.StreamLimit;
+import io.caxton.text.ApartText;
 import io.caxton.v1.ServiceHealth;
 import java.util.List;
 import java.util.Optional;
@@ -14,12 +16,15 @@ final class Health {
   private final Engine engine;
   private final Admission admission;
   private final StreamLimit streams;
+  private final Apart apart;
 
-  Health(Consensus consensus, Engine engine, Admission admission, StreamLimit streams) {
+  Health(
+      Consensus consensus, Engine engine, Admission admission, StreamLimit streams, Apart apart) {
     this.consensus = consensus;
     this.engine = engine;
     this.admission = admission;
     this.streams = streams;
+    this.apart = apart;
   }
 
   /**
@@ -43,7 +48,10 @@ final class Health {
         .status()
         .leaderId()
         .map(leader -> "this node has not caught up with the log of " + leader)
-        .orElse("no leader: a majority of the nodes must run and reach each other");
+        .orElseGet(
+            () ->
+                "no leader: a majority of the nodes must run and reach each other"
+                    + apart.now().map(part -> "; " + ApartText.of(part)).orElse(""));
   }
 
   private static ServiceHealth service(String name, Optional<String> cause) {

@@ -2,6 +2,8 @@ package io.caxton.server.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.caxton.server.apart.Apart;
+import io.caxton.server.apart.Merger;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.engine.TakenDigests;
@@ -11,22 +13,28 @@ import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.peer.SnapshotFiles;
 import io.caxton.state.body.BodyReader;
 import io.caxton.state.body.DamagedBodyException;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetIdentityRequest;
 import io.caxton.v1.GetIdentityResponse;
 import io.caxton.v1.GetTakenDigestRequest;
 import io.caxton.v1.GetTakenDigestResponse;
 import io.caxton.v1.GetTermRequest;
 import io.caxton.v1.GetTermResponse;
+import io.caxton.v1.KeptRequest;
+import io.caxton.v1.KeptResponse;
 import io.caxton.v1.NodeGrpc;
 import io.caxton.v1.ReadBodiesRequest;
 import io.caxton.v1.ReadBodiesResponse;
 import io.caxton.v1.ReadSnapshotFileRequest;
 import io.caxton.v1.ReadSnapshotFileResponse;
+import io.caxton.v1.VersionVector;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -50,6 +58,8 @@ final class NodeService extends NodeGrpc.NodeImplBase {
   private final Executor blocking;
   private final LongSupplier wallClock;
   private final LongSupplier stateBytesMax;
+  private final Apart apart;
+  private final Merger merger;
 
   NodeService(
       String nodeId,
@@ -61,7 +71,9 @@ final class NodeService extends NodeGrpc.NodeImplBase {
       TakenDigests digests,
       Executor blocking,
       LongSupplier wallClock,
-      LongSupplier stateBytesMax) {
+      LongSupplier stateBytesMax,
+      Apart apart,
+      Merger merger) {
     this.nodeId = nodeId;
     this.clusterKey = clusterKey;
     this.identity = identity;
@@ -72,6 +84,8 @@ final class NodeService extends NodeGrpc.NodeImplBase {
     this.blocking = blocking;
     this.wallClock = wallClock;
     this.stateBytesMax = stateBytesMax;
+    this.apart = apart;
+    this.merger = merger;
   }
 
   /** The term is read now, in memory, where it rises before this node gives a vote. */
@@ -192,6 +206,38 @@ final class NodeService extends NodeGrpc.NodeImplBase {
       // What was read before it is whole.
     }
     return response.build();
+  }
+
+  @Override
+  public void copyKept(KeptRequest request, StreamObserver<KeptResponse> call) {
+    takeKept(request, call, () -> apart.copy(request.getBatch()));
+  }
+
+  @Override
+  public void mergeKept(KeptRequest request, StreamObserver<KeptResponse> call) {
+    takeKept(request, call, () -> merger.merge(request.getBatch()));
+  }
+
+  private void takeKept(
+      KeptRequest request, StreamObserver<KeptResponse> call, Callable<VersionVector> take) {
+    CompletableFuture<KeptResponse> answer = new CompletableFuture<>();
+    UnaryReplies.send(call, answer);
+    blocking.execute(
+        () -> {
+          try {
+            requireCluster(request.getClusterId());
+            if (!request.getNodeId().equals(nodeId)) {
+              throw RefusedException.invalid("node_id", "this node is " + nodeId);
+            }
+            answer.complete(KeptResponse.newBuilder().setHas(take.call()).build());
+          } catch (IOException e) {
+            answer.completeExceptionally(
+                RefusedException.of(
+                    ErrorReason.OUTCOME_UNKNOWN, "cannot keep it: " + e.getMessage()));
+          } catch (Exception e) {
+            answer.completeExceptionally(e);
+          }
+        });
   }
 
   private void requireCluster(String asked) {

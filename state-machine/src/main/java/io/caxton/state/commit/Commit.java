@@ -12,6 +12,8 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.CompleteTasks;
 import io.caxton.state.task.SubmitTasks;
+import io.caxton.state.value.Stamp;
+import io.caxton.state.value.ValueStore;
 import io.caxton.v1.CommitRequest;
 import io.caxton.v1.CommitResponse;
 import io.caxton.v1.Completion;
@@ -38,6 +40,7 @@ final class Commit {
   private final CompleteTasks completes;
   private final SubmitTasks submits;
   private final SendRules sending;
+  private final ValueStore values;
 
   Commit(
       Replica replica,
@@ -46,7 +49,8 @@ final class Commit {
       JournalAppends appends,
       CompleteTasks completes,
       SubmitTasks submits,
-      SendRules sending) {
+      SendRules sending,
+      ValueStore values) {
     this.replica = replica;
     this.compensations = compensations;
     this.mailRouting = mailRouting;
@@ -54,6 +58,7 @@ final class Commit {
     this.completes = completes;
     this.submits = submits;
     this.sending = sending;
+    this.values = values;
     this.decider = new CommitDecider(appends, completes, submits, sending);
   }
 
@@ -64,10 +69,49 @@ final class Commit {
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
     }
-    return switch (decider.decide(fleet, request)) {
+    return switch (decider.decide(fleet, request, false)) {
       case CommitDecider.Refused(Refusal refused) -> Refusals.reply(refused);
-      case CommitDecider.Decided decided ->
-          Reply.newBuilder().setCommit(change(fleet, request, decided)).build();
+      case CommitDecider.Decided decided -> once(fleet, request, decided);
+    };
+  }
+
+  private Reply once(Fleet fleet, CommitRequest request, CommitDecider.Decided decided) {
+    String writer = request.getWriter();
+    if (values.writers().has(fleet, writer, request.getNumber())) {
+      return Reply.newBuilder()
+          .setCommit(
+              CommitResponse.newBuilder()
+                  .setApplied(replica.applied().toBuilder().setReplayed(true)))
+          .build();
+    }
+    Optional<Refusal> refusal =
+        values
+            .check(fleet, request.getUpdatesList())
+            .or(() -> values.writers().check(fleet, writer));
+    if (refusal.isPresent()) {
+      return Refusals.reply(refusal.get());
+    }
+    values.writers().add(fleet, writer, request.getNumber(), true);
+    if (request.getUpdatesCount() > 0) {
+      values.apply(
+          fleet,
+          request.getUpdatesList(),
+          Stamp.together(replica.progress(), writer, request.getNumber()));
+    }
+    return Reply.newBuilder().setCommit(change(fleet, request, decided)).build();
+  }
+
+  /** See {@link LateCommit}. */
+  Optional<Refusal> applyLate(Fleet fleet, CommitRequest request, Stamp stamp) {
+    return switch (decider.decide(fleet, request, true)) {
+      case CommitDecider.Refused(Refusal refused) -> Optional.of(refused);
+      case CommitDecider.Decided decided -> {
+        values.apply(fleet, request.getUpdatesList(), stamp);
+        change(fleet, request, decided);
+        // The next step finds the state as it would after a command of its own.
+        replica.drawConsequences();
+        yield Optional.empty();
+      }
     };
   }
 

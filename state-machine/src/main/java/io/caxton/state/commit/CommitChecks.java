@@ -1,24 +1,76 @@
 package io.caxton.state.commit;
 
+import io.caxton.state.check.Characters;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.conversation.ConversationChecks;
 import io.caxton.state.journal.JournalChecks;
 import io.caxton.state.task.TaskChecks;
+import io.caxton.state.value.ValueChecks;
 import io.caxton.v1.CommitRequest;
 import io.caxton.v1.Completion;
+import io.caxton.v1.KeptStep;
+import io.caxton.v1.MergeStepsRequest;
 import io.caxton.v1.MessageId;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.Refusal;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /** Steps of agents. */
-final class CommitChecks {
+public final class CommitChecks {
+  /** Some 8 000 years. */
+  private static final long MILLIS_MAX = (1L << 48) - 1;
+
   private CommitChecks() {}
 
   static void check(Checks checks, CommitRequest request) {
     CommonChecks.agentCall(checks, request.getCall(), request.getFleet(), request.getAgentId());
+    step(checks, request);
+  }
+
+  /** Looks at what names the steps. What is wrong within one is for {@link #malformed} to say. */
+  public static Optional<Refusal> check(MergeStepsRequest request) {
+    Checks checks = new Checks();
+    CommonChecks.fleet(checks, request.getFleet());
+    CommonChecks.agent(checks, Path.ROOT, request.getAgentId());
+    checks.items(Path.ROOT, "steps", request.getStepsCount());
+    for (int i = 0; i < request.getStepsCount() && !checks.failed(); i++) {
+      KeptStep step = request.getSteps(i);
+      CommitRequest commit = step.getCommit();
+      Path item = Path.ROOT.in("steps", i);
+      checks.range(item, "wall_millis", step.getWallMillis(), 0, MILLIS_MAX);
+      checks.range(item, "position", step.getPosition(), 0, Long.MAX_VALUE - 1);
+      checks.name(
+          item.in("commit"),
+          "writer",
+          commit.getWriter(),
+          Characters.ID,
+          CommonChecks.ID_CHARACTERS_MAX);
+      checks.range(item.in("commit"), "number", commit.getNumber(), 1, Long.MAX_VALUE - 1);
+      if (!commit.getAgentId().equals(request.getAgentId())) {
+        checks.fail(
+            item.in("commit"),
+            "agent_id",
+            Checks.shown(commit.getAgentId()),
+            "it must be the call's");
+      }
+    }
+    checks.range(Path.ROOT, "apart_millis", request.getApartMillis(), 0, MILLIS_MAX);
+    checks.range(Path.ROOT, "back_millis", request.getBackMillis(), 0, MILLIS_MAX);
+    return checks.refusal();
+  }
+
+  /** Why a step that was taken apart can never count; empty if it is well formed. */
+  public static String malformed(CommitRequest step) {
+    Checks checks = new Checks();
+    step(checks, step);
+    return checks.refusal().map(Refusal::getMessage).orElse("");
+  }
+
+  private static void step(Checks checks, CommitRequest request) {
     JournalChecks.expectedLastSeq(
         checks, request.hasExpectedLastSeq(), request.getExpectedLastSeq());
     items(checks, request);
@@ -29,6 +81,8 @@ final class CommitChecks {
       ConversationChecks.newMessage(checks, Path.ROOT.in("messages", i), request.getMessages(i));
     }
     tasks(checks, request);
+    ValueChecks.updates(checks, request.getUpdatesList());
+    ValueChecks.writer(checks, request.getWriter(), request.getNumber());
     checks.range(
         Path.ROOT, "checkpoint_version", request.getCheckpointVersion(), 0, Long.MAX_VALUE);
   }
@@ -39,13 +93,14 @@ final class CommitChecks {
             + request.getAcksCount()
             + request.getCompletionsCount()
             + request.getMessagesCount()
-            + request.getTasksCount();
+            + request.getTasksCount()
+            + ValueChecks.changes(request.getUpdatesList());
     if (items < 1 || items > Checks.ITEMS_MAX) {
       checks.fail(
           Path.ROOT,
           "request",
           items + " items long",
-          "events, acks, completions, messages and tasks must be 1 to "
+          "events, acks, completions, messages, tasks and changes must be 1 to "
               + Checks.ITEMS_MAX
               + " together");
     }

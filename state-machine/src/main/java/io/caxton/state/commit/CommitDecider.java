@@ -42,13 +42,16 @@ final class CommitDecider {
     this.sending = sending;
   }
 
-  Decision decide(Fleet fleet, CommitRequest request) {
+  /**
+   * @param late it was taken apart, so a task's rule for late results counts
+   */
+  Decision decide(Fleet fleet, CommitRequest request, boolean late) {
     PlannedSubmits places = new PlannedSubmits();
     Optional<Refusal> refusal =
         events(fleet, request)
             .or(() -> checkpoint(fleet, request))
             .or(() -> acks(fleet, request))
-            .or(() -> completions(fleet, request, places))
+            .or(() -> completions(fleet, request, places, late))
             .or(() -> tasks(fleet, request, places));
     return refusal.isPresent() ? new Refused(refusal.get()) : messages(fleet, request, places);
   }
@@ -90,12 +93,16 @@ final class CommitDecider {
     return Optional.empty();
   }
 
-  private Optional<Refusal> completions(Fleet fleet, CommitRequest request, PlannedSubmits places) {
+  private Optional<Refusal> completions(
+      Fleet fleet, CommitRequest request, PlannedSubmits places, boolean late) {
     for (int i = 0; i < request.getCompletionsCount(); i++) {
       Completion completion = request.getCompletions(i);
       Task task = fleet.tasks().get(completion.getTaskId());
       Optional<Refusal> refusal =
-          completes.check(fleet, task, request.getAgentId(), request.getEpoch(), completion);
+          late
+              ? completes.checkLate(
+                  fleet, task, request.getAgentId(), request.getEpoch(), completion)
+              : completes.check(fleet, task, request.getAgentId(), request.getEpoch(), completion);
       if (refusal.isPresent()) {
         return Optional.of(at("completions", i, refusal.get()));
       }

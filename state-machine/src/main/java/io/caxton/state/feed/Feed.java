@@ -5,6 +5,7 @@ import io.caxton.state.table.PackedRow;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Change;
 import io.caxton.v1.Checkpoint;
+import io.caxton.v1.Conflict;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.Journal;
 import io.caxton.v1.ParkedResult;
@@ -13,6 +14,7 @@ import io.caxton.v1.Saga;
 import io.caxton.v1.SagaStep;
 import io.caxton.v1.Schedule;
 import io.caxton.v1.Task;
+import io.caxton.v1.ValueChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -133,6 +135,9 @@ public final class Feed {
           RESOURCE_BYTES * 2 + 8 * conversation.getParticipantsCount();
       case Schedule schedule -> RESOURCE_BYTES * 4 + schedule.getTask().getPayload().size();
       case Saga saga -> RESOURCE_BYTES * 4 + saga.getSerializedSize();
+      case ValueChange value ->
+          RESOURCE_BYTES * (4 + value.getEntriesCount()) + value.getSerializedSize();
+      case Conflict conflict -> RESOURCE_BYTES * 4 + conflict.getSerializedSize();
       default -> RESOURCE_BYTES * 4;
     };
   }
@@ -221,6 +226,8 @@ public final class Feed {
       case Conversation conversation -> change.setConversation(conversation).build();
       case Schedule schedule -> change.setSchedule(strip(schedule)).build();
       case Saga saga -> change.setSaga(strip(saga)).build();
+      case ValueChange value -> change.setValue(value).build();
+      case Conflict conflict -> change.setConflict(conflict).build();
       default -> throw new IllegalStateException("not a noun of the feed: " + resource.getClass());
     };
   }

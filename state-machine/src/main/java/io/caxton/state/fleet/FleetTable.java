@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
 import io.caxton.v1.Budget;
+import io.caxton.v1.Conflict;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Journal;
@@ -17,8 +18,11 @@ import io.caxton.v1.RecoveryRecord;
 import io.caxton.v1.Route;
 import io.caxton.v1.Saga;
 import io.caxton.v1.Schedule;
+import io.caxton.v1.SharedCell;
+import io.caxton.v1.SharedValue;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredWait;
+import io.caxton.v1.StoredWriter;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskGroup;
 import io.caxton.v1.TaskOutcome;
@@ -82,6 +86,18 @@ public final class FleetTable<V extends Message> {
       new FleetTable<>("group_outcomes", TaskOutcome.parser(), 250);
   public static final FleetTable<Budget> BUDGETS =
       new FleetTable<>("budgets", Budget.parser(), 500);
+
+  public static final FleetTable<SharedValue> VALUES =
+      new FleetTable<>("values", SharedValue.parser(), 700);
+
+  /** By {@code value#slot}. */
+  public static final FleetTable<SharedCell> CELLS =
+      new FleetTable<>("cells", SharedCell.parser(), 600);
+
+  public static final FleetTable<StoredWriter> WRITERS =
+      new FleetTable<>("writers", StoredWriter.parser(), 400);
+  public static final FleetTable<Conflict> CONFLICTS =
+      new FleetTable<>("conflicts", Conflict.parser(), 1_200);
 
   public static final List<FleetTable<?>> ALL = List.copyOf(DECLARED);
 

@@ -8,6 +8,7 @@ import io.caxton.v1.Degradation;
 import io.caxton.v1.IncidentLog;
 import io.caxton.v1.Record;
 import io.caxton.v1.StateHeader;
+import io.caxton.v1.VersionVector;
 
 /** Where the state stands: its position, its times, and the numbers it hands out. */
 public final class Progress {
@@ -36,6 +37,7 @@ public final class Progress {
   private long forgottenEpoch;
   private IncidentLog incidents = IncidentLog.getDefaultInstance();
   private Degradation degradation = Degradation.getDefaultInstance();
+  private VersionVector merged = VersionVector.getDefaultInstance();
 
   public void load(StateHeader header) {
     if (header.getVersion() != VERSION && header.getVersion() != VERSION_WITH_LEVEL) {
@@ -52,6 +54,7 @@ public final class Progress {
     forgottenEpoch = header.getForgottenEpoch();
     incidents = header.getIncidentLog();
     degradation = header.getDegradation();
+    merged = header.getMerged();
   }
 
   public StateHeader header() {
@@ -59,6 +62,9 @@ public final class Progress {
     StateHeader.Builder header = StateHeader.newBuilder();
     if (incidents.getIncidentsCount() > 0) {
       header.setIncidentLog(incidents);
+    }
+    if (merged.getDotsCount() > 0) {
+      header.setMerged(merged);
     }
     if (isDegraded()) {
       header.setDegradation(degradation);
@@ -149,6 +155,15 @@ public final class Progress {
 
   public void incidents(IncidentLog changed) {
     incidents = changed;
+  }
+
+  /** How far what nodes kept apart is in the state. */
+  public VersionVector merged() {
+    return merged;
+  }
+
+  public void merged(VersionVector now) {
+    merged = now;
   }
 
   public void degrade(Degradation now) {

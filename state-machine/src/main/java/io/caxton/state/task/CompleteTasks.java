@@ -62,6 +62,21 @@ public final class CompleteTasks {
         fleet, task, completion.getTaskId(), completion.getFence(), agentId, epoch);
   }
 
+  /** As {@link #check}, but a late result will do if its task takes one. */
+  public Optional<Refusal> checkLate(
+      Fleet fleet, Task task, String agentId, long epoch, Completion completion) {
+    return task != null && late.isWelcome(task, agentId, completion)
+        ? Optional.empty()
+        : check(fleet, task, agentId, epoch, completion);
+  }
+
+  /** Parks the result if its grant is lost and its task says so. */
+  public void parkIfLate(Fleet fleet, String agentId, long epoch, Completion completion) {
+    Task task = fleet.tasks().get(completion.getTaskId());
+    check(fleet, task, agentId, epoch, completion)
+        .ifPresent(lost -> late.refuseOrPark(fleet, task, agentId, completion, lost));
+  }
+
   /** Of one that was checked. */
   public ItemResult complete(Fleet fleet, Task task, Completion completion) {
     Task completed = CompletedTask.of(task, completion.getResult(), replica.progress());

@@ -9,6 +9,7 @@ import io.caxton.state.snapshot.SnapshotSource;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
 import io.caxton.v1.Checkpoint;
+import io.caxton.v1.Conflict;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Journal;
@@ -143,6 +144,14 @@ public final class State {
       }
     }
     return held;
+  }
+
+  /** Of all fleets. */
+  public long openConflicts() {
+    return fleets.values().stream()
+        .flatMap(fleet -> fleet.rows(FleetTable.CONFLICTS).values().stream())
+        .filter(Conflict::getOpen)
+        .count();
   }
 
   public Optional<Journal> journal(String fleet, String agentId) {

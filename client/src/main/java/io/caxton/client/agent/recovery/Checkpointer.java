@@ -113,7 +113,7 @@ public final class Checkpointer<S> {
   }
 
   public boolean somethingNew() {
-    return memory.seq() > newestSeq;
+    return memory.seq() > newestSeq && !memory.isTentative();
   }
 
   private synchronized boolean idle() {
@@ -134,6 +134,11 @@ public final class Checkpointer<S> {
   public CompletableFuture<Checkpoint> save() {
     memory.lock().lock();
     try {
+      if (memory.isTentative()) {
+        return CompletableFuture.failedFuture(
+            new IllegalStateException(
+                "agent " + agent.id() + " is apart: no checkpoint until its steps are merged"));
+      }
       synchronized (this) {
         if (saving.isPresent()) {
           return saving.get().handle((done, failed) -> done).thenComposeAsync(done -> save());

@@ -17,6 +17,7 @@ public final class LiveState<S> {
   // Guarded by lock.
   private S state;
   private long seq;
+  private volatile boolean tentative;
 
   LiveState(StatefulConfig<S> config, S state, long seq, RecoverySpeed speed) {
     type = config.type();
@@ -36,6 +37,15 @@ public final class LiveState<S> {
 
   public long seq() {
     return seq;
+  }
+
+  /** From now on it has events that the cluster has not: no checkpoint may be made of it. */
+  public void goApart() {
+    tentative = true;
+  }
+
+  boolean isTentative() {
+    return tentative;
   }
 
   StateType<S> type() {

@@ -1,6 +1,8 @@
 package io.caxton.client.agent.recovery;
 
+import io.caxton.client.agent.apart.LocalJournal;
 import io.caxton.client.agent.state.CheckpointPolicy;
+import io.caxton.client.agent.state.ConflictHandler;
 import io.caxton.client.agent.state.Milestone;
 import io.caxton.client.agent.state.PartitionedState;
 import io.caxton.client.agent.state.RecoveredHandler;
@@ -11,6 +13,7 @@ import io.caxton.client.agent.state.StateStore;
 import io.caxton.client.agent.state.StateType;
 import io.caxton.client.agent.state.StepTaskHandler;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -39,6 +42,8 @@ public record StatefulConfig<S>(
     Duration patience,
     Consumer<Milestone> onMilestone,
     int messageTriesMax,
+    Optional<LocalJournal> journal,
+    Map<String, ConflictHandler<S>> onConflict,
     ReentrantLock steps) {
 
   public void at(Milestone milestone) {

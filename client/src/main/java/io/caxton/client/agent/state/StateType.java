@@ -43,6 +43,20 @@ public interface StateType<S> {
     return Sha256.of(encode(state));
   }
 
+  /**
+   * The promise that an event may be applied after events that its handler had not seen, as adding
+   * to a count or a set may. Then what an instance did apart is merged with what another one did
+   * meanwhile; else that is a conflict.
+   */
+  default boolean mergesEvents() {
+    return false;
+  }
+
+  /** The same type with the promise of {@link #mergesEvents}; it is no PartitionedState. */
+  static <S> StateType<S> merging(StateType<S> type) {
+    return new MergingState<>(type);
+  }
+
   /** A state type made of functions. */
   static <S> StateType<S> of(
       String schemaId,

@@ -2,6 +2,7 @@ package io.caxton.client.agent.state;
 
 import com.google.protobuf.ByteString;
 import io.caxton.v1.CommitRequest;
+import io.caxton.v1.FieldChange;
 import io.caxton.v1.Message;
 import io.caxton.v1.NewEvent;
 import io.caxton.v1.NewMessage;
@@ -66,6 +67,12 @@ public final class Step {
    */
   public Step submit(NewTask task) {
     items.addTasks(task);
+    return this;
+  }
+
+  /** Changes a shared value; see {@code Fields}. Each change is an item. */
+  public Step update(String value, FieldChange... changes) {
+    items.addUpdatesBuilder().setName(value).addAllChanges(List.of(changes));
     return this;
   }
 

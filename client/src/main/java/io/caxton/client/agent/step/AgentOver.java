@@ -1,10 +1,22 @@
 package io.caxton.client.agent.step;
 
-/** The agent has stopped for good in the middle of something; why is told elsewhere. */
+/** The agent's epoch ended while a step was under way. */
 public final class AgentOver extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  private final boolean beforeStep;
+
   AgentOver() {
+    this(false);
+  }
+
+  AgentOver(boolean beforeStep) {
     super("the agent has stopped", null, false, false);
+    this.beforeStep = beforeStep;
+  }
+
+  /** True if the step surely does not count. */
+  public boolean isBeforeStep() {
+    return beforeStep;
   }
 }

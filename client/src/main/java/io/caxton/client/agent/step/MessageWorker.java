@@ -30,6 +30,7 @@ final class MessageWorker<S> implements Runnable {
   private final Thread thread;
 
   private final int triesMax;
+  private final boolean beyondLease;
 
   // Guarded by this.
   private boolean handling;
@@ -48,13 +49,15 @@ final class MessageWorker<S> implements Runnable {
       AgentMessages messages,
       Steps<S> steps,
       RunMessageHandler<S> handler,
-      int triesMax) {
+      int triesMax,
+      boolean beyondLease) {
     this.agent = agent;
     this.inbox = inbox;
     this.messages = messages;
     this.steps = steps;
     this.handler = handler;
     this.triesMax = triesMax;
+    this.beyondLease = beyondLease;
     thread = Thread.ofVirtual().name("caxton-messages-" + agent.id()).unstarted(this);
   }
 
@@ -123,7 +126,7 @@ final class MessageWorker<S> implements Runnable {
   }
 
   private void awaitLease() throws InterruptedException {
-    while (agent.lease().over(agent.nanoTime()) && !agent.over()) {
+    while (!beyondLease && agent.lease().over(agent.nanoTime()) && !agent.over()) {
       Thread.sleep(LOOK_MILLIS);
     }
   }

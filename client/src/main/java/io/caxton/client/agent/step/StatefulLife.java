@@ -3,6 +3,9 @@ package io.caxton.client.agent.step;
 import io.caxton.client.AgentMessages;
 import io.caxton.client.Fleet;
 import io.caxton.client.agent.RecoveryReport;
+import io.caxton.client.agent.apart.ApartEpoch;
+import io.caxton.client.agent.apart.ConflictDesk;
+import io.caxton.client.agent.apart.LocalJournal;
 import io.caxton.client.agent.life.AgentConfig;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.HandlerOutcome;
@@ -13,7 +16,10 @@ import io.caxton.client.agent.recovery.Checkpointer;
 import io.caxton.client.agent.recovery.LiveState;
 import io.caxton.client.agent.recovery.Recovery;
 import io.caxton.client.agent.recovery.StatefulConfig;
+import io.caxton.client.agent.state.ConflictHandler;
 import io.caxton.client.agent.state.RecoveredHandler;
+import io.caxton.client.value.Decision;
+import io.caxton.v1.Conflict;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,6 +37,8 @@ public final class StatefulLife<S> implements Life {
   private final Steps<S> steps;
   private final StatefulConfig<S> config;
   private final Optional<MessageWorker<S>> worker;
+  private final Optional<ApartEpoch> apart;
+  private final Fleet fleet;
 
   private StatefulLife(Fleet fleet, StatefulConfig<S> config, Recovery.Result<S> back) {
     this.config = config;
@@ -38,7 +46,19 @@ public final class StatefulLife<S> implements Life {
     memory = back.memory();
     recovery = back.report();
     checkpointer = new Checkpointer<>(fleet, config, back);
-    steps = new Steps<>(agent, fleet, config, memory, checkpointer);
+    this.fleet = fleet;
+    apart =
+        config
+            .journal()
+            .map(
+                journal ->
+                    new ApartEpoch(
+                        agent,
+                        fleet,
+                        journal,
+                        config.type().mergesEvents(),
+                        recovery.plan().getPosition()));
+    steps = new Steps<>(agent, fleet, config, memory, checkpointer, apart);
     AgentMessages messages = fleet.conversations().of(agent.identity());
     worker =
         config
@@ -51,7 +71,8 @@ public final class StatefulLife<S> implements Life {
                         messages,
                         steps,
                         handler,
-                        config.messageTriesMax()));
+                        config.messageTriesMax(),
+                        apart.isPresent()));
   }
 
   /** Recovers the agent and takes messages and tasks. */
@@ -70,6 +91,8 @@ public final class StatefulLife<S> implements Life {
             self.join().checkpointBeforeLeaving();
           }
         };
+    before.flatMap(StatefulLife::apart).ifPresent(ApartEpoch::end);
+    config.journal().ifPresent(LocalJournal::bringIn);
     Recovery.Result<S> back =
         new Recovery<>(agent, work, config, before.map(StatefulLife::agent)).run();
     StatefulLife<S> life = new StatefulLife<>(agent.client().fleet(agent.fleet()), config, back);
@@ -85,7 +108,23 @@ public final class StatefulLife<S> implements Life {
     checkpointer.saveIfDue();
     look();
     worker.ifPresent(MessageWorker::start);
+    config
+        .onConflict()
+        .forEach(
+            (prefix, handler) ->
+                new ConflictDesk(agent, fleet, prefix, conflict -> decide(handler, conflict))
+                    .start());
     agent.open();
+  }
+
+  private Optional<Decision> decide(ConflictHandler<S> handler, Conflict conflict)
+      throws Exception {
+    memory.lock().lockInterruptibly();
+    try {
+      return handler.decide(memory.state(), conflict);
+    } finally {
+      memory.lock().unlock();
+    }
   }
 
   private void recovered(RecoveredHandler<S> handler) {
@@ -105,7 +144,7 @@ public final class StatefulLife<S> implements Life {
     if (agent.over()) {
       return;
     }
-    if (agent.lease().over(agent.nanoTime())) {
+    if (apart.isEmpty() && agent.lease().over(agent.nanoTime())) {
       worker.ifPresent(MessageWorker::inDoubt);
     }
     worker.ifPresent(MessageWorker::lookAtHandler);
@@ -134,6 +173,11 @@ public final class StatefulLife<S> implements Life {
     return memory;
   }
 
+  /** Present if it may go on without the majority. */
+  public Optional<ApartEpoch> apart() {
+    return apart;
+  }
+
   public Steps<S> steps() {
     return steps;
   }
@@ -145,6 +189,7 @@ public final class StatefulLife<S> implements Life {
   @Override
   public void abandon() {
     agent.abandon();
+    apart.ifPresent(ApartEpoch::end);
     worker.ifPresent(MessageWorker::abandon);
   }
 

@@ -3,6 +3,7 @@ package io.caxton.client.agent.step;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.Fleet;
 import io.caxton.client.agent.StopReason;
+import io.caxton.client.agent.apart.ApartEpoch;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.Lives;
 import io.caxton.client.agent.recovery.EventReader;
@@ -15,6 +16,7 @@ import io.caxton.v1.CommitRequest;
 import io.caxton.v1.CommitResponse;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NewEvent;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,7 @@ final class StepCommit<S> {
   private final Fleet fleet;
   private final StatefulConfig<S> config;
   private final LiveState<S> memory;
+  private final Optional<ApartEpoch> apart;
   // With its events as a replay gives them, and as it is sent.
   private final CommitRequest step;
   private final CommitRequest slim;
@@ -68,7 +71,9 @@ final class StepCommit<S> {
       Fleet fleet,
       StatefulConfig<S> config,
       LiveState<S> memory,
-      CommitRequest.Builder step) {
+      CommitRequest.Builder step,
+      Optional<ApartEpoch> apart) {
+    this.apart = apart;
     this.agent = agent;
     this.fleet = fleet;
     this.config = config;
@@ -99,11 +104,17 @@ final class StepCommit<S> {
   private End tried() {
     while (true) {
       if (agent.over()) {
-        throw new AgentOver();
+        throw new AgentOver(!unknown);
+      }
+      if (apart.filter(ApartEpoch::isApart).isPresent()) {
+        return keep(apart.get(), unknown);
       }
       try {
         CompletableFuture<CommitResponse> answer = fleet.commits().commit(agent.identity(), slim);
         config.at(Milestone.COMMIT_SENT);
+        if (apart.isPresent() && !apart.get().awaits(answer)) {
+          return keep(apart.get(), true);
+        }
         answered(CaxtonException.join(answer));
         return End.COUNTS;
       } catch (CaxtonException failure) {
@@ -116,11 +127,43 @@ final class StepCommit<S> {
     }
   }
 
+  /**
+   * @param sent a try of it may count, or may still come to
+   */
+  private End keep(ApartEpoch epoch, boolean sent) {
+    try {
+      if (epoch.keep(slim, memory.seq())) {
+        memory.goApart();
+        applyFrom(memory.seq() + 1);
+        return End.COUNTS;
+      }
+    } catch (IllegalStateException full) {
+      if (!sent) {
+        throw full;
+      }
+      throw lost("a step has no answer, and cannot be kept: " + full.getMessage(), true);
+    } catch (IOException e) {
+      throw lost("its local journal cannot be written: " + e.getMessage(), true);
+    }
+    throw lost("it was apart, and its steps are merged", sent);
+  }
+
+  /** The next epoch has the step if it counts. */
+  private AgentOver lost(String why, boolean mayCount) {
+    agent.stop(new StopReason(StopReason.Kind.AGENT_LOST, why));
+    return new AgentOver(!mayCount);
+  }
+
   private void answered(CommitResponse response) {
     config.at(Milestone.COMMIT_ANSWERED);
+    apart.ifPresent(epoch -> epoch.heard(response.getApplied().getPosition()));
+    applyFrom(response.getFirstSeq());
+  }
+
+  private void applyFrom(long firstSeq) {
     List<AgentEvent> events = new ArrayList<>();
     for (NewEvent event : step.getEventsList()) {
-      events.add(AgentEvent.of(response.getFirstSeq() + events.size(), event));
+      events.add(AgentEvent.of(firstSeq + events.size(), event));
     }
     apply(events);
   }
@@ -157,7 +200,8 @@ final class StepCommit<S> {
 
   /** Whether a second try cannot be accepted after the first one was. */
   private boolean guarded() {
-    return step.getEventsCount() + step.getAcksCount() + step.getCompletionsCount() > 0;
+    return apart.isPresent()
+        || step.getEventsCount() + step.getAcksCount() + step.getCompletionsCount() > 0;
   }
 
   /**
@@ -200,6 +244,10 @@ final class StepCommit<S> {
     if (step.getEventsCount() == 0) {
       return Found.NOT_OURS;
     }
+    if (!refused && apart.isPresent()) {
+      // Its name lets the next try, or the kept step, find out; reading would wait for a leader.
+      return Found.NOT_KNOWN;
+    }
     List<AgentEvent> more = new ArrayList<>();
     try {
       new EventReader(fleet, agent.id()).read(memory.seq() + 1, 0, more::addAll);
@@ -216,7 +264,8 @@ final class StepCommit<S> {
       }
       return Found.NOT_KNOWN;
     }
-    boolean ours = beginsWithStep(more);
+    // Without a try that may count, equal events are those of an instance that was apart.
+    boolean ours = unknown && beginsWithStep(more);
     apply(more);
     return ours ? Found.OURS : Found.NOT_OURS;
   }

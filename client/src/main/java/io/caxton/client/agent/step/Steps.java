@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.AgentMessages;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.Fleet;
+import io.caxton.client.agent.apart.ApartEpoch;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.HandlerOutcome;
@@ -39,23 +40,27 @@ public final class Steps<S> {
   private final StatefulConfig<S> config;
   private final LiveState<S> memory;
   private final Checkpointer<S> checkpointer;
+  private final Optional<ApartEpoch> apart;
 
   Steps(
       AgentLife agent,
       Fleet fleet,
       StatefulConfig<S> config,
       LiveState<S> memory,
-      Checkpointer<S> checkpointer) {
+      Checkpointer<S> checkpointer,
+      Optional<ApartEpoch> apart) {
     this.agent = agent;
     this.fleet = fleet;
     this.config = config;
     this.memory = memory;
     this.checkpointer = checkpointer;
+    this.apart = apart;
   }
 
   /** Ends the message with what the handler decides. */
   void message(RunMessageHandler<S> handler, Message message, BooleanSupplier stopped)
       throws Exception {
+    apart.ifPresent(epoch -> epoch.heard(message.getPosition()));
     Message whole = message.toBuilder().setBody(fleet.references().load(message.getBody())).build();
     take(
         Optional.of(Milestone.MESSAGE_RECEIVED),
@@ -123,7 +128,7 @@ public final class Steps<S> {
       End end;
       do {
         if (agent.over()) {
-          throw new AgentOver();
+          throw new AgentOver(true);
         }
         received.ifPresent(config::at);
         Step step = orEmpty(decision.call());
@@ -148,11 +153,18 @@ public final class Steps<S> {
 
   private End commit(Step step, CommitRequest.Builder request) throws CaxtonException {
     long before = memory.seq();
+    apart.ifPresent(epoch -> epoch.name(request));
+    boolean counts = false;
     try {
-      return new StepCommit<>(agent, fleet, config, memory, request).run();
+      End end = new StepCommit<>(agent, fleet, config, memory, request, apart).run();
+      counts = end == End.COUNTS;
+      return end;
     } catch (CaxtonException refusal) {
       throw isForGood(refusal.reason()) ? new StepRefused(refusal) : refusal;
     } finally {
+      if (!counts) {
+        apart.ifPresent(ApartEpoch::failed);
+      }
       checkpointer.stepped(step, memory.seq() - before);
     }
   }

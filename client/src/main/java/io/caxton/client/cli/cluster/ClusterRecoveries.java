@@ -80,6 +80,9 @@ public final class ClusterRecoveries extends ClientCommand {
     facts.add(counted(row.getEntries(), "log record"));
     facts.add(counted(row.getAgents(), "agent"));
     facts.add(counted(row.getTasks(), "task"));
+    facts.add(counted(row.getUpdates(), "update"));
+    facts.add(counted(row.getSteps(), "step"));
+    facts.add(counted(row.getConflicts(), "conflict"));
     facts.add(row.getDrill().isEmpty() ? "" : "drill " + row.getDrill());
     facts.add(row.getRemark());
     facts.removeIf(String::isEmpty);

@@ -30,6 +30,7 @@ public final class Reads {
   private final ReadThreads scans;
   private final ReadThreads pages;
   private final Consensus consensus;
+  private final Runnable refuseIfApart;
   private final String selfId;
 
   /**
@@ -43,6 +44,7 @@ public final class Reads {
       ReadThreads scans,
       ReadThreads pages,
       Consensus consensus,
+      Runnable refuseIfApart,
       String selfId) {
     this.barrier = barrier;
     this.views = views;
@@ -50,13 +52,14 @@ public final class Reads {
     this.scans = scans;
     this.pages = pages;
     this.consensus = consensus;
+    this.refuseIfApart = refuseIfApart;
     this.selfId = selfId;
   }
 
   /** A state that is as new as the options ask. */
   public CompletableFuture<State> state(ReadOptions options) {
     return switch (options.getConsistency()) {
-      case LINEARIZABLE -> barrier.current();
+      case LINEARIZABLE -> current();
       case AT_LEAST_POSITION ->
           views
               .atPosition(options.getMinPosition())
@@ -64,6 +67,15 @@ public final class Reads {
       case STALE -> CompletableFuture.completedFuture(views.newest());
       case UNRECOGNIZED -> throw new IllegalArgumentException("was not checked: " + options);
     };
+  }
+
+  private CompletableFuture<State> current() {
+    try {
+      refuseIfApart.run();
+    } catch (RefusedException apart) {
+      return CompletableFuture.failedFuture(apart);
+    }
+    return barrier.current();
   }
 
   public ReadInfo info(State state, ReadOptions options) {

@@ -26,6 +26,7 @@ public final class Writes {
   private final LowLane lane;
   private final String selfId;
   private final long quorumSilenceMillisMax;
+  private final Runnable refuseIfApart;
   private final TaskTraces traces;
 
   public Writes(
@@ -35,6 +36,7 @@ public final class Writes {
       LowLane lane,
       String selfId,
       long quorumSilenceMillisMax,
+      Runnable refuseIfApart,
       TaskTraces traces) {
     this.consensus = consensus;
     this.proposer = proposer;
@@ -42,6 +44,7 @@ public final class Writes {
     this.lane = lane;
     this.selfId = selfId;
     this.quorumSilenceMillisMax = quorumSilenceMillisMax;
+    this.refuseIfApart = refuseIfApart;
     this.traces = traces;
   }
 
@@ -122,6 +125,7 @@ public final class Writes {
   public void requireLeader() {
     ConsensusStatus status = consensus.recentStatus();
     if (!status.leaderReady()) {
+      refuseIfApart.run();
       Optional<String> leader = status.leaderId().filter(id -> !id.equals(selfId));
       throw RefusedException.notLeader(leader, leader.flatMap(id -> clientAddress(status, id)));
     }

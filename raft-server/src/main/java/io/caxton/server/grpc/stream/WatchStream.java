@@ -10,6 +10,7 @@ import io.caxton.state.fleet.Fleets;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Change;
 import io.caxton.v1.Checkpoint;
+import io.caxton.v1.Conflict;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.Detail;
 import io.caxton.v1.ErrorReason;
@@ -20,6 +21,7 @@ import io.caxton.v1.Route;
 import io.caxton.v1.Saga;
 import io.caxton.v1.Schedule;
 import io.caxton.v1.Task;
+import io.caxton.v1.ValueChange;
 import io.caxton.v1.WatchRequest;
 import io.caxton.v1.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -201,6 +203,11 @@ public final class WatchStream implements WatchHub.Pumped {
       case Journal journal -> wants(Noun.NOUN_JOURNAL, journal.getAgentId());
       case Checkpoint checkpoint -> wants(Noun.NOUN_CHECKPOINT, checkpoint.getAgentId());
       case Schedule schedule -> wants(Noun.NOUN_SCHEDULE, schedule.getId());
+      // Programs that ask for all nouns may be older than these.
+      case ValueChange value ->
+          request.getNounsCount() > 0 && wants(Noun.NOUN_VALUE, value.getValue().getName());
+      case Conflict conflict ->
+          request.getNounsCount() > 0 && wants(Noun.NOUN_CONFLICT, conflict.getId());
       default -> false;
     };
   }

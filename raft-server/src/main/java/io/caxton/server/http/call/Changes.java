@@ -9,6 +9,7 @@ import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.OpenSessionResponse;
+import io.caxton.v1.UpdateValuesRequest;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,15 @@ public final class Changes {
   public Message send(
       Endpoint endpoint, Message request, Optional<String> key, Optional<SSLSession> caller)
       throws InterruptedException {
+    if (request instanceof UpdateValuesRequest update && update.getWriter().isEmpty()) {
+      // It has no session, so that a node that is apart can take it.
+      key.ifPresent(Changes::checkKey);
+      return router.ask(
+          endpoint,
+          key.map(given -> update.toBuilder().setWriter("key/" + given).setNumber(1).build())
+              .orElse(update),
+          caller);
+    }
     Optional<FieldDescriptor> numbers = endpoint.numbers();
     if (numbers.isEmpty() || request.hasField(numbers.get())) {
       return router.ask(endpoint, request, caller);
@@ -94,10 +104,7 @@ public final class Changes {
       String key,
       Optional<SSLSession> caller)
       throws InterruptedException {
-    if (key.isEmpty() || key.length() > KEY_LENGTH_MAX) {
-      throw RefusedException.invalid(
-          "Idempotency-Key", "must have 1 to " + KEY_LENGTH_MAX + " characters");
-    }
+    checkKey(key);
     OptionalLong known = keyed.find(key);
     if (known.isPresent()) {
       try {
@@ -109,6 +116,13 @@ public final class Changes {
       }
     }
     return router.ask(endpoint, numbered(request, numbers, first(sessionOf(key))), caller);
+  }
+
+  private static void checkKey(String key) {
+    if (key.isEmpty() || key.length() > KEY_LENGTH_MAX) {
+      throw RefusedException.invalid(
+          "Idempotency-Key", "must have 1 to " + KEY_LENGTH_MAX + " characters");
+    }
   }
 
   private static Call first(long session) {

@@ -6,6 +6,7 @@ import io.caxton.state.Commands;
 import io.caxton.v1.Call;
 import io.caxton.v1.Detail;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.UpdateValuesRequest;
 import io.grpc.Channel;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -161,6 +162,9 @@ public final class Router {
   }
 
   private static boolean isNumbered(Endpoint endpoint, Message request) {
+    if (request instanceof UpdateValuesRequest update) {
+      return !update.getWriter().isEmpty();
+    }
     return endpoint
         .numbers()
         .map(field -> !request.getField(field).equals(Call.getDefaultInstance()))

@@ -72,6 +72,7 @@ class ReadsTest {
             scans,
             pages,
             consensus,
+            () -> {},
             "n1");
   }
 

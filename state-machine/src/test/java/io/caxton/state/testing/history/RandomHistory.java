@@ -72,7 +72,7 @@ public final class RandomHistory {
     upkeep = new RandomUpkeep(random, this);
   }
 
-  /** For a model that knows neither outcomes in inboxes nor messages that sleep. */
+  /** For a model that knows no outcomes in inboxes, messages that sleep, or steps taken apart. */
   public RandomHistory withoutRuns() {
     runs = false;
     return this;
@@ -147,6 +147,10 @@ public final class RandomHistory {
         && state.header().getFeatureLevel() >= FeatureLevel.INCIDENTS
         && random.nextInt(6) == 0) {
       new RandomRuns(random, this).fill(command);
+      return;
+    }
+    if (runs && state.header().getFeatureLevel() >= FeatureLevel.APART && random.nextInt(8) == 0) {
+      new RandomValues(random, this).fill(command);
       return;
     }
     if (random.nextInt(3) == 0) {

@@ -1,0 +1,136 @@
+package io.caxton.client.cli.value;
+
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.ProtoJson;
+import io.caxton.client.console.Text;
+import io.caxton.client.value.Fields;
+import io.caxton.text.ApartText;
+import io.caxton.v1.FieldChange;
+import io.caxton.v1.UpdateValuesResponse;
+import java.math.BigInteger;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** One change of one field. */
+abstract class ValueUpdate extends ClientCommand {
+  @Parameters(index = "0", paramLabel = "NAME", description = "The value.")
+  private String name;
+
+  @Parameters(index = "1", paramLabel = "FIELD", description = "Its field.")
+  private String field;
+
+  @Option(names = "--key", paramLabel = "KEY", description = "Of a field that is a map.")
+  private String key = "";
+
+  @Option(
+      names = "--apart",
+      description = "Without a majority, a node that is apart may keep it until it is merged.")
+  private boolean apart;
+
+  abstract FieldChange change(String of);
+
+  @Override
+  public final int run(CaxtonClient client) {
+    UpdateValuesResponse done =
+        join(
+            (apart ? client.values().orApart() : client.values())
+                .update(name, Fields.at(key, change(field))));
+    print(
+        () -> ProtoJson.of(done),
+        () ->
+            done.hasApart()
+                ? "kept apart, on "
+                    + Text.plural(done.getApart().getNodes(), "node")
+                    + ": "
+                    + ApartText.of(done.getApart().getPart())
+                : "done at position " + done.getApplied().getPosition());
+    return ExitCode.OK;
+  }
+
+  /** A change that has a text. */
+  abstract static class WithText extends ValueUpdate {
+    @Parameters(index = "2", paramLabel = "TEXT", description = "At most 16 KiB.")
+    String text;
+  }
+
+  @Command(
+      name = "add",
+      description = "Adds to a counter.",
+      footer = {"", "Example:", "  caxton value add stock sold 3 --apart"})
+  static final class Add extends ValueUpdate {
+    @Parameters(
+        index = "2",
+        arity = "0..1",
+        paramLabel = "AMOUNT",
+        description = "A whole number, also below 0 (default: 1).")
+    private BigInteger amount = BigInteger.ONE;
+
+    @Override
+    FieldChange change(String of) {
+      if (amount.bitLength() >= Long.SIZE) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "AMOUNT is " + amount + ", at most 10^15 up or down", "");
+      }
+      return Fields.add(of, amount.longValue());
+    }
+  }
+
+  @Command(
+      name = "insert",
+      description = "Puts an element into a set.",
+      footer = {"", "Example:", "  caxton value insert stock tags sale"})
+  static final class Insert extends WithText {
+    @Override
+    FieldChange change(String of) {
+      return Fields.insert(of, text);
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = "Takes an element out of a set.",
+      footer = {"", "Example:", "  caxton value remove stock tags sale"})
+  static final class Remove extends WithText {
+    @Override
+    FieldChange change(String of) {
+      return Fields.remove(of, text);
+    }
+  }
+
+  @Command(
+      name = "set",
+      description = "Sets a field that is newest, all, or has no rule.",
+      footer = {"", "Example:", "  caxton value set stock price 9.90"})
+  static final class SetTo extends WithText {
+    @Override
+    FieldChange change(String of) {
+      return Fields.set(of, text);
+    }
+  }
+
+  @Command(
+      name = "clear",
+      description = "Takes away what a field was set to.",
+      footer = {"", "Example:", "  caxton value clear stock price"})
+  static final class Clear extends ValueUpdate {
+    @Override
+    FieldChange change(String of) {
+      return Fields.clear(of);
+    }
+  }
+
+  @Command(
+      name = "append",
+      description = "Appends an item to a list.",
+      footer = {"", "Example:", "  caxton value append stock notes 'counted by hand'"})
+  static final class Append extends WithText {
+    @Override
+    FieldChange change(String of) {
+      return Fields.append(of, text);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The commands for shared values and their conflicts. */
+package io.caxton.client.cli.value;

@@ -1,0 +1,195 @@
+package io.caxton.jepsen.workload.apart;
+
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.value.Content;
+import io.caxton.client.value.Fields;
+import io.caxton.jepsen.checker.Checker;
+import io.caxton.jepsen.checker.Statistics;
+import io.caxton.jepsen.checker.WellFormed;
+import io.caxton.jepsen.client.RawAnswer;
+import io.caxton.jepsen.client.RawCall;
+import io.caxton.jepsen.client.RawNode;
+import io.caxton.jepsen.history.Operation;
+import io.caxton.jepsen.workload.Caller;
+import io.caxton.jepsen.workload.Calls;
+import io.caxton.jepsen.workload.Context;
+import io.caxton.jepsen.workload.Pauses;
+import io.caxton.jepsen.workload.Workload;
+import io.caxton.state.value.Versions;
+import io.caxton.v1.UpdateValuesRequest;
+import io.caxton.v1.UpdateValuesResponse;
+import io.caxton.v1.ValuesGrpc;
+import io.caxton.v1.VersionVector;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Workers that each prefer one node, in whichever part that is, and try others with the same call.
+ */
+public final class ApartWorkload implements Workload {
+  private static final int WORKERS_A_NODE = 2;
+  private static final int PAUSE_MILLIS = 60;
+  private static final Duration TRY = Duration.ofMillis(1_200);
+  private static final Duration MERGED = Duration.ofSeconds(30);
+
+  private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+
+  @Override
+  public String name() {
+    return "apart";
+  }
+
+  @Override
+  public String description() {
+    return "a shared value in both parts of a split: each update counts once, after those it had"
+               + " seen";
+  }
+
+  @Override
+  public void setUp(Context context) {
+    CaxtonClient client = context.client(Calls.TIMEOUT);
+    Calls.untilAnswered(
+        () ->
+            client
+                .values()
+                .declare(
+                    context.prefix(),
+                    Fields.counter("count"),
+                    Fields.list("list"),
+                    Fields.set("set")));
+  }
+
+  @Override
+  public List<Worker> workers(Context context) {
+    return IntStream.range(0, WORKERS_A_NODE * context.nodes().size())
+        .<Worker>mapToObj(i -> new Updater(context, i))
+        .toList();
+  }
+
+  private final class Updater implements Worker {
+    private final Context context;
+    private final int index;
+    private final Caller caller;
+    private final Random random;
+    private final Pauses pace;
+    private long number;
+    private String last = "";
+    private UpdateValuesResponse lastAnswer = UpdateValuesResponse.getDefaultInstance();
+
+    /** One try alone of the update can count. */
+    private boolean once;
+
+    Updater(Context context, int index) {
+      this.context = context;
+      this.index = index;
+      caller = new Caller(context);
+      random = context.random("updater-" + index);
+      pace = new Pauses(random, PAUSE_MILLIS);
+    }
+
+    @Override
+    public void step() throws InterruptedException {
+      String id = "w" + index + "-" + ++number;
+      RawCall<?, ?> call =
+          new RawCall<>(
+              ValuesGrpc.getUpdateValuesMethod(),
+              UpdateValuesRequest.newBuilder()
+                  .setWriter("w" + index)
+                  .setNumber(number)
+                  .setAllowApart(true)
+                  .addUpdates(
+                      Fields.update(
+                          context.prefix(),
+                          Fields.add("count", 1),
+                          Fields.append("list", id),
+                          Fields.insert("set", id),
+                          Fields.remove("set", last)))
+                  .build());
+      caller
+          .change(
+              "update",
+              context.prefix(),
+              Operation.map("id", id, "last", last),
+              () -> send(call),
+              answer ->
+                  Operation.map(
+                      "nodes", answer.getApart().getNodes(), "saw_last", once && sawLast(answer)))
+          .ifPresent(
+              answer -> {
+                acknowledged.add(id);
+                last = id;
+                lastAnswer = answer;
+              });
+      pace.pause();
+    }
+
+    private UpdateValuesResponse send(RawCall<?, ?> call) {
+      List<RawNode> nodes = context.nodes();
+      long until = System.nanoTime() + Calls.TIMEOUT.toNanos();
+      once = true;
+      for (int tries = 0; ; tries++) {
+        RawNode node = nodes.get((index + tries) % nodes.size());
+        RawAnswer answer = call.send(node, TRY);
+        if (answer.response().isPresent()) {
+          if (random.nextInt(8) == 0) {
+            once = false;
+            call.send(random.nextBoolean() ? node : nodes.get(random.nextInt(nodes.size())), TRY);
+          }
+          return (UpdateValuesResponse) answer.response().get();
+        }
+        once &= answer.error().orElseThrow().definite();
+        if (System.nanoTime() - until > 0) {
+          throw new Caller.NoAnswer(answer.error().get().toString(), once);
+        }
+        node.reconnect();
+        Calls.sleep(tries < nodes.size() ? 0 : PAUSE_MILLIS);
+      }
+    }
+
+    /** By what the two answers say of themselves. */
+    private boolean sawLast(UpdateValuesResponse answer) {
+      VersionVector seen = answer.getApart().getVersion();
+      if (lastAnswer.hasApart()) {
+        return Versions.has(seen, lastAnswer.getApart().getVersion().getDotsList().getLast());
+      }
+      return lastAnswer.hasApplied()
+          && (answer.hasApplied() || lastAnswer.getApplied().getPosition() <= seen.getPosition());
+    }
+  }
+
+  @Override
+  public void drain(Context context) {
+    CaxtonClient client = context.client(Calls.TIMEOUT);
+    Supplier<Content> read = () -> Calls.untilAnswered(() -> client.values().get(context.prefix()));
+    Calls.untilPresent(
+        MERGED,
+        () ->
+            Optional.of(read.get())
+                .filter(value -> Set.copyOf(value.texts("list")).containsAll(acknowledged)));
+    new Caller(context)
+        .look(
+            "read",
+            context.prefix(),
+            null,
+            read,
+            value ->
+                Operation.map(
+                    "count",
+                    value.count("count"),
+                    "list",
+                    value.texts("list"),
+                    "set",
+                    value.texts("set")));
+  }
+
+  @Override
+  public List<Checker> checkers() {
+    return List.of(new WellFormed(), new Statistics(), new MergeChecker());
+  }
+}

@@ -1,0 +1,2 @@
+/** The file in which nodes and agents keep what they do apart. */
+package io.caxton.frame;

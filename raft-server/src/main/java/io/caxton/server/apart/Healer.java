@@ -1,0 +1,140 @@
+package io.caxton.server.apart;
+
+import io.caxton.state.value.Versions;
+import io.caxton.v1.Incident;
+import io.caxton.v1.IncidentKind;
+import io.caxton.v1.IncidentPhases;
+import io.caxton.v1.KeptCall;
+import io.caxton.v1.MergeApart;
+import io.caxton.v1.VersionVector;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * When the node has a leader again: sends it all that is kept, waits until its own state has that,
+ * ends the report, and only then empties the log. After a crash at any step it begins anew.
+ */
+final class Healer {
+  private static final Logger LOG = LoggerFactory.getLogger(Healer.class);
+
+  /** Of one command: the majority's own calls wait behind it. */
+  private static final int ITEMS_MAX = 250;
+
+  private static final long PAUSE_MILLIS = 50;
+
+  /** A member that is still apart may bring more; that is the same healing. */
+  private static final long QUIET_MILLIS = 200;
+
+  private final Apart.Node node;
+  private final KeptLog log;
+  private final Split split;
+  private final AtomicBoolean running = new AtomicBoolean();
+
+  Healer(Apart.Node node, KeptLog log, Split split) {
+    this.node = node;
+    this.log = log;
+    this.split = split;
+  }
+
+  /** Again and again while there is a leader. */
+  void look() {
+    if (log.bytes() > 0 && running.compareAndSet(false, true)) {
+      node.blocking().execute(new Healing());
+    }
+  }
+
+  private VersionVector merged() {
+    return node.state().get().header().getMerged();
+  }
+
+  private final class Healing implements Runnable {
+    private final long beganNanos = System.nanoTime();
+    private final Incident.Builder report = report();
+    private KeptLog.Place place = KeptLog.Place.FIRST;
+    private VersionVector has = merged();
+    private String told = "";
+
+    @Override
+    public void run() {
+      try {
+        while (!split.isApart() && !node.closing().getAsBoolean() && !tryToEnd()) {
+          Thread.sleep(PAUSE_MILLIS);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } finally {
+        running.set(false);
+      }
+    }
+
+    private boolean tryToEnd() throws InterruptedException {
+      try {
+        sendAll();
+        if (!Versions.hasAll(merged(), log.version())) {
+          return false;
+        }
+        IncidentPhases.Builder phases = report.getPhasesBuilder();
+        phases.setRedistributionMillis(millis() - phases.getReconciliationMillis());
+        Thread.sleep(QUIET_MILLIS);
+        if (!place.equals(log.end())) {
+          return false;
+        }
+        send(List.of(), false);
+        return log.forgetIfIn(merged());
+      } catch (IOException | RuntimeException e) {
+        // The same cause comes many times a second.
+        if (!e.getClass().getName().equals(told)) {
+          told = e.getClass().getName();
+          LOG.warn("what was kept apart is not merged yet, and stays here: {}", e.getMessage());
+        }
+        return false;
+      }
+    }
+
+    private void sendAll() throws IOException {
+      while (!place.equals(log.end())) {
+        KeptLog.Read read = log.read(place, Batches.BYTES_MAX / 8);
+        for (List<KeptCall> left = Batches.notIn(has, read.calls());
+            !left.isEmpty();
+            left = Batches.notIn(has, left)) {
+          send(Batches.first(left, ITEMS_MAX), true);
+        }
+        place = read.next();
+        report.getPhasesBuilder().setReconciliationMillis(millis());
+      }
+    }
+
+    private void send(List<KeptCall> calls, boolean open) {
+      String leader =
+          node.status().get().leaderId().orElseThrow(() -> new IllegalStateException("no leader"));
+      MergeApart batch =
+          MergeApart.newBuilder().addAllCalls(calls).setReport(report.setOpen(open)).build();
+      has = Batches.union(has, node.peers().merge(leader, batch).getDotsList());
+    }
+
+    private long millis() {
+      return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+    }
+  }
+
+  private Incident.Builder report() {
+    long since = log.sinceWallMillis();
+    return Incident.newBuilder()
+        .setKind(IncidentKind.INCIDENT_KIND_MERGED)
+        .setSubject(
+            log.version().getDotsList().stream()
+                .map(dot -> dot.getOrigin().substring(0, dot.getOrigin().indexOf('/')))
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(",")))
+        .setBeganWallMillis(since)
+        .setAwayMillis(Math.max(0, node.wallClock().getAsLong() - since - split.afterMillis()))
+        .setObjectiveMillis(node.objectiveMillis())
+        .setPhases(IncidentPhases.newBuilder().setDiscoveryMillis(split.afterMillis()));
+  }
+}

@@ -1,0 +1,85 @@
+package io.caxton.server.apart;
+
+import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Priority;
+import io.caxton.state.result.Result;
+import io.caxton.state.view.State;
+import io.caxton.v1.Command;
+import io.caxton.v1.Incident;
+import io.caxton.v1.IncidentKind;
+import io.caxton.v1.IncidentPhases;
+import io.caxton.v1.KeptCall;
+import io.caxton.v1.MergeApart;
+import io.caxton.v1.MergeStepsRequest;
+import io.caxton.v1.VersionVector;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * On the leader: proposes what was done apart, one batch at a time with a rest after each, so that
+ * the majority's own calls hardly notice. Its callers may wait.
+ */
+public final class Merger {
+  /** Throws unless this node leads and has room. */
+  @FunctionalInterface
+  public interface Log {
+    CompletableFuture<Result> propose(Command command, Priority priority);
+  }
+
+  private static final long REST_NANOS_MAX = 20_000_000;
+
+  private final Log log;
+  private final Supplier<State> state;
+  private final LongSupplier wallClock;
+  private final long objectiveMillis;
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  Merger(Log log, Apart.Node node) {
+    this.log = log;
+    state = node.state();
+    wallClock = node.wallClock();
+    objectiveMillis = node.objectiveMillis();
+  }
+
+  /** Of a node. Gives what the state has of the batch's origins. */
+  public VersionVector merge(MergeApart batch) {
+    turn.lock();
+    try {
+      List<KeptCall> calls = Batches.notIn(state.get().header().getMerged(), batch.getCallsList());
+      // Each node of a part brings the same calls.
+      if (!calls.isEmpty() || !batch.getReport().getOpen()) {
+        long began = System.nanoTime();
+        propose(batch.toBuilder().clearCalls().addAllCalls(calls), Priority.NEW_WORK).join();
+        LockSupport.parkNanos(Math.min(REST_NANOS_MAX, (System.nanoTime() - began) / 2));
+      }
+      return Batches.within(batch.getCallsList(), state.get().header().getMerged());
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /** Of an agent, which waits for it to go on. */
+  public CompletableFuture<Result> merge(MergeStepsRequest steps) {
+    Incident.Builder report =
+        Incident.newBuilder()
+            .setKind(IncidentKind.INCIDENT_KIND_REJOINED)
+            .setSubject(Fleets.nameOf(steps.getFleet()) + '/' + steps.getAgentId())
+            .setBeganWallMillis(
+                Math.max(0, wallClock.getAsLong() - steps.getApartMillis() - steps.getBackMillis()))
+            .setAwayMillis(steps.getApartMillis())
+            .setObjectiveMillis(objectiveMillis)
+            .setPhases(IncidentPhases.newBuilder().setReconciliationMillis(steps.getBackMillis()))
+            .setOpen(steps.getMore());
+    return propose(
+        MergeApart.newBuilder().addCalls(KeptCall.newBuilder().setSteps(steps)).setReport(report),
+        Priority.NEW_WORK);
+  }
+
+  private CompletableFuture<Result> propose(MergeApart.Builder batch, Priority priority) {
+    return log.propose(Command.newBuilder().setMergeApart(batch).build(), priority);
+  }
+}

@@ -1,0 +1,64 @@
+package io.caxton.server.grpc.apart;
+
+import io.caxton.server.error.RefusedException;
+import io.caxton.server.grpc.call.Reads;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.v1.Conflict;
+import io.caxton.v1.ConflictsGrpc;
+import io.caxton.v1.GetConflictRequest;
+import io.caxton.v1.GetConflictResponse;
+import io.caxton.v1.ListConflictsRequest;
+import io.caxton.v1.ListConflictsResponse;
+import io.grpc.stub.StreamObserver;
+import java.util.Comparator;
+
+/** Conflicts over gRPC. */
+public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase {
+  private final Reads reads;
+
+  public ConflictsService(Reads reads) {
+    this.reads = reads;
+  }
+
+  @Override
+  public void getConflict(GetConflictRequest request, StreamObserver<GetConflictResponse> call) {
+    reads.answer(
+        call,
+        request,
+        request.getRead(),
+        (state, info) -> {
+          Conflict conflict =
+              state.fleet(request.getFleet()).rows(FleetTable.CONFLICTS).get(request.getId());
+          if (conflict == null) {
+            throw RefusedException.notFound("conflict", request.getId());
+          }
+          return GetConflictResponse.newBuilder().setInfo(info).setConflict(conflict).build();
+        });
+  }
+
+  @Override
+  public void listConflicts(
+      ListConflictsRequest request, StreamObserver<ListConflictsResponse> call) {
+    reads.answerPage(
+        call,
+        request,
+        request.toBuilder().clearPage().clearRead().build(),
+        request.getPage(),
+        request.getRead(),
+        state ->
+            state.fleet(request.getFleet()).rows(FleetTable.CONFLICTS).values().stream()
+                .filter(
+                    one ->
+                        (request.getAll() || one.getOpen())
+                            && one.getId().startsWith(request.getIdPrefix()))
+                .sorted(Comparator.comparingLong(Conflict::getOrder))
+                .map(one -> one.toBuilder().clearStep().build())
+                .toList(),
+        slice ->
+            ListConflictsResponse.newBuilder()
+                .setInfo(slice.info())
+                .addAllConflicts(slice.items())
+                .setNextPageToken(slice.nextToken())
+                .build());
+  }
+}

@@ -1,0 +1,171 @@
+package io.caxton.state.apart;
+
+import io.caxton.state.commit.LateCommit;
+import io.caxton.state.conflict.ConflictStore;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.incident.Healings;
+import io.caxton.state.replica.Progress;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.value.Stamp;
+import io.caxton.state.value.ValueChecks;
+import io.caxton.state.value.ValueStore;
+import io.caxton.state.value.Versions;
+import io.caxton.v1.CommitRequest;
+import io.caxton.v1.Conflict;
+import io.caxton.v1.ConflictKind;
+import io.caxton.v1.Dot;
+import io.caxton.v1.Incident;
+import io.caxton.v1.KeptCall;
+import io.caxton.v1.KeptStep;
+import io.caxton.v1.MergeApart;
+import io.caxton.v1.MergedApart;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.Reply;
+import io.caxton.v1.SharedUpdate;
+import io.caxton.v1.SharedWrite;
+import io.caxton.v1.VersionVector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Merges a batch of calls that were acknowledged apart, so none is refused. A copy of one is known
+ * by its dot, and another try of it by writer and number.
+ */
+final class MergeCalls {
+  /** A node begins one origin for each split. */
+  private static final int ORIGINS_MAX = 1_000;
+
+  private final Replica replica;
+  private final ValueStore values;
+  private final ConflictStore conflicts;
+  private final LateCommit commits;
+  private final Healings healings;
+
+  MergeCalls(Replica replica, ValueStore values, ConflictStore conflicts, LateCommit commits) {
+    this.replica = replica;
+    this.values = values;
+    this.conflicts = conflicts;
+    this.commits = commits;
+    healings = new Healings(replica.progress());
+  }
+
+  Reply apply(MergeApart batch) {
+    Incident.Builder counts = batch.getReport().toBuilder();
+    int conflictsBefore = conflicts.raised();
+    List<KeptCall> calls = unmerged(batch);
+    for (KeptCall call : calls) {
+      if (call.hasUpdate()) {
+        update(call, counts);
+      }
+      call.getSteps()
+          .getStepsList()
+          .forEach(step -> step(fleet(call.getSteps().getFleet()), step, counts));
+    }
+    values.flush();
+    healings.add(counts.setConflicts(conflicts.raised() - conflictsBefore).build());
+    return Reply.newBuilder()
+        .setMergeApart(MergedApart.newBuilder().setCalls(calls.size()))
+        .build();
+  }
+
+  /** In their order; from now on they count as merged. */
+  private List<KeptCall> unmerged(MergeApart batch) {
+    List<KeptCall> calls = new ArrayList<>();
+    for (KeptCall call : batch.getCallsList()) {
+      if (!call.hasDot() || takeDot(call.getDot())) {
+        calls.add(call);
+      }
+    }
+    return calls;
+  }
+
+  /** False if it was merged before. */
+  private boolean takeDot(Dot dot) {
+    VersionVector merged = replica.progress().merged();
+    if (Versions.has(merged, dot)) {
+      return false;
+    }
+    merged = Versions.with(merged, dot);
+    replica
+        .progress()
+        .merged(
+            merged.getDotsCount() > ORIGINS_MAX
+                ? merged.toBuilder().removeDots(0).build()
+                : merged);
+    return true;
+  }
+
+  private Fleet fleet(String name) {
+    return replica.fleets().add(name);
+  }
+
+  private void update(KeptCall call, Incident.Builder counts) {
+    List<SharedUpdate> updates = call.getUpdate().getUpdatesList();
+    Fleet fleet = fleet(call.getUpdate().getFleet());
+    Stamp stamp = Stamp.of(call, replica.progress().position());
+    if (isFirstTry(fleet, updates, stamp)) {
+      values.apply(fleet, updates, stamp);
+      counts.setUpdates(counts.getUpdates() + ValueChecks.changes(updates));
+    }
+  }
+
+  private boolean isFirstTry(Fleet fleet, List<SharedUpdate> updates, Stamp stamp) {
+    SharedWrite by = stamp.write();
+    if (values.writers().has(fleet, by.getWriter(), by.getNumber())) {
+      values.repeat(fleet, updates, stamp);
+      return false;
+    }
+    values.writers().add(fleet, by.getWriter(), by.getNumber(), true);
+    return true;
+  }
+
+  private void step(Fleet fleet, KeptStep kept, Incident.Builder counts) {
+    CommitRequest step = kept.getCommit();
+    Stamp stamp = Stamp.of(kept, replica.progress().position());
+    if (!kept.getMalformed().isEmpty()) {
+      if (isFirstTry(fleet, List.of(), stamp)) {
+        conflicts.note(fleet, conflict(step, stamp, kept.getMalformed()), "rule", "dropped");
+      }
+    } else if (isFirstTry(fleet, step.getUpdatesList(), stamp)) {
+      Optional<Refusal> refusal = commits.apply(fleet, step, stamp);
+      if (refusal.isPresent()) {
+        refused(fleet, step, conflict(step, stamp, refusal.get().getMessage()));
+      } else {
+        counts
+            .setSteps(counts.getSteps() + 1)
+            .setUpdates(counts.getUpdates() + ValueChecks.changes(step.getUpdatesList()));
+      }
+    }
+  }
+
+  /** A message or task that the step did not end is handled once, but by another step. */
+  private void refused(Fleet fleet, CommitRequest step, Conflict conflict) {
+    if (step.getCompletionsCount() > 0) {
+      conflicts.note(fleet, conflict, "the task's fence", "dropped");
+    } else if (step.getAcksCount() > 0) {
+      conflicts.note(fleet, conflict, "the inbox", "dropped");
+    } else {
+      conflicts.raise(fleet, conflict);
+    }
+  }
+
+  private Conflict conflict(CommitRequest step, Stamp stamp, String cause) {
+    Progress progress = replica.progress();
+    return Conflict.newBuilder()
+        .setId(step.getAgentId() + "/step:" + progress.nextOrder())
+        .setKind(ConflictKind.CONFLICT_KIND_STEP)
+        .setSubject(step.getAgentId())
+        .setCause(cause)
+        .addSides(
+            Stamp.together(progress, "", 0).write().toBuilder().setText("go on without the step"))
+        .addSides(
+            stamp.write().toBuilder()
+                .setText(
+                    "take its events (%s) and updates (%s)"
+                        .formatted(
+                            step.getEventsCount(), ValueChecks.changes(step.getUpdatesList()))))
+        .setStep(step)
+        .build();
+  }
+}

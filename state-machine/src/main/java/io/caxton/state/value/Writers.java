@@ -1,0 +1,73 @@
+package io.caxton.state.value;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.StoredWriter;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Which calls count already, by writer and number. Unlike a session this needs no majority to
+ * begin.
+ */
+public final class Writers {
+  private static final long KEPT_MILLIS = 3_600_000;
+
+  /** Twice the longest time for which a node takes calls apart. */
+  private static final long KEPT_APART_MILLIS = 14 * 86_400_000L;
+
+  private final Replica replica;
+  final IndexedRows<StoredWriter> rows;
+
+  Writers(Replica replica) {
+    this.replica = replica;
+    rows =
+        new IndexedRows<>(
+            replica,
+            FleetTable.WRITERS,
+            StoredWriter::getWriter,
+            StoredWriter::getWriter,
+            StoredWriter::getForgetWallMillis,
+            StoredWriter::getOrder);
+  }
+
+  /** Never without a writer. */
+  public boolean has(Fleet fleet, String writer, long number) {
+    return !writer.isEmpty() && Numbers.has(rows.get(fleet, writer), number);
+  }
+
+  /** Empty if the writer may make one more call. */
+  public Optional<Refusal> check(Fleet fleet, String writer) {
+    StoredWriter row = writer.isEmpty() ? null : rows.get(fleet, writer);
+    return row == null || row.getRunsCount() / 2 <= Numbers.GAPS_MAX
+        ? Optional.empty()
+        : Optional.of(Refusals.limit("gaps in the numbers of a writer", Numbers.GAPS_MAX));
+  }
+
+  /**
+   * @param apart another try of the call may be kept apart
+   */
+  public void add(Fleet fleet, String writer, long number, boolean apart) {
+    if (writer.isEmpty()) {
+      return;
+    }
+    StoredWriter before =
+        Objects.requireNonNullElseGet(
+            rows.get(fleet, writer),
+            () ->
+                StoredWriter.newBuilder()
+                    .setWriter(writer)
+                    .setOrder(replica.progress().nextOrder())
+                    .build());
+    long until = replica.progress().wallMillis() + (apart ? KEPT_APART_MILLIS : KEPT_MILLIS);
+    rows.put(
+        fleet,
+        Numbers.with(before, number)
+            .setForgetWallMillis(Math.max(until, before.getForgetWallMillis()))
+            .build());
+  }
+}
