@@ -164,13 +164,13 @@ class ApartTest {
     CaxtonClient client = clusters.closing(cluster.client());
     client.values().declare("steps", Fields.counter("n")).join();
     CaxtonClient first = clusters.closing(cluster.client());
-    StatefulAgent<Long> agent = counter(first).apart(journal, 2_000).start();
+    StatefulAgent<Long> agent = counter(first).apart(journal, 20_000).start();
     count(agent, 2);
 
     cluster.killAll();
     count(agent, 3);
     assertThat(agent.apart().orElseThrow().steps()).isEqualTo(3);
-    assertThatThrownBy(() -> agent.step(count -> new Step().event("x".repeat(2_000))))
+    assertThatThrownBy(() -> agent.step(count -> new Step().event("x".repeat(20_000))))
         .hasMessageContaining("local journal is full");
     assertThat(agent.checkpoint()).isCompletedExceptionally();
     cluster.restartDown();

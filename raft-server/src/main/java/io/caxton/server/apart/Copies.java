@@ -17,11 +17,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * While the node is apart: finds the members that it reaches, and brings them all that it keeps.
  */
 final class Copies {
+  private static final Logger LOG = LoggerFactory.getLogger(Copies.class);
+
   private static final long PROBE_MILLIS = 500;
   private static final long COPY_MILLIS = 3_000;
   private static final long PAUSE_MILLIS = 250;
@@ -158,6 +162,9 @@ final class Copies {
         place = read.next();
         return true;
       } catch (IOException | RuntimeException notReached) {
+        if (reached) {
+          LOG.info("{} is not reached any more: {}", id, notReached.toString());
+        }
         return false;
       }
     }

@@ -23,12 +23,12 @@ final class Healer {
   private static final Logger LOG = LoggerFactory.getLogger(Healer.class);
 
   /** Of one command: the majority's own calls wait behind it. */
-  private static final int ITEMS_MAX = 250;
+  private static final int ITEMS_MAX = 1_000;
 
   private static final long PAUSE_MILLIS = 50;
 
-  /** A member that is still apart may bring more; that is the same healing. */
-  private static final long QUIET_MILLIS = 200;
+  /** Another member may have more, or still bring more; that is the same healing. */
+  private static final long QUIET_MILLIS = 500;
 
   private final Apart.Node node;
   private final KeptLog log;
@@ -80,7 +80,12 @@ final class Healer {
         }
         IncidentPhases.Builder phases = report.getPhasesBuilder();
         phases.setRedistributionMillis(millis() - phases.getReconciliationMillis());
+        VersionVector merged = merged();
         Thread.sleep(QUIET_MILLIS);
+        if (!merged.equals(merged())) {
+          phases.setReconciliationMillis(millis());
+          return false;
+        }
         if (!place.equals(log.end())) {
           return false;
         }
@@ -98,7 +103,7 @@ final class Healer {
 
     private void sendAll() throws IOException {
       while (!place.equals(log.end())) {
-        KeptLog.Read read = log.read(place, Batches.BYTES_MAX / 8);
+        KeptLog.Read read = log.read(place, Batches.BYTES_MAX);
         for (List<KeptCall> left = Batches.notIn(has, read.calls());
             !left.isEmpty();
             left = Batches.notIn(has, left)) {

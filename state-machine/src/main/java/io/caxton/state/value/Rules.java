@@ -71,7 +71,9 @@ final class Rules {
     MergeRule rule =
         fits(declared, cell.getKind(), cell.getKey()) ? declared.getRule() : cell.getKind();
     List<String> texts =
-        cell.getWritesList().stream().sorted(BY_AGE).map(SharedWrite::getText).toList();
+        cell.getWritesCount() == 0
+            ? List.of()
+            : cell.getWritesList().stream().sorted(BY_AGE).map(SharedWrite::getText).toList();
     return SharedEntry.newBuilder()
         .setField(cell.getField())
         .setKey(cell.getKey())
@@ -82,7 +84,7 @@ final class Rules {
             switch (rule) {
               case MERGE_RULE_SET -> List.of(cell.getElement());
               case MERGE_RULE_NEWEST -> texts.subList(Math.max(0, texts.size() - 1), texts.size());
-              default -> texts.stream().distinct().toList();
+              default -> texts.size() < 2 ? texts : texts.stream().distinct().toList();
             })
         .build();
   }

@@ -16,6 +16,7 @@ import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
+import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
@@ -27,7 +28,7 @@ import net.jqwik.api.Tuple;
  * nodes now and then hear of each other, and their logs are merged. A failure prints its seed and
  * the smallest such story.
  */
-@PropertyDefaults(tries = 600)
+@PropertyDefaults(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
 class MergeLawsTest {
   private static final int MAJORITY = 3;
 

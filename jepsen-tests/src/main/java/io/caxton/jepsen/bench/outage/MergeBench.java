@@ -13,6 +13,7 @@ import io.caxton.jepsen.client.RawCall;
 import io.caxton.jepsen.client.RawError;
 import io.caxton.jepsen.client.RawNode;
 import io.caxton.jepsen.disk.LoopDisk;
+import io.caxton.jepsen.host.Shell;
 import io.caxton.jepsen.net.Link;
 import io.caxton.jepsen.node.TestBed;
 import io.caxton.jepsen.node.TestNode;
@@ -60,6 +61,18 @@ import picocli.CommandLine.Spec;
     })
 public final class MergeBench implements Callable<Integer> {
   private static final String VALUE = "counts";
+
+  /** Heap, collector and compiler as bin/caxton has them, in place of the tests' small ones. */
+  private static final List<String> SERVER_FLAGS =
+      List.of(
+          "-Xms256m",
+          "-Xmx960m",
+          "-Xmn160m",
+          "-XX:-UseSerialGC",
+          "-XX:+UseParallelGC",
+          "-XX:ParallelGCThreads=1",
+          "-XX:TieredStopAtLevel=4");
+
   private static final int KEYS = 1_000;
   private static final int IN_FLIGHT = 8;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -105,10 +118,10 @@ public final class MergeBench implements Callable<Integer> {
         TestBed.of(
             new TestBed.Plan(
                 nodes,
-                true,
+                !Shell.isRoot(),
                 true,
                 LoopDisk.FileSystem.XFS,
-                List.of("-Xms256m", "-Xmx960m"),
+                SERVER_FLAGS,
                 Optional.empty(),
                 folder))) {
       bed.cluster()
