@@ -14,6 +14,10 @@ final class RunKeys extends SerializerByteArray {
   static final int CHUNK_NUMBER_BYTES = 2;
   static final int CHUNKS_MAX = 1 << 16;
 
+  static {
+    UnpackedLibrary.delete();
+  }
+
   private RunKeys() {}
 
   static byte[] prefix(String table) {
