@@ -116,8 +116,14 @@ class DegradationTest {
     node.shim().slowSync(Duration.ofMillis(100));
     List<NewTask> tasks = Collections.nCopies(200, NewTask.newBuilder().setQueue("low").build());
 
-    // when more comes than it bears, until that is asked to give way
+    // when more comes than it bears, but nothing else, then it is worked off
     AtomicLong accepted = new AtomicLong();
+    for (int call = 0; call < 15; call++) {
+      accepted.addAndGet(client.tasks().submitAll(tasks).join().getResultsCount());
+    }
+    assertThat(node.lastWords(100)).doesNotContain("low criticality waits");
+
+    // when other work comes, too, until the low one is asked to give way
     Awaitility.await()
         .pollInterval(Duration.ofMillis(1))
         .until(

@@ -51,10 +51,11 @@ public final class Degrader {
     }
     long elapsedMillis = Math.min(ELAPSED_MILLIS_MAX, (now - lookedNanos) / 1_000_000);
     lookedNanos = now;
-    String ofLoad =
-        overload.look(elapsedMillis, proposer.hasPending(overloadItems), lane.isCrowded())
-            ? "overload"
-            : "";
+    boolean busy = proposer.hasPending(overloadItems);
+    boolean overloaded = overload.look(elapsedMillis, busy, lane.isCrowded());
+    lane.loaded(busy || overloaded);
+    // Low work that is alone has nothing to give way to: held back, it would only pile up.
+    String ofLoad = overloaded && lane.hasCriticalWork() ? "overload" : "";
     String cause = disk.hasRoom() ? ofLoad : "low disk";
     if (proposed.isDone()
         && (degraded.getAsBoolean() == cause.isEmpty() || !cause.equals(proposedCause))) {

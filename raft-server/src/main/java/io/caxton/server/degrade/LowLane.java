@@ -52,8 +52,9 @@ public final class LowLane {
   private final Supplier<State> state;
   private final Executor replies;
   private volatile long criticalNanos = System.nanoTime() - RECENT_NANOS;
-
+  private volatile boolean loaded;
   private volatile Optional<Seen> seen = Optional.empty();
+
   // Guarded by this.
   private final Deque<Held> held = new ArrayDeque<>();
   private long heldBytes;
@@ -67,7 +68,7 @@ public final class LowLane {
 
   /** Whether a client's command has to take this lane. */
   public boolean isFor(Command command) {
-    if (!degraded.getAsBoolean()) {
+    if (!isWatching()) {
       if (seen.isPresent()) {
         seen = Optional.empty();
       }
@@ -78,7 +79,35 @@ public final class LowLane {
       criticalNanos = System.nanoTime();
     }
     return criticality == Criticality.CRITICALITY_LOW
-        && System.nanoTime() - criticalNanos < RECENT_NANOS;
+        && degraded.getAsBoolean()
+        && hasCriticalWork();
+  }
+
+  /** Gives the result back. Tasks that are granted are work, too, though none may come in. */
+  public Result noted(Command command, Result result) {
+    if (command.hasClaimTasks() && isWatching()) {
+      String fleet = command.getClaimTasks().getFleet();
+      Map<String, Queue> queues = recent().queues(fleet);
+      if (result.grantedTasks().stream().anyMatch(task -> !isLow(queues.get(task.getQueue())))
+          && !isLowAgent(fleet, command.getClaimTasks().getAgentId())) {
+        criticalNanos = System.nanoTime();
+      }
+    }
+    return result;
+  }
+
+  /** Under load it looks out for critical work before the cluster is degraded. */
+  void loaded(boolean now) {
+    loaded = now;
+  }
+
+  private boolean isWatching() {
+    return loaded || degraded.getAsBoolean();
+  }
+
+  /** Whether there is something that low work could give way to. */
+  boolean hasCriticalWork() {
+    return System.nanoTime() - criticalNanos < RECENT_NANOS;
   }
 
   /** False unless the cluster is degraded. */
@@ -91,14 +120,14 @@ public final class LowLane {
     return switch (command.getRequestCase()) {
       case SUBMIT_TASKS -> lowIf(isLow(command.getSubmitTasks()));
       case COMMIT ->
-          lowIf(holdsBack(command.getCommit().getFleet(), command.getCommit().getAgentId()));
+          lowIf(isLowAgent(command.getCommit().getFleet(), command.getCommit().getAgentId()));
       case APPEND_EVENTS ->
           lowIf(
-              holdsBack(
+              isLowAgent(
                   command.getAppendEvents().getFleet(), command.getAppendEvents().getAgentId()));
       case SEND_MESSAGES ->
           lowIf(
-              holdsBack(
+              isLowAgent(
                   command.getSendMessages().getFleet(), command.getSendMessages().getAgentId()));
       default -> Criticality.CRITICALITY_UNSPECIFIED;
     };
@@ -111,19 +140,24 @@ public final class LowLane {
   private boolean isLow(SubmitTasksRequest request) {
     Map<String, Queue> queues = recent().queues(request.getFleet());
     for (NewTask task : request.getTasksList()) {
-      Queue queue = queues.get(QueueDefaults.nameOf(task.getQueue()));
-      if (queue == null || queue.getCriticality() != Criticality.CRITICALITY_LOW) {
+      if (!isLow(queues.get(QueueDefaults.nameOf(task.getQueue())))) {
         return false;
       }
     }
     return true;
   }
 
+  private static boolean isLow(Queue queue) {
+    return queue != null && queue.getCriticality() == Criticality.CRITICALITY_LOW;
+  }
+
   /** Whether this agent is one of those that wait now. */
   public boolean holdsBack(String fleet, String agentId) {
-    return degraded.getAsBoolean()
-        && isLowAgent(recent(), fleet, agentId)
-        && isLowAgent(state.get(), fleet, agentId);
+    return degraded.getAsBoolean() && isLowAgent(fleet, agentId);
+  }
+
+  private boolean isLowAgent(String fleet, String agentId) {
+    return isLowAgent(recent(), fleet, agentId) && isLowAgent(state.get(), fleet, agentId);
   }
 
   private static boolean isLowAgent(State view, String fleet, String agentId) {

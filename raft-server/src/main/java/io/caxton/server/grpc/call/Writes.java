@@ -110,7 +110,9 @@ public final class Writes {
   }
 
   private CompletableFuture<Result> submit(Command command, Priority priority) {
-    return proposer.propose(command, priority).thenApply(this::unlessRefused);
+    return proposer
+        .propose(command, priority)
+        .thenApply(result -> unlessRefused(lane.noted(command, result)));
   }
 
   /** Whether this agent is granted nothing now, for its low criticality. */
