@@ -192,7 +192,7 @@ final class Housekeeping implements AutoCloseable {
       clocks.look(consensus.status());
       lookouts.lookSlowly();
       if (engine.featureLevel() >= FeatureLevel.DIGESTS) {
-        replicas.look();
+        replicas.look(engine.live().isDegraded());
       }
       if (engine.featureLevel() >= FeatureLevel.UPKEEP) {
         leader.sweeper().lookForLeftovers();

@@ -91,8 +91,8 @@ public final class ReplicaCheck {
   }
 
   /** Call it every second or so while leading: begins a comparison when one is due. */
-  public void look() {
-    if (isDue() && running.compareAndSet(false, true)) {
+  public void look(boolean degraded) {
+    if (isDue(degraded) && running.compareAndSet(false, true)) {
       run()
           .whenComplete(
               (outcome, failure) -> {
@@ -106,10 +106,11 @@ public final class ReplicaCheck {
     }
   }
 
-  private boolean isDue() {
+  private boolean isDue(boolean degraded) {
     long commands = position.getAsLong() - endedPosition;
     long quiet = System.nanoTime() - endedNanos;
-    long pause = commands < COMMANDS_MIN ? QUIET_PAUSE_NANOS : PAUSE_NANOS;
+    // All nodes read their whole state at once: critical calls would wait for the processors.
+    long pause = degraded || commands < COMMANDS_MIN ? QUIET_PAUSE_NANOS : PAUSE_NANOS;
     return commands > 0
         && quiet > Math.max(pause, COST_SHARE * own.costNanos())
         && status.get().members().size() > 1;
