@@ -99,12 +99,14 @@ record RatisNode(
             .setParameters(
                 parameters(
                     options,
-                    new RaftPort(options.self().getNodeId(), votes, gate, cut, options.tls())))
+                    new RaftPort(
+                        options.self().getNodeId(), votes, gate, cut, whereabouts, options.tls())))
             .setThreadGroup(new RatisThreads(options.self().getNodeId(), halt))
             // The other choice refuses a directory that exists. A directory that is missing is
             // formatted silently: DataDirectory has refused that before we come here.
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
+    whereabouts.connect(server.getServerRpc()::addRaftPeers);
     try {
       server.start();
       machine.run();

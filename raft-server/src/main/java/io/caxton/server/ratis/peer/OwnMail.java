@@ -19,13 +19,20 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 final class OwnMail<Q> extends SimpleForwardingServerCallListener<Q> {
   private final ByteString self;
   private final Cut cut;
+  private final Whereabouts whereabouts;
   private final ServerCall<Q, ?> call;
   private boolean refused;
 
-  OwnMail(ByteString self, Cut cut, ServerCall<Q, ?> call, ServerCall.Listener<Q> next) {
+  OwnMail(
+      ByteString self,
+      Cut cut,
+      Whereabouts whereabouts,
+      ServerCall<Q, ?> call,
+      ServerCall.Listener<Q> next) {
     super(next);
     this.self = self;
     this.cut = cut;
+    this.whereabouts = whereabouts;
     this.call = call;
   }
 
@@ -41,6 +48,9 @@ final class OwnMail<Q> extends SimpleForwardingServerCallListener<Q> {
     } else if (cut.stops(envelope)) {
       refuse("cut off by a drill");
     } else {
+      if (message instanceof AppendEntriesRequestProto append) {
+        whereabouts.arriving(append.getEntriesList());
+      }
       super.onMessage(message);
     }
   }

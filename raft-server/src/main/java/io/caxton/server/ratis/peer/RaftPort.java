@@ -42,16 +42,23 @@ public final class RaftPort implements GrpcServices.Customizer, ServerIntercepto
   private final DurableVotes votes;
   private final VoteGate gate;
   private final Cut cut;
+  private final Whereabouts whereabouts;
   private final Optional<RatisTls> tls;
   private final Callers callers;
   private final AtomicLong complainedNanos = new AtomicLong(System.nanoTime() - COMPLAINT_NANOS);
 
   public RaftPort(
-      String nodeId, DurableVotes votes, VoteGate gate, Cut cut, Optional<RatisTls> tls) {
+      String nodeId,
+      DurableVotes votes,
+      VoteGate gate,
+      Cut cut,
+      Whereabouts whereabouts,
+      Optional<RatisTls> tls) {
     self = ByteString.copyFromUtf8(nodeId);
     this.votes = votes;
     this.gate = gate;
     this.cut = cut;
+    this.whereabouts = whereabouts;
     this.tls = tls;
     callers = tls.map(RatisTls::callers).orElse(Callers.ALL_ALIKE);
   }
@@ -82,6 +89,7 @@ public final class RaftPort implements GrpcServices.Customizer, ServerIntercepto
     return new OwnMail<>(
         self,
         cut,
+        whereabouts,
         call,
         next.startCall(VOTE.equals(method) ? new DurableReply<>(call) : call, headers));
   }
