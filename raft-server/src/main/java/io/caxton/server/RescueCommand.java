@@ -64,11 +64,12 @@ final class RescueCommand {
         out.println("Nothing was changed. Copy the directory, then say the same with --yes.");
         return EXIT_NOT_DONE;
       }
-      rescue.run(self());
+      rescue.run(self(), System.currentTimeMillis());
       out.println(
           plan.nodeId()
               + " is the only member of a new cluster with all of this. Start it as before, and add"
-              + " others with --join. None of the old ones can take part in it.");
+              + " others with --join. None of the old ones can take part in it. Sessions, epochs"
+              + " and fences of before have ended.");
       return EXIT_OK;
     } catch (DataDirectoryException e) {
       return refuse(e.getMessage());

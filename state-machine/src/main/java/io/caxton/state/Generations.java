@@ -1,9 +1,14 @@
 package io.caxton.state;
 
 import io.caxton.state.frame.Room;
+import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
+import io.caxton.v1.Command;
+import io.caxton.v1.RaiseFeatureLevel;
+import io.caxton.v1.Record;
 
-/** Makes the state of a backup that of a new cluster. */
+/** Makes the state of a backup, or of a rescued node, that of a new cluster. */
 public final class Generations {
   private Generations() {}
 
@@ -12,11 +17,36 @@ public final class Generations {
    * nodes of the new cluster start from a snapshot of the result.
    */
   public static void begin(StateMachine machine, long nowWallMillis) {
+    machine.stores().replica.progress().raiseFeatureLevel(FeatureLevel.NEWEST);
+    next(machine, nowWallMillis);
+  }
+
+  /** The same as a record of the log, for a node that goes on without the others. */
+  public static Record record(long nowWallMillis) {
+    return Record.newBuilder()
+        .setVersion(Progress.RECORD_VERSION)
+        .setWallMillis(nowWallMillis)
+        .addCommands(
+            Command.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevel.NEWEST)))
+        .setBeginsGeneration(true)
+        .build();
+  }
+
+  /** After the commands of each record. */
+  static void beginIfAsked(StateMachine machine, Record record) {
+    if (record.getBeginsGeneration()) {
+      next(machine, record.getWallMillis());
+    }
+  }
+
+  private static void next(StateMachine machine, long nowWallMillis) {
     Replica replica = machine.stores().replica;
     replica.progress().beginGeneration(nowWallMillis);
     replica.output().begin();
     new Rooms(machine.stores()).all().forEach(Room::restored);
     replica.drawConsequences();
+    replica.feed().restored(machine.position());
     replica.feed().restart(machine.position());
   }
 }

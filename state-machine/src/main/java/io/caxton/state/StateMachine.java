@@ -96,6 +96,7 @@ public final class StateMachine {
       stores.replica.feed().begin(progress.position());
       results.accept(i, apply(record.getCommands(i)));
     }
+    Generations.beginIfAsked(this, record);
     stores.replica.feed().publish();
   }
 

@@ -72,4 +72,23 @@ class GenerationsTest {
         .isGreaterThan(replica.grant(earlier).getFence())
         .isLessThan(1L << 53);
   }
+
+  @Test
+  void shouldGoOnAboveWhatALostMajorityGave() {
+    TestReplica majority = new TestReplica();
+    replica.submit("t");
+    majority.submit("t");
+    Agent unknown = majority.register("a");
+    Grant old = majority.grant(unknown);
+
+    replica.wallMillis += 1_000;
+    replica.machine.apply(Generations.record(replica.wallMillis), (index, result) -> {});
+    replica.newSession();
+    Agent next = replica.register("a");
+
+    assertThat(replica.grant(next).getFence()).isGreaterThan(old.getFence());
+    assertThat(replica.refusal(TestReplica.complete(unknown, old)).getReason())
+        .isEqualTo(ErrorReason.STALE_EPOCH);
+    assertThat(replica.machine.feed().isBeforeRestore(old.getFence())).isTrue();
+  }
 }

@@ -2,6 +2,7 @@ package io.caxton.server.ratis;
 
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.ratis.disk.DirectorySync;
+import io.caxton.server.ratis.disk.LogAppend;
 import io.caxton.server.ratis.disk.LogFiles;
 import io.caxton.server.ratis.disk.MembershipFile;
 import io.caxton.server.ratis.disk.StorageRepair;
@@ -9,6 +10,7 @@ import io.caxton.server.ratis.disk.TailRepair;
 import io.caxton.server.ratis.disk.VoteGate;
 import io.caxton.server.ratis.peer.Peers;
 import io.caxton.v1.NodeAddress;
+import io.caxton.v1.Record;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,16 +77,23 @@ public final class StoppedLog {
   /**
    * Makes it the log of another cluster, of which this node is the only member. All entries stay,
    * and count as committed once the node leads. May be repeated after a crash.
+   *
+   * @param snapshot the newest one of the node that is whole
+   * @param first is applied before all that the new cluster proposes
    */
-  public void found(String clusterKey, NodeAddress only) throws IOException {
+  public void found(String clusterKey, NodeAddress only, LogPosition snapshot, Record first)
+      throws IOException {
     StorageRepair.finishInstall(group);
     Path founded = directory.resolve(Peers.group(clusterKey).getUuid().toString());
     Files.move(group, founded, StandardCopyOption.ATOMIC_MOVE);
     DirectorySync.fsync(directory);
     StoppedLog next = new StoppedLog(directory, founded);
     // What is damaged at the end is given up here: there is nobody to catch up with.
-    TailRepair.repair(new LogFiles(next.current()), LogPosition.NONE, () -> {});
+    LogFiles log = new LogFiles(next.current());
+    TailRepair.repair(log, LogPosition.NONE, () -> {});
     new VoteGate(directory).open();
+    LogEnd written = LogEnd.read(log, MembershipFile.in(next.current()), LogPosition.NONE);
+    LogAppend.append(log, written.last(), snapshot, first);
     LogPosition last = next.end().last();
     MembershipFile.in(next.current())
         .replace(

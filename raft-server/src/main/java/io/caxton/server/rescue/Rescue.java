@@ -7,11 +7,17 @@ import io.caxton.server.storage.DataDirectory;
 import io.caxton.server.storage.DataDirectoryException;
 import io.caxton.server.storage.Identity;
 import io.caxton.server.storage.PeerIdentity;
+import io.caxton.state.Generations;
+import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.v1.NodeAddress;
+import io.caxton.v1.SnapshotManifest;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -19,6 +25,9 @@ import java.util.function.Function;
  * old one that come back never take part in it, though it has the same name.
  */
 public final class Rescue {
+  /** Clocks of two machines may differ by so much. */
+  private static final long CLOCK_MILLIS_MAX = 60_000;
+
   private final DataDirectory data;
   private final Identity identity;
   private final StoppedLog log;
@@ -95,11 +104,29 @@ public final class Rescue {
   }
 
   /**
-   * May be repeated if it fails.
+   * May be repeated if it fails. The lost nodes may have given fences, epochs and sessions that
+   * this one does not know: so the new cluster begins with a new generation, above all of them.
    *
    * @param self where the node is reached from now on
    */
-  public void run(NodeAddress self) throws IOException {
-    data.refound(clusterKey -> log.found(clusterKey, self));
+  public void run(NodeAddress self, long nowWallMillis) throws IOException {
+    AtomicLong lastWall = new AtomicLong();
+    log.records().forEachAfter(-1, (record, index) -> lastWall.set(record.getWallMillis()));
+    Optional<SnapshotManifest> snapshot =
+        SnapshotStore.open(data.snapshots()).newestWhole().newest();
+    long wallMillis =
+        Math.max(lastWall.get(), snapshot.map(one -> one.getHeader().getWallMillis()).orElse(0L));
+    if (nowWallMillis < wallMillis - CLOCK_MILLIS_MAX) {
+      throw new DataDirectoryException(
+          "this machine's clock shows %s, before the node's last write of %s: set it, for new fences count from it"
+              .formatted(Instant.ofEpochMilli(nowWallMillis), Instant.ofEpochMilli(wallMillis)));
+    }
+    LogPosition saved =
+        snapshot
+            .map(one -> new LogPosition(one.getTerm(), one.getIndex()))
+            .orElse(LogPosition.NONE);
+    data.refound(
+        clusterKey -> log.found(clusterKey, self, saved, Generations.record(nowWallMillis)));
+    data.reached(FeatureLevel.NEWEST);
   }
 }

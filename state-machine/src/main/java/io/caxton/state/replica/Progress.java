@@ -12,7 +12,7 @@ import io.caxton.v1.VersionVector;
 
 /** Where the state stands: its position, its times, and the numbers it hands out. */
 public final class Progress {
-  private static final int RECORD_VERSION = 1;
+  public static final int RECORD_VERSION = 1;
 
   /** Of the header at the first feature level. */
   private static final int VERSION = 1;
@@ -87,6 +87,9 @@ public final class Progress {
   public void beginRecord(Record record) {
     if (record.getVersion() != RECORD_VERSION) {
       throw new IllegalStateException("unknown version of a record: " + record.getVersion());
+    }
+    if (record.getBeginsGeneration()) {
+      return;
     }
     if (record.getTick() < tick) {
       throw new IllegalStateException(
@@ -179,7 +182,7 @@ public final class Progress {
     return criticality == Criticality.CRITICALITY_LOW && isDegraded();
   }
 
-  /** When the state was last restored; 0 if never. */
+  /** When the state was last restored or rescued; 0 if never. */
   public long generation() {
     return generation;
   }
@@ -210,11 +213,10 @@ public final class Progress {
   }
 
   /**
-   * The state was restored at this time. Positions and epochs go on from the clock, and so above
-   * all that were handed out after the backup: also by an earlier restore of the same one.
+   * The state was restored or rescued at this time. Positions and epochs go on from the clock, and
+   * so above all that were handed out after the backup: also by an earlier restore of the same one.
    */
   public void beginGeneration(long nowWallMillis) {
-    raiseFeatureLevel(FeatureLevel.NEWEST);
     generation = Math.max(nowWallMillis, position / COMMANDS_A_MILLI + 1);
     position = generation * COMMANDS_A_MILLI;
     wallMillis = Math.max(wallMillis, nowWallMillis);
