@@ -6,6 +6,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.caxton.client.cluster.FreePorts;
+import io.caxton.client.cluster.LocalCluster;
+import io.caxton.client.cluster.LocalNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -117,12 +119,25 @@ class LocalClusterTest {
     Cli.Result told = caxton("cluster", "rescue", "n1");
     assertThat(told.exitCode()).isEqualTo(USAGE);
     assertThat(told.output()).contains("Lost is what n2 and n3 acknowledged");
+    long beforeRescue = System.currentTimeMillis();
     caxton("cluster", "rescue", "--yes", "--start").succeeded();
 
     // then the third goes on, and others may join it
     assertThat(caxton("task", "get", "kept").succeeded().output()).contains("kept");
+    assertThat(
+            status().getAsJsonArray("nodes").get(0).getAsJsonObject().get("position").getAsLong())
+        .as("fences count from the clock")
+        .isGreaterThan(1_000 * beforeRescue);
     caxton("cluster", "join", "n4").succeeded();
     assertThat(members()).containsExactlyInAnyOrder("n1", "n4");
+    caxton("cluster", "verify").succeeded();
+
+    // and a replacement that has come so far is finished, but not by a slip
+    assertThat(caxton("cluster", "replace", "n1", "n4").exitCode()).isEqualTo(USAGE);
+    LocalNode n4 = LocalCluster.open(dir).orElseThrow().node("n4");
+    String at = "--at=" + n4.place().clientAddress() + "/" + n4.place().raftAddress();
+    caxton("cluster", "replace", "n1", "n4", at, "--wait=30s").succeeded();
+    assertThat(members()).containsExactly("n4");
   }
 
   private static int freeBase() {

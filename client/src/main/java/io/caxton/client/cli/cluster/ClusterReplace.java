@@ -11,6 +11,8 @@ import io.caxton.client.console.Json;
 import io.caxton.client.console.ProtoJson;
 import io.caxton.v1.NodeAddress;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,9 +63,12 @@ final class ClusterReplace extends ClientCommand {
         connection.remote() ? Optional.empty() : LocalCluster.open(connection.dir());
     check(
         new Members(client, System.nanoTime() + connection.timeout().toNanos(), () -> {}).all(),
-        local.isPresent());
+        local);
     Optional<LocalNode> started =
         at == null ? Optional.of(start(local.orElseThrow())) : Optional.empty();
+    if (started.isPresent()) {
+      Files.writeString(note(started.get()), old);
+    }
     String[] addresses =
         started
             .map(node -> node.place().clientAddress() + "/" + node.place().raftAddress())
@@ -93,12 +98,15 @@ final class ClusterReplace extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private void check(List<NodeAddress> members, boolean local) {
-    if (at == null ? !local : !at.matches("[^/]+/[^/]+")) {
+  private void check(List<NodeAddress> members, Optional<LocalCluster> local) throws IOException {
+    if (at == null ? local.isEmpty() : !at.matches("[^/]+/[^/]+")) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--at is " + (at == null ? "missing" : "'" + at + "'"),
           "Give the new node's addresses as HOST:PORT/HOST:PORT.");
+    }
+    if (!id.equals(old) && isRepeat(members, local)) {
+      return;
     }
     if (members.stream().noneMatch(member -> member.getNodeId().equals(old))) {
       throw new CommandFailure(
@@ -118,6 +126,30 @@ final class ClusterReplace extends ClientCommand {
           id + " is a member already",
           "Choose a new id; or, if it has come for " + old + ": caxton cluster remove " + old);
     }
+  }
+
+  /**
+   * Whether the new node is a member by an earlier try. Its id alone does not tell: a slip in it
+   * must not make the cluster smaller.
+   */
+  private boolean isRepeat(List<NodeAddress> members, Optional<LocalCluster> local)
+      throws IOException {
+    Optional<NodeAddress> member =
+        members.stream().filter(one -> one.getNodeId().equals(id)).findFirst();
+    if (member.isEmpty()) {
+      return false;
+    }
+    if (at != null) {
+      return at.equals(member.get().getClientAddress() + "/" + member.get().getRaftAddress());
+    }
+    Optional<Path> note =
+        local.orElseThrow().find(id).map(ClusterReplace::note).filter(Files::exists);
+    return note.isPresent() && Files.readString(note.get()).equals(old);
+  }
+
+  /** Has the id of the member whose place a local node takes. */
+  private static Path note(LocalNode node) {
+    return node.dataDir().resolveSibling("replaces");
   }
 
   private LocalNode start(LocalCluster cluster) throws IOException {
