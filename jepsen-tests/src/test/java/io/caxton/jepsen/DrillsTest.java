@@ -10,6 +10,8 @@ import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.cluster.LocalNode;
 import io.caxton.client.cluster.Readiness;
 import io.caxton.jepsen.client.RawNode;
+import io.caxton.jepsen.node.TestCluster;
+import io.caxton.jepsen.node.TestNode;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.Incident;
@@ -98,6 +100,7 @@ class DrillsTest {
     Awaitility.await().until(() -> incidents().stream().anyMatch(Incident::getOpen));
     assertThat(caxton("cluster", "replace", "n1", "n4").succeeded().output())
         .contains("members are n2, n3, n4");
+    caxton("cluster", "replace", "n1", "n4").succeeded();
     Awaitility.await()
         .until(() -> caxton("cluster", "recoveries").output().contains("removed from the members"));
     caxton("cluster", "verify").succeeded();
@@ -178,5 +181,28 @@ class DrillsTest {
             .openStream()) {
       return new String(page.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  @Test
+  void shouldTellOfARestartHowLongTheMajorityWasGoneBefore() {
+    // given
+    TestCluster one = clusters.of(1);
+    TestNode node = one.node("n1").withShim(Needs.nodeShim(clusters.folder()).controlFor("n1"));
+    client = clusters.closing(one.start().client());
+    new Ask(client).register("a", Duration.ofMinutes(5));
+    Awaitility.await().ignoreExceptions().untilAsserted(this::incidents);
+
+    // when
+    node.kill();
+    node.shim().jumpTo(Duration.ofHours(1));
+    node.start();
+
+    // then
+    Awaitility.await()
+        .ignoreExceptions()
+        .until(() -> incidents().getFirst().getBeganWallMillis() > System.currentTimeMillis());
+    Incident row = incidents().getFirst();
+    assertThat(Duration.ofMillis(row.getAwayMillis()).toMinutes()).isBetween(59L, 60L);
+    assertThat(row.getRemark()).startsWith("so long there was no majority");
   }
 }

@@ -26,6 +26,7 @@ record Lookouts(IncidentWatch incidents, Degrader degrader, RoomierLeader roomie
                 node.consensus(),
                 node.proposer(),
                 node.engine().views()::newest,
+                node.engine().live()::inherited,
                 node.peers(),
                 () ->
                     api.agents().stream()

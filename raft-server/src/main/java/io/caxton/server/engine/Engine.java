@@ -315,6 +315,7 @@ public final class Engine implements Replicated {
 
   @Override
   public void leaderReady(long term) {
+    live.tookOver();
     leadership.begin(term);
   }
 

@@ -24,10 +24,19 @@ public final class LiveState
 
   // Written under the state lock, read anywhere.
   private volatile long appliedTick;
+  private volatile long appliedWallMillis;
   private volatile boolean degraded;
   private volatile long nextDeadlineTick = Long.MAX_VALUE;
   private volatile long nextDeadlineWallMillis = Long.MAX_VALUE;
   private volatile long nextScheduleWallMillis = Long.MAX_VALUE;
+
+  private volatile LastWrite inherited = new LastWrite(0, false);
+
+  /**
+   * @param wallMillis 0 if nothing was ever written
+   * @param ticking something waited for the tick, so a leader wrote every second while it could
+   */
+  public record LastWrite(long wallMillis, boolean ticking) {}
 
   LiveState(ReentrantLock stateLock, Supplier<StateMachine> machine) {
     this.stateLock = stateLock;
@@ -37,10 +46,21 @@ public final class LiveState
   /** After each record, under the state lock. */
   void applied(StateMachine now) {
     appliedTick = now.tick();
+    appliedWallMillis = now.wallMillis();
     degraded = now.isDegraded();
     nextDeadlineTick = now.nextDeadlineTick();
     nextDeadlineWallMillis = now.nextDeadlineWallMillis();
     nextScheduleWallMillis = now.nextScheduleWallMillis();
+  }
+
+  /** This node has applied all of earlier leaders, and proposed nothing yet. */
+  void tookOver() {
+    inherited = new LastWrite(appliedWallMillis, nextDeadlineTick != Long.MAX_VALUE);
+  }
+
+  /** The last record before this node last began to lead. */
+  public LastWrite inherited() {
+    return inherited;
   }
 
   private <T> T ask(Function<StateMachine, T> question) {

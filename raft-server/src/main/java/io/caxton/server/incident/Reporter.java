@@ -2,6 +2,7 @@ package io.caxton.server.incident;
 
 import com.google.protobuf.TextFormat;
 import io.caxton.server.consensus.Consensus;
+import io.caxton.server.engine.LiveState;
 import io.caxton.server.peer.PeerViews;
 import io.caxton.server.propose.Proposer;
 import io.caxton.state.frame.Priority;
@@ -31,6 +32,7 @@ public final class Reporter {
   /**
    * What it needs of the node.
    *
+   * @param inherited the last record of the leaders before this one
    * @param connectedAgents how many have a stream here
    */
   public record Node(
@@ -38,6 +40,7 @@ public final class Reporter {
       Consensus consensus,
       Proposer proposer,
       Supplier<State> state,
+      Supplier<LiveState.LastWrite> inherited,
       PeerViews peers,
       LongSupplier connectedAgents,
       LongSupplier wallClock,

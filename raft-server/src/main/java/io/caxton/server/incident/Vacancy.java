@@ -1,5 +1,6 @@
 package io.caxton.server.incident;
 
+import io.caxton.server.engine.LiveState;
 import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentKind;
 import io.caxton.v1.StateHeader;
@@ -13,6 +14,9 @@ final class Vacancy {
   private static final long LOOK_MILLIS = 20;
   private static final long REDIAL_MILLIS = 200;
   private static final long RECENT_MILLIS = 60_000;
+
+  /** A leader's last record may be a second older than its end. */
+  private static final long AWAY_MILLIS_MIN = 2_000;
 
   private final String lostLeader;
   private final long heardAt;
@@ -112,9 +116,23 @@ final class Vacancy {
     if (header.getGeneration() != header.getIncidentLog().getGeneration()) {
       return reporter.row(IncidentKind.INCIDENT_KIND_RESTORED, "", ago);
     }
-    return reporter.row(
-        isStart() ? IncidentKind.INCIDENT_KIND_RESTARTED : IncidentKind.INCIDENT_KIND_LEADER_LOST,
-        lostLeader,
-        ago);
+    return isStart()
+        ? withTimeBefore(
+            reporter.row(IncidentKind.INCIDENT_KIND_RESTARTED, "", ago),
+            reporter.node().inherited().get())
+        : reporter.row(IncidentKind.INCIDENT_KIND_LEADER_LOST, lostLeader, ago);
+  }
+
+  /** A process that has just started did not see since when the majority is gone: the log tells. */
+  private static Incident.Builder withTimeBefore(Incident.Builder row, LiveState.LastWrite last) {
+    long millis = row.getBeganWallMillis() - last.wallMillis();
+    if (last.wallMillis() == 0 || millis < AWAY_MILLIS_MIN) {
+      return row;
+    }
+    return row.setAwayMillis(millis)
+        .setRemark(
+            last.ticking()
+                ? "so long there was no majority before this start"
+                : "at most so long there was no majority before this start: the cluster was idle");
   }
 }
