@@ -229,6 +229,8 @@ class BackupTest {
         .contains("has the data of a node");
 
     Path piece = flipABit(Path.of(path("backups")), ".piece");
+    assertThat(Cli.run("backup", "restore", path("backups"), "--data-dir=" + piece).output())
+        .contains("not a folder: " + piece);
 
     for (Cli.Result refused :
         List.of(

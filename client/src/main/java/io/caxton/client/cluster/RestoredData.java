@@ -5,6 +5,7 @@ import io.caxton.client.console.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
@@ -27,6 +28,9 @@ public record RestoredData(Path dataDir) {
 
   /** Nothing that a cluster has written is ever overwritten. */
   public void requireFree() throws IOException {
+    if (Files.isRegularFile(dataDir)) {
+      throw new NotDirectoryException(dataDir.toString());
+    }
     boolean foreign = !files(snapshots()).isEmpty() && !Files.exists(snapshots().resolve("seed"));
     if (foreign || NodeData.of(dataDir) == NodeData.MEMBER) {
       throw new CommandFailure(

@@ -4,6 +4,7 @@ import io.caxton.server.storage.SeedMark;
 import io.caxton.state.Generations;
 import io.caxton.state.StateLoader;
 import io.caxton.state.StateMachine;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.Whole;
@@ -36,6 +37,12 @@ public final class Seed {
         whole
             .newest()
             .orElseThrow(() -> new IOException("the backup is damaged: " + whole.damaged()));
+    int level = manifest.getHeader().getFeatureLevel();
+    if (level > FeatureLevel.NEWEST) {
+      throw new IOException(
+          "the backup is of feature level %d, this build knows %d: use a newer Caxton"
+              .formatted(level, FeatureLevel.NEWEST));
+    }
     StateLoader loader = new StateLoader(Limits.BUILT_IN);
     store.load(manifest, loader);
     StateMachine machine = loader.machine();

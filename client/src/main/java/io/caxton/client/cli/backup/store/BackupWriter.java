@@ -6,9 +6,12 @@ import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Progress;
 import io.caxton.v1.Backup;
 import io.caxton.v1.BackupFile;
+import io.caxton.v1.BackupPiece;
 import io.caxton.v1.ExportSnapshotResponse;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +24,7 @@ public final class BackupWriter {
   private final Backups backups;
   private final Optional<Backup> before;
   private final Map<String, BackupFile> known = new TreeMap<>();
+  private final List<BackupPiece> put = new ArrayList<>();
   private long copiedBytes;
 
   /** A backup that is whole in its store. */
@@ -45,7 +49,21 @@ public final class BackupWriter {
     return known.keySet();
   }
 
+  /** One that fails gives its room back: the disk may be full, and a node's, too. */
   public Written write(Iterator<ExportSnapshotResponse> parts) throws IOException {
+    try {
+      return writeWhole(parts);
+    } catch (IOException | RuntimeException failure) {
+      try {
+        backups.discard(put);
+      } catch (IOException leftToPrune) {
+        failure.addSuppressed(leftToPrune);
+      }
+      throw failure;
+    }
+  }
+
+  private Written writeWhole(Iterator<ExportSnapshotResponse> parts) throws IOException {
     Backup told = parts.next().getBackup();
     if (before.isPresent() && !before.get().getClusterKey().equals(told.getClusterKey())) {
       throw new CommandFailure(
@@ -84,7 +102,8 @@ public final class BackupWriter {
       piece = piece.concat(data);
       left -= data.size();
       if (left == 0 || piece.size() >= PIECE_BYTES) {
-        copied.addPieces(backups.put(piece.toByteArray()));
+        put.add(backups.put(piece.toByteArray()));
+        copied.addPieces(put.getLast());
         copiedBytes += piece.size();
         progress.at(copiedBytes);
         piece = ByteString.EMPTY;

@@ -17,6 +17,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -177,6 +178,20 @@ public final class Backups implements AutoCloseable {
     return backup.getFilesList().stream()
         .filter(file -> file.getPiecesList().stream().allMatch(there))
         .toList();
+  }
+
+  /** Removes those of these pieces that no backup names. */
+  void discard(List<BackupPiece> pieces) throws IOException {
+    if (pieces.isEmpty()) {
+      return;
+    }
+    Set<BackupPiece> unwanted = new HashSet<>(pieces);
+    for (String id : ids()) {
+      pieces(get(id)).forEach(unwanted::remove);
+    }
+    for (BackupPiece piece : unwanted) {
+      store.delete(name(piece));
+    }
   }
 
   /** Removes all but the newest ones, unless one of these lacks a file; gives the ids removed. */

@@ -118,11 +118,14 @@ class BackupsTest {
     String id = write("a.run").id();
     BackupWriter writer = new BackupWriter(backups, true);
 
-    assertThatThrownBy(() -> writer.write(parts("c", Set.of("c.run"), "b.run", "c.run").iterator()))
+    assertThatThrownBy(
+            () -> writer.write(parts("c", Set.of("c.run"), "a.run", "b.run", "c.run").iterator()))
         .hasMessageContaining("did not send c.run");
     assertThatThrownBy(() -> writer.write(parts("other", Set.of(), "b.run").iterator()))
         .hasMessageContaining("of the cluster c, and this is other");
     assertThat(backups.ids()).containsExactly(id);
+    readAll(id);
+    assertThat(files()).hasSize(2);
   }
 
   @Test
