@@ -144,7 +144,8 @@ groups:
           manual: docs/operating.md#memory
 
       - alert: CaxtonClockOff
-        expr: abs(caxton_clock_disagreement_millis) > 1000
+        # Only the leader compares clocks: one that led keeps its last number.
+        expr: abs(caxton_clock_disagreement_millis) > 1000 and caxton_leading == 1
         for: 5m
         labels: {severity: ticket}
         annotations:
@@ -184,7 +185,11 @@ groups:
           manual: docs/api.md#tasks-and-queues
 
       - alert: CaxtonDeadLetters
-        expr: max by (job, fleet, queue) (increase(caxton_tasks_dead_total[1h])) > 0
+        # The series of a new queue may begin with its dead letters, and then never rises.
+        expr: >-
+          max by (job, fleet, queue) (increase(caxton_tasks_dead_total[1h])) > 0
+          or (max by (job, fleet, queue) (caxton_tasks{state="dead", queue!="(others)"}) > 0
+          unless max by (job, fleet, queue) (caxton_tasks_dead_total offset 1h))
         labels: {severity: ticket}
         annotations:
           summary: Tasks of queue {{ $labels.queue }} have failed for good

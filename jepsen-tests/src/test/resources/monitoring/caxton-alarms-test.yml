@@ -35,6 +35,7 @@ tests:
       - {series: 'caxton_state_memory_bytes_max{job="caxton-13", instance="n1"}', values: 200x130}
       - {series: 'caxton_state_memory_bytes_max{job="caxton-13", instance="n2"}', values: 100x130}
       - {series: 'caxton_clock_disagreement_millis{job="caxton-14"}', values: 5x60 -2000x70}
+      - {series: 'caxton_leading{job="caxton-14"}', values: 1x130}
       - {series: 'caxton_certificate_expiry_seconds{job="caxton-15"}', values: 2000000x60 1000000x70}
       - {series: 'caxton_tasks{job="caxton-16", queue="q", state="ready"}', values: 9x130}
       - {series: 'caxton_tasks_granted_total{job="caxton-16", queue="q"}', values: 0+5x60 300x70}

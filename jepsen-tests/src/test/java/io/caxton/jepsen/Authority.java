@@ -8,12 +8,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Made now by openssl, and signs for 127.0.0.1; all it signs is valid for a day. Named like its
- * folder: of two authorities of one name in one file, gRPC believes the last only.
+ * Made now by openssl, and signs for 127.0.0.1; all it signs is valid for these days. Named like
+ * its folder: of two authorities of one name in one file, gRPC believes the last only.
  */
-record Authority(Path folder) {
+record Authority(Path folder, int days) {
 
   static Authority make(Path folder) {
+    return make(folder, 1);
+  }
+
+  static Authority make(Path folder, int days) {
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
@@ -21,9 +25,10 @@ record Authority(Path folder) {
     }
     run(
         folder,
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1"
-            + " -subj /CN=%s -keyout ca.key -out ca.pem".formatted(folder.getFileName()));
-    return new Authority(folder);
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+            + " -days %d -subj /CN=%s -keyout ca.key -out ca.pem"
+                .formatted(days, folder.getFileName()));
+    return new Authority(folder, days);
   }
 
   Path certificate() {
@@ -45,8 +50,8 @@ record Authority(Path folder) {
             + " -subj /CN=%s -keyout %s.key -out %s.csr".formatted(name, name, name));
     run(
         folder,
-        "openssl x509 -req -in %s.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 1"
-                .formatted(name)
+        "openssl x509 -req -in %s.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days %d"
+                .formatted(name, days)
             + " -extfile usage.ext -out %s.pem".formatted(name));
     return new Certificates(
         certificate(), folder.resolve(name + ".pem"), folder.resolve(name + ".key"));

@@ -33,15 +33,13 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.assertj.core.api.InstanceOfAssertFactories;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The dashboard and the alarms that are shipped, in a real Prometheus. */
+/** The dashboard that is shipped, in a real Prometheus, and when its alarms ring to the minute. */
 class MonitoringTest {
-  private static final Pattern ALARM = Pattern.compile("- alert: (\\w+)");
   private static final Pattern PAGE = Pattern.compile("manual: (docs/[a-z]+\\.md)(?:#([a-z-]+))?");
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final int TASKS = 60;
@@ -58,9 +56,7 @@ class MonitoringTest {
 
   @BeforeEach
   void requirePrometheus() {
-    if (!Shell.has("prometheus") || !Shell.has("promtool")) {
-      Needs.skip("prometheus is missing: it reads the metrics");
-    }
+    Prometheus.require();
   }
 
   @Test
@@ -76,7 +72,7 @@ class MonitoringTest {
 
     // and none is without a fault, or without a page of the manual
     String all = Files.readString(rules);
-    List<String> alarms = ALARM.matcher(all).results().map(found -> found.group(1)).toList();
+    List<String> alarms = Prometheus.shippedAlarms();
     assertThat(alarms)
         .hasSizeGreaterThan(20)
         .allSatisfy(name -> assertThat(Files.readString(faults)).contains('"' + name + '"'));
@@ -101,22 +97,22 @@ class MonitoringTest {
 
   @Test
   @Tag("slow")
-  void shouldShowWhatHappenedAndRingWhenSomethingIsWrong() throws Exception {
+  void shouldShowWhatHappened() throws Exception {
     // given a cluster at work
     cluster = clusters.of(3).start();
     client = clusters.closing(cluster.client());
     ask = new Ask(client);
-    List<String> nodes = cluster.nodes().stream().map(node -> node.addresses().admin()).toList();
-    prometheus = clusters.closing(new Prometheus(clusters.folder().resolve("prometheus"), nodes));
-    awaitValue("sum(caxton_ready)", 3);
+    prometheus =
+        clusters.closing(
+            new Prometheus(
+                clusters.folder().resolve("prometheus"),
+                Prometheus.Pace.FORTY_TIMES,
+                Map.of("caxton", cluster)));
+    prometheus.awaitValue("sum(caxton_ready)", 3);
     work();
     recover();
-
-    // when some minutes have passed, as the alarms count them, then none of these rings
-    awaitValue("sum(caxton_recovered_agents_total)", RECOVERIES);
-    awaitValue("min(count_over_time(caxton_leading[1h])) >= bool 5", 1);
-    assertThat(prometheus.alarms())
-        .doesNotContain("CaxtonDataLost", "CaxtonAgentLost", "CaxtonQueueStuck");
+    prometheus.awaitValue("sum(caxton_recovered_agents_total)", RECOVERIES);
+    prometheus.awaitValue("min(count_over_time(caxton_leading[1h])) >= bool 5", 1);
 
     // when an agent and the leader die, nobody takes what is in a queue, and a state is lost
     submit(LEFT);
@@ -127,15 +123,13 @@ class MonitoringTest {
     commit(begin(SkippedCheckpoint.newBuilder().setVersion(1).setCause("digest").build()), 0);
     assertThatThrownBy(() -> ask.task("unknown")).isInstanceOf(CaxtonException.class);
 
-    // then each is told
-    Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(prometheus.alarms())
-                    .contains(
-                        "CaxtonNodeDown", "CaxtonDataLost", "CaxtonAgentLost", "CaxtonQueueStuck"));
-
-    // and the panels show what happened
+    // then the panels show what happened
+    prometheus.awaitValue("max(caxton_agents{state=\"lost\"})", 1);
+    prometheus.awaitValue("sum(caxton_data_loss_events_total)", 1);
+    prometheus.awaitValue("sum(caxton_ready)", 2);
+    prometheus.awaitValue(
+        "sum(rate(caxton_refused_calls_total{reason=\"NOT_FOUND\"}[1m])) > bool 0", 1);
+    prometheus.awaitValue("min(caxton_queue_head_age_seconds) >= bool 3", 1);
     Map<String, List<String>> panels = Dashboard.queries();
     for (Map.Entry<String, List<String>> panel : panels.entrySet()) {
       for (String query : panel.getValue()) {
@@ -151,7 +145,7 @@ class MonitoringTest {
     assertThat(shown("Tasks that wait for an agent")).containsExactly((double) LEFT);
     assertThat(shown("Age of the queue's head"))
         .singleElement(InstanceOfAssertFactories.DOUBLE)
-        .isBetween(9.0, 300.0);
+        .isBetween(3.0, 300.0);
     assertThat(prometheus.ask(panels.get("Refused calls").getFirst()))
         .extracting(refused -> refused.label("reason"))
         .contains("NOT_FOUND");
@@ -178,13 +172,6 @@ class MonitoringTest {
   private double value(String query) throws IOException, InterruptedException {
     List<Prometheus.Sample> samples = prometheus.ask(query);
     return samples.size() == 1 ? samples.getFirst().value() : Double.NaN;
-  }
-
-  private void awaitValue(String query, double value) {
-    Awaitility.await()
-        // Until it is ready, Prometheus answers with plain text.
-        .ignoreExceptions()
-        .until(() -> value(query) == value);
   }
 
   private void submit(int tasks) {

@@ -34,7 +34,8 @@ public final class SeededBugs {
   }
 
   static List<Patch> patches(String name) {
-    return Stream.concat(Catalogue.ENTRIES.stream(), Stream.of(Catalogue.MENDED))
+    return Stream.concat(
+            Catalogue.ENTRIES.stream(), Stream.of(Catalogue.MENDED, ThrowingCall.ENTRY))
         .filter(entry -> entry.bug().name().equals(name))
         .findFirst()
         .orElseThrow(
