@@ -1,13 +1,16 @@
 package io.caxton.client.store;
 
+import com.google.common.collect.MapMaker;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.caxton.text.ReferenceText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +19,8 @@ import java.util.Set;
 
 /**
  * Puts large bytes into a store, and a reference in their place: a short text with their SHA-256,
- * size and type. Calls wait for the store, and throw {@link UncheckedIOException}. Thread-safe.
+ * size and type. A user's own text of that form goes into the store as well, so that it comes back
+ * as it was. Calls wait for the store, and throw {@link UncheckedIOException}. Thread-safe.
  */
 public final class References {
   /** Of a client without a store. */
@@ -27,6 +31,10 @@ public final class References {
 
   private static final int ABOVE_BYTES_MIN = 256;
   private static final Set<String> CONTENTS = Set.of("payload", "result", "body");
+
+  /** What {@link #save} gave, by identity: equal bytes from elsewhere are a user's text. */
+  private static final Set<ByteString> MADE =
+      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
   /** The cause of a failure where the store has other bytes than it was given. */
   public static final class Altered extends IOException {
@@ -60,7 +68,10 @@ public final class References {
     return store.isPresent() ? OptionalInt.of(aboveBytes) : OptionalInt.empty();
   }
 
-  /** Stores them whatever their size; gives the reference. */
+  /**
+   * Stores them whatever their size; gives the reference. That very object, as a payload, result or
+   * body, reaches handlers as these bytes; a copy of it reaches them as its text.
+   */
   public ByteString save(ByteString bytes, String mediaType) {
     ReferenceText reference = new ReferenceText(sha256(bytes), bytes.size(), mediaType);
     ByteString text = ByteString.copyFromUtf8(reference.toString());
@@ -79,12 +90,13 @@ public final class References {
         Thread.currentThread().interrupt();
       }
     }
+    MADE.add(text);
     return text;
   }
 
-  /** The bytes themselves, or a reference if they are above the bound. */
+  /** The bytes themselves, or a reference if they are above the bound or would be taken for one. */
   public ByteString slim(ByteString bytes) {
-    return bytes.size() <= aboveBytes
+    return bytes.size() <= aboveBytes && !isLookAlike(bytes)
         ? bytes
         : save(bytes, bytes.isValidUtf8() ? "text/plain" : "application/octet-stream");
   }
@@ -92,7 +104,7 @@ public final class References {
   /** The same for every payload, result and body in a request. */
   @SuppressWarnings("unchecked") // A builder builds its own type.
   public <M extends Message> M slim(M message) {
-    if (store.isEmpty() || message.getSerializedSize() <= aboveBytes) {
+    if (store.isEmpty() || (message.getSerializedSize() <= aboveBytes && !hasPrefix(message))) {
       return message;
     }
     Message.Builder slim = message.toBuilder();
@@ -107,6 +119,23 @@ public final class References {
     return store.isEmpty() ? messages : messages.stream().map(one -> slim(one)).toList();
   }
 
+  /** Whether these are a user's bytes that only have the form of a reference. */
+  public boolean isLookAlike(ByteString bytes) {
+    return store.isPresent() && ReferenceText.in(bytes).isPresent() && !MADE.contains(bytes);
+  }
+
+  private static boolean hasPrefix(Message message) {
+    return message
+        .toByteString()
+        .toString(StandardCharsets.ISO_8859_1)
+        .contains(ReferenceText.PREFIX);
+  }
+
+  /** What readers are given for bytes that are handed to {@link #slim}. */
+  public ByteString asRead(ByteString bytes) {
+    return isLookAlike(bytes) ? bytes : load(bytes);
+  }
+
   private Object slimValue(String field, Object value) {
     return switch (value) {
       case ByteString bytes when CONTENTS.contains(field) -> slim(bytes);
@@ -117,11 +146,12 @@ public final class References {
   }
 
   /**
-   * What a reference stands for; other bytes as they are. The error names a missing or altered
-   * object.
+   * What a reference stands for; other bytes, and without a store all bytes, as they are. The error
+   * names a missing or altered object.
    */
   public ByteString load(ByteString bytes) {
-    Optional<ReferenceText> reference = ReferenceText.in(bytes);
+    Optional<ReferenceText> reference =
+        store.isEmpty() ? Optional.empty() : ReferenceText.in(bytes);
     try {
       return reference.isEmpty() ? bytes : fetch(reference.get());
     } catch (IOException e) {

@@ -18,14 +18,19 @@ import io.caxton.v1.Reference;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReferencesTest extends RunTestBase {
   private static final String LARGE = "x".repeat(3 << 20);
+
+  private static final String LOOK_ALIKE = "caxton-ref:" + "a".repeat(64) + ":7:text/plain";
 
   @TempDir private Path folder;
 
@@ -84,6 +89,43 @@ class ReferencesTest extends RunTestBase {
     assertThat(large.tasks().get("t").join().getResult()).isEqualTo(bytes(LARGE + "er"));
     assertThat(closing(builder.start()).<String>read(state -> state.toString().replace(LARGE, "…")))
         .isEqualTo("{k=…erm, saved=…s}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKeepTextThatLooksLikeAReference(boolean hasStore) {
+    CaxtonClient through = hasStore ? withStore() : client;
+    StatefulAgentBuilder<SortedMap<String, String>> builder =
+        StatefulAgent.builder(through, StepMemory.CHATS)
+            .id("a")
+            .checkpointOnClose(false)
+            .onTask(
+                (state, task) ->
+                    new Step()
+                        .event("k", task.payload())
+                        .result(task.recorded().effect("e", effect -> task.payload())));
+
+    try (StatefulAgent<SortedMap<String, String>> first = builder.start()) {
+      through.tasks().submit(task("", LOOK_ALIKE).setId("t").build()).join();
+      assertThat(through.tasks().await("t", Duration.ofMinutes(1)).join().getResult())
+          .isEqualTo(bytes(LOOK_ALIKE));
+      assertThat(first.<String>read(state -> state.get("k"))).isEqualTo(LOOK_ALIKE);
+    }
+
+    assertThat(closing(builder.start()).<String>read(state -> state.get("k")))
+        .isEqualTo(LOOK_ALIKE);
+  }
+
+  @Test
+  void shouldSendAReferenceThatItMadeAsOneAndACopyAsText() {
+    CaxtonClient large = withStore();
+    ByteString made = large.references().save(bytes("picture"), "image/png");
+
+    large.tasks().submit(task("q", "").setId("made").setPayload(made).build()).join();
+    large.tasks().submit(task("q", made.toStringUtf8()).setId("copy").build()).join();
+
+    assertThat(large.tasks().get("made").join().getPayload()).isEqualTo(bytes("picture"));
+    assertThat(large.tasks().get("copy").join().getPayload()).isEqualTo(made);
   }
 
   @Test

@@ -209,7 +209,7 @@ final class EffectTries {
               + " the client needs a store");
     }
     RecordedEffect effect = end(end.setState(EffectState.EFFECT_STATE_DONE).setResult(slim));
-    result = Optional.of(run.references().load(given));
+    result = Optional.of(run.references().asRead(given));
     return effect;
   }
 
@@ -219,7 +219,7 @@ final class EffectTries {
       try {
         return run.references().slim(given);
       } catch (UncheckedIOException notStored) {
-        if (given.size() <= RESULT_BYTES_MAX) {
+        if (given.size() <= RESULT_BYTES_MAX && !run.references().isLookAlike(given)) {
           return given;
         }
         if (++storeFailures == STORE_TRIES_MAX || run.isStopped()) {

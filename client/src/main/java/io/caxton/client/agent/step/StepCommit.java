@@ -83,7 +83,7 @@ final class StepCommit<S> {
     }
     slim = fleet.references().slim(step.build());
     step.getEventsBuilderList()
-        .forEach(event -> event.setBody(fleet.references().load(event.getBody())));
+        .forEach(event -> event.setBody(fleet.references().asRead(event.getBody())));
     this.step = step.build();
   }
 
