@@ -73,6 +73,7 @@ final class Stores {
     conflicts = new ConflictStore(replica);
     values = new ValueStore(replica, conflicts);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
+    inboxes.onDeliveryEnded(runs::deliveryEnded);
     mailRouting.onAcked(runs::acked);
     mailRouting.onRedelivered(runs::redelivered);
   }

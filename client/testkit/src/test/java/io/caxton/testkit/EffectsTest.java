@@ -3,17 +3,23 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.caxton.client.AgentEpoch;
+import io.caxton.client.AgentMessages;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.AnswerQuestionRequest;
+import io.caxton.v1.BeginEffect;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
+import io.caxton.v1.MessageId;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
 import io.caxton.v1.ReadPartsRequest;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RegisterAgentRequest;
+import io.caxton.v1.RunItem;
 import io.caxton.v1.TaskChange;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EffectsTest extends RunTestBase {
   /** The first attempt ends between the call and the record of its result. */
@@ -171,6 +179,38 @@ class EffectsTest extends RunTestBase {
 
     assertThat(result(id)).isEqualTo("all");
     assertThat(calls).hasSize(300).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void shouldSettleTheIntentsOfAMessageThatIsDeadOrGivenBack(int failuresMax) {
+    // given an intent that has reserved some of a budget
+    client.budgets().put(Budgets.charge("acme", "cents", 100), Duration.ZERO).join();
+    RegisterAgentRequest asker =
+        RegisterAgentRequest.newBuilder().setAgentId("a").setLeaseMillis(600_000).build();
+    AgentEpoch agent = AgentEpoch.of(client.agents().register(asker).join());
+    client.tasks().cancel(submit(task("nobody", "").setOutcomeTo("a"))).join();
+    AgentMessages inbox = client.conversations().of(agent);
+    MessageId id = AgentMessages.id(inbox.receive(1, Duration.ofSeconds(30)).join().getFirst());
+    BeginEffect.Builder begin =
+        BeginEffect.newBuilder().setNumber(1).addCharges(Budgets.charge("acme", "cents", 10));
+    RunItem intent =
+        RunItem.newBuilder()
+            .setMessage(id)
+            .setFence(1)
+            .setKey("k")
+            .setToken(1)
+            .setBegin(begin)
+            .build();
+    client.runs().recorder(agent.agentId(), agent.epoch()).apply(intent).join();
+    assertThat(budget().getReserved()).isEqualTo(10);
+
+    // when
+    inbox.nack(List.of(id), Duration.ZERO, "broken", failuresMax).join();
+
+    // then
+    assertThat(budget().getReserved()).isZero();
+    assertThat(budget().getSpent()).isEqualTo(10);
   }
 
   @Test

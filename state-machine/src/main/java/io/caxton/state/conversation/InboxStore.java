@@ -5,6 +5,7 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
 import io.caxton.state.route.Ask;
 import io.caxton.v1.InboxMessage;
+import java.util.function.BiConsumer;
 
 /**
  * The one way to change messages that are not acked: keeps table, indexes and loads together. Where
@@ -13,10 +14,16 @@ import io.caxton.v1.InboxMessage;
 public final class InboxStore {
   private final Replica replica;
   private final ConversationStore conversations;
+  private BiConsumer<Fleet, InboxMessage> deliveryEnded = (fleet, message) -> {};
 
   public InboxStore(Replica replica, ConversationStore conversations) {
     this.replica = replica;
     this.conversations = conversations;
+  }
+
+  /** From here on it hears of each delivered message that is given back or removed. */
+  public void onDeliveryEnded(BiConsumer<Fleet, InboxMessage> follower) {
+    deliveryEnded = follower;
   }
 
   /** A new message. */
@@ -55,6 +62,7 @@ public final class InboxStore {
     }
     replace(
         entry, entry.row().toBuilder().setDeliveredEpoch(0).setNotBeforeTick(notBefore).build());
+    deliveryEnded.accept(entry.conversation().fleet(), entry.row());
   }
 
   /** The same message with more known of it; it stays where it is. */
@@ -94,6 +102,9 @@ public final class InboxStore {
     conversation.remove(entry);
     conversation.fleet().inbox().remove(MailKeys.of(row.getConversationId(), row.getSeq()));
     conversations.setTimer(conversation);
+    if (entry.isDelivered()) {
+      deliveryEnded.accept(conversation.fleet(), row);
+    }
   }
 
   private void replace(MessageEntry entry, InboxMessage after) {

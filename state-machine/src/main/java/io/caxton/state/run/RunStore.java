@@ -5,6 +5,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskFollower;
@@ -115,6 +116,13 @@ public final class RunStore implements TaskFollower {
   @Override
   public void grantEnded(Fleet fleet, Task task) {
     afterwards(fleet, task.getRunId(), run -> abandonIntents(fleet, run.getId()));
+  }
+
+  /** The same for a message: it may be dead, or wait for an agent that never comes back. */
+  public void deliveryEnded(Fleet fleet, InboxMessage message) {
+    if (replica.progress().featureLevel() >= FeatureLevel.APART) {
+      afterwards(fleet, message.getRunId(), run -> abandonIntents(fleet, run.getId()));
+    }
   }
 
   public void acked(Fleet fleet, InboxMessage message) {
