@@ -142,7 +142,7 @@ class QuestionsAndGroupsTest extends RunTestBase {
   }
 
   @Test
-  void shouldBringOutcomesToAMessageHandlerThatWaitsItself() {
+  void shouldBringOutcomesToAMessageHandlerWhileItWaitsWithAnother() {
     closing(
         StatefulAgent.builder(client, StepMemory.CHATS)
             .id("asker")
@@ -151,7 +151,9 @@ class QuestionsAndGroupsTest extends RunTestBase {
                   run.effect(
                       "note",
                       effect -> called(message.getPerformative() + " " + message.getInReplyTo()));
-                  called(run.ask("go", ASKED).getAnswer());
+                  if (message.getInReplyTo().equals("done")) {
+                    called(run.ask("go", ASKED).getAnswer());
+                  }
                   return new Step();
                 })
             .start());
@@ -159,15 +161,15 @@ class QuestionsAndGroupsTest extends RunTestBase {
     result(submit(task("q", "").setId("done").setOutcomeTo("asker")));
     client.tasks().cancel(submit(task("nobody", "").setId("gone").setOutcomeTo("asker"))).join();
 
+    soon().until(() -> calls.contains("PERFORMATIVE_CANCEL gone"));
     client.questions().answer(openQuestion().getId(), "yes", "").join();
-    client.questions().answer(openQuestion().getId(), "no", "").join();
 
     soon()
         .untilAsserted(
             () ->
                 assertThat(calls)
                     .containsExactly(
-                        "PERFORMATIVE_INFORM done", "yes", "PERFORMATIVE_CANCEL gone", "no"));
+                        "PERFORMATIVE_INFORM done", "PERFORMATIVE_CANCEL gone", "yes"));
     assertThatThrownBy(() -> submit(task("q", "").setOutcomeTo("askr")))
         .hasMessageContaining("no agent \"askr\"");
   }

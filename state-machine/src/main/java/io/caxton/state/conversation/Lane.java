@@ -2,7 +2,7 @@ package io.caxton.state.conversation;
 
 import java.util.TreeMap;
 
-/** What waits in one inbox of one conversation: delivered by rising sequence only. */
+/** What waits in one inbox of one conversation, or one outcome: delivered by rising sequence. */
 final class Lane {
   private final TreeMap<Long, MessageEntry> waiting = new TreeMap<>();
 

@@ -93,14 +93,14 @@ public final class Mailbox {
   }
 
   void addWaiting(MessageEntry message) {
-    Lane lane = lanes.computeIfAbsent(message.conversation().id(), id -> new Lane());
+    Lane lane = lanes.computeIfAbsent(laneOf(message), id -> new Lane());
     unready(lane);
     lane.add(message);
     ready(lane);
   }
 
   void removeWaiting(MessageEntry message) {
-    String id = message.conversation().id();
+    String id = laneOf(message);
     Lane lane = lanes.get(id);
     unready(lane);
     lane.remove(message);
@@ -109,6 +109,11 @@ public final class Mailbox {
     } else {
       ready(lane);
     }
+  }
+
+  private static String laneOf(MessageEntry message) {
+    String id = message.conversation().id();
+    return message.row().getAlone() ? MailKeys.of(id, message.row().getSeq()) : id;
   }
 
   private void ready(Lane lane) {

@@ -2,6 +2,7 @@ package io.caxton.state.conversation;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -59,6 +60,7 @@ public final class OutcomeMail {
             .setToAgent(agentId)
             .setOrder(replica.progress().nextOrder())
             .setBytes(told.getSerializedSize())
+            .setAlone(replica.progress().featureLevel() >= FeatureLevel.APART)
             .build());
     return MailKeys.of(told.getConversationId(), told.getSeq());
   }

@@ -125,6 +125,12 @@ final class Inbox {
   /** It comes again, and with it all that came after it in its conversation: none overtakes it. */
   synchronized void giveBack(Message message, Duration delay, Failed failed) {
     String conversation = message.getConversationId();
+    if (message.getFromAgent().isEmpty() && conversation.equals("outcomes/" + agent.id())) {
+      // But outcomes have nothing to do with each other.
+      nack(List.of(AgentMessages.id(message)), delay, failed);
+      done(AgentMessages.id(message));
+      return;
+    }
     GivenBack back = givenBack.computeIfAbsent(conversation, id -> new GivenBack());
     List<MessageId> ids = new ArrayList<>();
     ids.add(AgentMessages.id(message));
