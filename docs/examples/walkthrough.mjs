@@ -1,5 +1,6 @@
 // Caxton from another language: open a session, register an agent, submit, claim and complete a task;
 // then come back exactly: events, a checkpoint, a recovery, and one step that answers a message.
+// Give it the addresses that `caxton cluster start` printed:
 //   npm install && node walkthrough.mjs 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 import grpc from '@grpc/grpc-js';
 import loader from '@grpc/proto-loader';

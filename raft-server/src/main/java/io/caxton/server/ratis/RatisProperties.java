@@ -23,7 +23,7 @@ final class RatisProperties {
    * How long the leader pauses between tries for a follower that does not answer. Short, so that
    * one that comes back hears of its leader before it stands for election; longer once it has been
    * away for some seconds, since each try builds a connection and a request. The last count never
-   * ends: behind it Ratis would retry without a pause.
+   * ends: behind it Ratis would retry without a pause (DeadFollowerTest).
    */
   static final String RETRY_POLICY = "1ms,10, 50ms,20, 100ms,100, 250ms," + Integer.MAX_VALUE;
 

@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** The keys of bodies in a run: {@code bodies 0x00 stream sequence chunk}. */
+/** The keys of bodies in a run: {@code bodies 0x00 stream sequence chunk}, of 8, 8 and 2 bytes. */
 public final class BodyKeys {
   public static final String TABLE = "bodies";
   static final int BYTES = 2 * Long.BYTES;

@@ -7,7 +7,8 @@ import org.mapdb.serializer.SerializerByteArray;
 /**
  * Keys of a run: {@code table 0x00 key chunk}, the chunk number in the last two bytes. Ordered by
  * what stands before the chunk number, then by the chunk number, so that the chunks of one value
- * follow each other even where one key begins with another.
+ * follow each other even where one key begins with another. A row's key is eight bytes for a
+ * session, sixteen for an outcome, else fleet, 0x00 and id.
  */
 final class RunKeys extends SerializerByteArray {
   static final RunKeys ORDER = new RunKeys();

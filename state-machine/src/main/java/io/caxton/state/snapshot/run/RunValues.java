@@ -2,7 +2,7 @@ package io.caxton.state.snapshot.run;
 
 import java.nio.ByteBuffer;
 
-/** Values of a run: one byte that says what it is, then the bytes. */
+/** Values of a run: one byte that says what it is, then the bytes. Above 28 KiB a row is chunks. */
 final class RunValues {
   /** The key was removed; nothing follows. */
   static final byte REMOVED = 0;
