@@ -162,6 +162,9 @@ class QuestionsAndGroupsTest extends RunTestBase {
     client.tasks().cancel(submit(task("nobody", "").setId("gone").setOutcomeTo("asker"))).join();
 
     soon().until(() -> calls.contains("PERFORMATIVE_CANCEL gone"));
+    // That one may have been fetched ahead; this one comes while the first sleeps in the cluster.
+    client.tasks().cancel(submit(task("nobody", "").setId("late").setOutcomeTo("asker"))).join();
+    soon().until(() -> calls.contains("PERFORMATIVE_CANCEL late"));
     client.questions().answer(openQuestion().getId(), "yes", "").join();
 
     soon()
@@ -169,7 +172,10 @@ class QuestionsAndGroupsTest extends RunTestBase {
             () ->
                 assertThat(calls)
                     .containsExactly(
-                        "PERFORMATIVE_INFORM done", "PERFORMATIVE_CANCEL gone", "yes"));
+                        "PERFORMATIVE_INFORM done",
+                        "PERFORMATIVE_CANCEL gone",
+                        "PERFORMATIVE_CANCEL late",
+                        "yes"));
     assertThatThrownBy(() -> submit(task("q", "").setOutcomeTo("askr")))
         .hasMessageContaining("no agent \"askr\"");
   }
