@@ -74,10 +74,11 @@ final class Vacancy {
                               reporter.pause(REDIAL_MILLIS);
                               return node.peers().of(member);
                             })
+                        .map(view -> Reporter.nowMillis() - view.getUptimeMillis())
                         .filter(
-                            view ->
-                                Math.abs(Reporter.nowMillis() - view.getUptimeMillis() - noticedAt)
-                                    <= slack)
+                            started ->
+                                started >= Math.min(heardAt, noticedAt - slack)
+                                    && started <= noticedAt + slack)
                         .isPresent());
   }
 
