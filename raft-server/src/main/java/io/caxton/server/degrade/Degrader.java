@@ -55,7 +55,7 @@ public final class Degrader {
     boolean overloaded = overload.look(elapsedMillis, busy, lane.isCrowded());
     lane.loaded(busy || overloaded);
     // Low work that is alone has nothing to give way to: held back, it would only pile up.
-    String ofLoad = overloaded && lane.hasCriticalWork() ? "overload" : "";
+    String ofLoad = (overloaded && lane.hasCriticalWork()) ? "overload" : "";
     String cause = disk.hasRoom() ? ofLoad : "low disk";
     if (proposed.isDone()
         && (degraded.getAsBoolean() == cause.isEmpty() || !cause.equals(proposedCause))) {

@@ -110,7 +110,7 @@ public final class ReplicaCheck {
     long commands = position.getAsLong() - endedPosition;
     long quiet = System.nanoTime() - endedNanos;
     // All nodes read their whole state at once: critical calls would wait for the processors.
-    long pause = degraded || commands < COMMANDS_MIN ? QUIET_PAUSE_NANOS : PAUSE_NANOS;
+    long pause = (degraded || commands < COMMANDS_MIN) ? QUIET_PAUSE_NANOS : PAUSE_NANOS;
     return commands > 0
         && quiet > Math.max(pause, COST_SHARE * own.costNanos())
         && status.get().members().size() > 1;
