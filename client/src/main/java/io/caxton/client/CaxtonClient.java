@@ -8,8 +8,10 @@ import io.caxton.client.run.Runs;
 import io.caxton.client.store.References;
 import io.caxton.client.value.Conflicts;
 import io.caxton.client.value.Values;
+import io.caxton.v1.Apartness;
 import io.caxton.v1.WatchRequest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -124,6 +126,11 @@ public final class CaxtonClient implements AutoCloseable {
   /** For how long this client has looked for a leader in vain; zero while it has one. */
   public Duration leaderless() {
     return Duration.ofNanos(calls.leader().leaderlessNanos());
+  }
+
+  /** While it has no leader: what a node that is apart says of its part. */
+  public Optional<Apartness> split() {
+    return calls.leader().split();
   }
 
   public References references() {

@@ -1,5 +1,6 @@
 package io.caxton.server;
 
+import io.caxton.server.apart.Apart;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.Settings;
 import io.caxton.server.consensus.Consensus;
@@ -32,7 +33,6 @@ import io.caxton.server.peer.PeerSnapshots;
 import io.caxton.server.peer.PeerViews;
 import io.caxton.server.propose.Proposer;
 import io.caxton.server.read.ReadBarrier;
-import io.caxton.server.storage.FreeSpace;
 import io.caxton.server.trace.TaskTraces;
 import io.caxton.server.verify.FilesCheck;
 import io.caxton.server.verify.ReplicaCheck;
@@ -135,7 +135,7 @@ final class NodeServer implements AutoCloseable {
         new GrpcTermProbe(channels, peerClocks, stateMemory::heard, storage::clusterKey);
     ReadBarrier barrier =
         new ReadBarrier(consensus, engine.views(), proposer, probe, threads.replies(), selfId);
-    FreeSpace freeSpace = storage.freeSpace();
+
     LevelRaiser levels =
         new LevelRaiser(
             selfId,
@@ -167,6 +167,9 @@ final class NodeServer implements AutoCloseable {
             digests,
             this::ready,
             wallClock);
+    Apart apart =
+        storage.apart(
+            consensus, engine, channels, stateMemory, threads.blocking(), wallClock, () -> closing);
     Api.Node node =
         new Api.Node(
             selfId,
@@ -177,15 +180,8 @@ final class NodeServer implements AutoCloseable {
             proposer,
             new LowLane(engine.live()::isDegraded, engine.views()::newest, threads.replies()),
             barrier,
-            freeSpace,
-            storage.apart(
-                consensus,
-                engine,
-                channels,
-                freeSpace,
-                threads.blocking(),
-                wallClock,
-                () -> closing),
+            storage.freeSpace(),
+            apart,
             stateMemory,
             bodyMemory,
             peerSnapshots,
@@ -245,7 +241,7 @@ final class NodeServer implements AutoCloseable {
     metrics.leadership(leader);
     metrics.readiness(housekeeping, node.apart());
     metrics.checks(digests, rebuild, replicas);
-    metrics.surroundings(freeSpace, clockKeeper, api, storage.lastBackup());
+    metrics.surroundings(storage.freeSpace(), clockKeeper, api, storage.lastBackup());
     metricsServer =
         adminPort.open(
             metrics,

@@ -14,6 +14,7 @@ import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.SnapshotPace;
 import io.caxton.server.engine.Snapshots;
+import io.caxton.server.engine.StateMemory;
 import io.caxton.server.error.StartException;
 import io.caxton.server.peer.PeerChannels;
 import io.caxton.server.peer.PeerKept;
@@ -60,6 +61,7 @@ final class NodeStorage implements AutoCloseable {
   private final DataDirectory data;
   private final SnapshotStore store;
   private final LastBackup lastBackup;
+  private final FreeSpace freeSpace;
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(
           task -> Thread.ofPlatform().name("caxton-snapshot").daemon().unstarted(task));
@@ -72,6 +74,8 @@ final class NodeStorage implements AutoCloseable {
     this.config = config;
     this.data = data;
     this.store = store;
+    freeSpace =
+        new FreeSpace(config.get(Settings.DATA_DIR), config.get(Settings.DISK_FREE_BYTES_MIN));
     lastBackup = new LastBackup(config.get(Settings.DATA_DIR).resolve("last-backup"));
   }
 
@@ -205,7 +209,7 @@ final class NodeStorage implements AutoCloseable {
       Consensus consensus,
       Engine engine,
       PeerChannels channels,
-      FreeSpace disk,
+      StateMemory memory,
       Executor blocking,
       LongSupplier wallClock,
       BooleanSupplier closing) {
@@ -218,7 +222,8 @@ final class NodeStorage implements AutoCloseable {
             this::foundedAt,
             consensus::takeSnapshot,
             new PeerKept(channels, this::clusterKey, consensus::status),
-            disk,
+            freeSpace,
+            memory,
             blocking,
             wallClock,
             closing,
@@ -229,7 +234,7 @@ final class NodeStorage implements AutoCloseable {
   }
 
   FreeSpace freeSpace() {
-    return new FreeSpace(config.get(Settings.DATA_DIR), config.get(Settings.DISK_FREE_BYTES_MIN));
+    return freeSpace;
   }
 
   Consensus consensus(

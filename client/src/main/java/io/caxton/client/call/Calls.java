@@ -1,5 +1,6 @@
 package io.caxton.client.call;
 
+import com.google.protobuf.MessageLite;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.node.ApartChoice;
 import io.caxton.client.node.ClientConfig;
@@ -147,9 +148,13 @@ public final class Calls implements AutoCloseable {
   }
 
   /** A call that changes something and names itself, so that it counts once without a session. */
-  public <Q, R> CompletableFuture<R> write(
+  public <Q extends MessageLite, R> CompletableFuture<R> write(
       MethodDescriptor<Q, R> method, Q request, boolean allowsApart) {
     FutureAnswer<R> answer = new FutureAnswer<>(this);
+    if (request.getSerializedSize() > ClientConfig.SENT_BYTES_MAX) {
+      answer.failed(Mutation.tooLarge(request.getSerializedSize()));
+      return answer;
+    }
     new Request<>(
             this, leaderOrApart(allowsApart), method, request, answer, true, 0, ownDeadlineNanos(0))
         .next();

@@ -58,7 +58,7 @@ public final class Mutation<Q, R> implements Answer<R> {
         .next();
   }
 
-  private static CallFailure tooLarge(int bytes) {
+  static CallFailure tooLarge(int bytes) {
     return CallFailure.refused(
         ErrorReason.INVALID_ARGUMENT,
         "request",

@@ -8,6 +8,7 @@ import io.caxton.client.failure.Retry;
 import io.caxton.client.node.LeaderFinder;
 import io.caxton.client.node.Node;
 import io.caxton.client.node.NodeChoice;
+import io.caxton.text.ApartText;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
@@ -150,7 +151,8 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
         calls
             .leader()
             .split()
-            .filter(split -> !failure.message().contains(split))
+            .map(ApartText::of)
+            .filter(split -> !failure.details().containsKey("apart_since_wall_millis"))
             .map(split -> failure.withMessage(failure.message() + "; " + split))
             .orElse(failure));
   }

@@ -2,7 +2,6 @@ package io.caxton.client.node;
 
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.failure.Pauses;
-import io.caxton.text.ApartText;
 import io.caxton.v1.Apartness;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetNodeResponse;
@@ -165,8 +164,8 @@ public final class LeaderFinder implements NodeChoice {
   }
 
   /** What that node says of its part. */
-  public synchronized Optional<String> split() {
-    return apartNode().map(apart::get).map(ApartText::of);
+  public synchronized Optional<Apartness> split() {
+    return apartNode().map(apart::get);
   }
 
   /** For how long no node has said that it leads, although all were asked; 0 while one does. */

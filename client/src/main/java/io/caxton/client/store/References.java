@@ -146,12 +146,11 @@ public final class References {
   }
 
   /**
-   * What a reference stands for; other bytes, and without a store all bytes, as they are. The error
-   * names a missing or altered object.
+   * What a reference stands for; other bytes as they are. The error names a missing or altered
+   * object, or says that there is no store: work must not go on with a reference for its content.
    */
   public ByteString load(ByteString bytes) {
-    Optional<ReferenceText> reference =
-        store.isEmpty() ? Optional.empty() : ReferenceText.in(bytes);
+    Optional<ReferenceText> reference = ReferenceText.in(bytes);
     try {
       return reference.isEmpty() ? bytes : fetch(reference.get());
     } catch (IOException e) {

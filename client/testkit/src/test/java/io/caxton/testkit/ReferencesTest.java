@@ -24,8 +24,6 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ReferencesTest extends RunTestBase {
   private static final String LARGE = "x".repeat(3 << 20);
@@ -91,10 +89,9 @@ class ReferencesTest extends RunTestBase {
         .isEqualTo("{k=…erm, saved=…s}");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldKeepTextThatLooksLikeAReference(boolean hasStore) {
-    CaxtonClient through = hasStore ? withStore() : client;
+  @Test
+  void shouldKeepTextThatLooksLikeAReference() {
+    CaxtonClient through = withStore();
     StatefulAgentBuilder<SortedMap<String, String>> builder =
         StatefulAgent.builder(through, StepMemory.CHATS)
             .id("a")

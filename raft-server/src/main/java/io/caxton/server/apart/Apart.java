@@ -1,6 +1,7 @@
 package io.caxton.server.apart;
 
 import io.caxton.server.consensus.ConsensusStatus;
+import io.caxton.server.engine.StateMemory;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.error.StartException;
 import io.caxton.server.peer.PeerKept;
@@ -51,6 +52,7 @@ public final class Apart implements AutoCloseable {
       Supplier<CompletableFuture<?>> snapshot,
       PeerKept peers,
       FreeSpace disk,
+      StateMemory memory,
       Executor blocking,
       LongSupplier wallClock,
       BooleanSupplier closing,

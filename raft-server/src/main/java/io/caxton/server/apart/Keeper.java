@@ -1,6 +1,7 @@
 package io.caxton.server.apart;
 
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.result.Refusals;
 import io.caxton.state.value.ValueView;
 import io.caxton.state.value.Versions;
 import io.caxton.state.view.State;
@@ -163,6 +164,13 @@ final class Keeper implements AutoCloseable {
   }
 
   private Optional<Refusal> unlessRoom(ValueView values) {
+    if (node.memory().bytes() + values.bytes() > node.memory().bytesMax()) {
+      return Optional.of(
+          Refusals.of(
+              ErrorReason.MEMORY_LOW,
+              "this node is apart, and its heap has no room for more: "
+                  + node.memory().describe()));
+    }
     return Math.max(log.bytes(), values.bytes()) < node.bytesMax()
         ? Optional.empty()
         : Optional.of(Apart.full("apart-bytes-max", node.bytesMax()));

@@ -38,7 +38,16 @@ public final class Healings {
               .setConflicts(row.getConflicts() + batch.getConflicts())
               .build());
     } else if (batch.getUpdates() + batch.getSteps() + batch.getConflicts() > 0) {
-      incidents.put(batch.toBuilder().setBeganWallMillis(unused(batch)).build());
+      // Open rows never go, and an agent may not come back to end its own.
+      boolean room =
+          progress.incidents().getIncidentsList().stream().filter(Incident::getOpen).count()
+              < IncidentStore.KEPT_MAX;
+      incidents.put(
+          batch.toBuilder()
+              .setBeganWallMillis(unused(batch))
+              .setOpen(
+                  batch.getOpen() && (room || batch.getKind() == IncidentKind.INCIDENT_KIND_MERGED))
+              .build());
     }
   }
 

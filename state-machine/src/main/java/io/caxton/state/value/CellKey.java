@@ -19,6 +19,22 @@ record CellKey(String field, String key, MergeRule kind, String element) {
     return new CellKey(cell.getField(), cell.getKey(), cell.getKind(), cell.getElement());
   }
 
+  // A merge asks for these all the time, and a record's own are slow until they are optimised.
+  @Override
+  public int hashCode() {
+    return ((field.hashCode() * 31 + kind.getNumber()) * 31 + key.hashCode()) * 31
+        + element.hashCode();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof CellKey that
+        && kind == that.kind
+        && key.equals(that.key)
+        && element.equals(that.element)
+        && field.equals(that.field);
+  }
+
   /** Of a field without a rule. */
   static CellKey plain(String field) {
     return new CellKey(field, "", MergeRule.MERGE_RULE_UNSPECIFIED, "");
@@ -47,13 +63,9 @@ record CellKey(String field, String key, MergeRule kind, String element) {
     };
   }
 
-  SharedCell empty() {
-    return SharedCell.newBuilder()
-        .setField(field)
-        .setKey(key)
-        .setKind(kind)
-        .setElement(element)
-        .build();
+  /** Without count and writes. */
+  SharedCell.Builder cell() {
+    return SharedCell.newBuilder().setField(field).setKey(key).setKind(kind).setElement(element);
   }
 
   /** A counter at 0 is as none. */

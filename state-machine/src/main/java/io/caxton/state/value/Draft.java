@@ -63,7 +63,7 @@ final class Draft {
   SharedCell cell(CellKey key) {
     SharedCell cell = changed.get(key);
     cell = cell != null ? cell : stored.apply(key);
-    return cell != null ? cell : key.empty();
+    return cell != null ? cell : key.cell().build();
   }
 
   /**
@@ -71,12 +71,17 @@ final class Draft {
    */
   void apply(FieldChange change, Stamp stamp, int index) {
     wallMillis = Math.max(wallMillis, stamp.write().getWallMillis());
+    if (change.hasAdd()) {
+      add(
+          new CellKey(change.getField(), change.getKey(), MergeRule.MERGE_RULE_COUNTER, ""),
+          change.getAdd());
+      return;
+    }
     // What the majority appends comes last, whatever the clocks of those who were apart said.
     long at = stamp.isApart() ? stamp.write().getWallMillis() : wallMillis;
     CellKey key = CellKey.of(change, () -> stamp.place(at, index));
     SharedCell before = cell(key);
-    SharedCell.Builder after =
-        before.toBuilder().clearWrites().setCount(before.getCount() + change.getAdd());
+    SharedCell.Builder after = before.toBuilder().clearWrites();
     for (SharedWrite write : before.getWritesList()) {
       if (!stamp.hasSeen(write)) {
         after.addWrites(write);
@@ -89,6 +94,12 @@ final class Draft {
       default -> {}
     }
     put(key, before, after.build());
+  }
+
+  private void add(CellKey key, long amount) {
+    SharedCell before = cell(key);
+    // What the cell has besides is its key; copying that field by field takes longer.
+    put(key, before, key.cell().setCount(before.getCount() + amount).build());
   }
 
   /** The call counts already by another try: who has seen this try has seen its write. */
@@ -120,10 +131,10 @@ final class Draft {
   private void put(CellKey key, SharedCell before, SharedCell after) {
     entries += (CellKey.isEmpty(after) ? 0 : 1) - (CellKey.isEmpty(before) ? 0 : 1);
     SharedCell replaced = changed.put(key, after);
-    if (replaced == null) {
-      changedBytes += CELL_BYTES + after.getSerializedSize();
-    } else if (after.getKind() != MergeRule.MERGE_RULE_COUNTER) {
-      changedBytes += after.getSerializedSize() - replaced.getSerializedSize();
+    changedBytes += replaced == null ? CELL_BYTES + key.key().length() : 0;
+    if (key.kind() != MergeRule.MERGE_RULE_COUNTER) {
+      changedBytes +=
+          after.getSerializedSize() - (replaced == null ? 0 : replaced.getSerializedSize());
     }
   }
 }

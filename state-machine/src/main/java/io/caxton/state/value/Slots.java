@@ -18,8 +18,19 @@ import java.util.stream.IntStream;
 final class Slots implements FleetPart {
   private static final FleetPart.Key<Slots> KEY = new FleetPart.Key<>(Slots::new);
 
+  /** With its row, which is asked for more often than it changes its slot. */
+  private static final class Slot {
+    final String id;
+    SharedCell cell;
+
+    Slot(String id, SharedCell cell) {
+      this.id = id;
+      this.cell = cell;
+    }
+  }
+
   private final Table<String, SharedCell> cells;
-  private final Map<String, Map<CellKey, Integer>> byValue = new HashMap<>();
+  private final Map<String, Map<CellKey, Slot>> byValue = new HashMap<>();
 
   private Slots(Fleet fleet) {
     cells = fleet.rows(FleetTable.CELLS);
@@ -42,33 +53,40 @@ final class Slots implements FleetPart {
 
   /** After a load. */
   void rebuild(SharedValue value) {
-    Map<CellKey, Integer> slots = new HashMap<>();
-    all(cells.rows(), value).forEach(cell -> slots.put(CellKey.of(cell), slots.size()));
+    Map<CellKey, Slot> slots = new HashMap<>();
+    all(cells.rows(), value)
+        .forEach(
+            cell -> slots.put(CellKey.of(cell), new Slot(id(value.getName(), slots.size()), cell)));
     byValue.put(value.getName(), slots);
   }
 
   /** Null if it is not there. */
   SharedCell get(String name, CellKey key) {
-    Integer slot = byValue.getOrDefault(name, Map.of()).get(key);
-    return slot == null ? null : cells.get(id(name, slot));
+    Slot slot = byValue.getOrDefault(name, Map.of()).get(key);
+    return slot == null ? null : slot.cell;
   }
 
   /** An empty one goes, and the last takes its slot. */
   void put(String name, CellKey key, SharedCell cell) {
-    Map<CellKey, Integer> slots = byValue.computeIfAbsent(name, unseen -> new HashMap<>());
+    Map<CellKey, Slot> slots = byValue.computeIfAbsent(name, unseen -> new HashMap<>());
     if (!CellKey.isEmpty(cell)) {
-      slots.putIfAbsent(key, slots.size());
-      cells.put(id(name, slots.get(key)), cell);
+      fill(slots.computeIfAbsent(key, unseen -> new Slot(id(name, slots.size()), cell)), cell);
       return;
     }
-    Integer slot = slots.remove(key);
-    if (slot != null) {
-      SharedCell last = cells.remove(id(name, slots.size()));
-      if (slot < slots.size()) {
-        cells.put(id(name, slot), last);
-        slots.put(CellKey.of(last), slot);
+    Slot freed = slots.remove(key);
+    if (freed != null) {
+      String lastId = id(name, slots.size());
+      SharedCell last = cells.remove(lastId);
+      if (!freed.id.equals(lastId)) {
+        slots.put(CellKey.of(last), freed);
+        fill(freed, last);
       }
     }
+  }
+
+  private void fill(Slot slot, SharedCell cell) {
+    slot.cell = cell;
+    cells.put(slot.id, cell);
   }
 
   void removeAll(SharedValue value) {

@@ -6,11 +6,11 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.SharedCell;
-import io.caxton.v1.SharedEntry;
 import io.caxton.v1.SharedUpdate;
 import io.caxton.v1.SharedValue;
 import io.caxton.v1.SharedWrite;
 import io.caxton.v1.ValueChange;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +20,8 @@ import java.util.Optional;
 public final class ValueStore {
   /** Of the entries that a watch is told. */
   private static final int TOLD_BYTES_MAX = 256 << 10;
+
+  private static final int TOLD_ENTRIES_MAX = 200;
 
   private final Replica replica;
   private final Writers writers;
@@ -86,20 +88,19 @@ public final class ValueStore {
     SharedValue value =
         draft.after().toBuilder().setRevision(replica.progress().position()).build();
     fleet.rows(FleetTable.VALUES).put(value.getName(), value);
+    Slots slots = Slots.of(fleet);
+    draft.changed().forEach((key, cell) -> slots.put(value.getName(), key, cell));
+    replica.feed().add(fleet.name(), told(value, draft.changed().values()));
+  }
+
+  private static ValueChange told(SharedValue value, Collection<SharedCell> cells) {
     ValueChange.Builder told = ValueChange.newBuilder().setValue(value);
-    long bytes = 0;
-    for (Map.Entry<CellKey, SharedCell> cell : draft.changed().entrySet()) {
-      Slots.of(fleet).put(value.getName(), cell.getKey(), cell.getValue());
-      if (bytes <= TOLD_BYTES_MAX) {
-        SharedEntry entry = Rules.entry(value, cell.getValue());
-        told.addEntries(entry);
-        bytes += entry.getSerializedSize();
-      }
+    if (cells.size() <= TOLD_ENTRIES_MAX) {
+      cells.forEach(cell -> told.addEntries(Rules.entry(value, cell)));
     }
-    replica
-        .feed()
-        .add(
-            fleet.name(),
-            (bytes > TOLD_BYTES_MAX ? told.clearEntries().setTooMany(true) : told).build());
+    ValueChange whole = told.build();
+    return whole.getEntriesCount() > 0 && whole.getSerializedSize() <= TOLD_BYTES_MAX
+        ? whole
+        : told.clearEntries().setTooMany(true).build();
   }
 }

@@ -152,7 +152,9 @@ public final class ApartEpoch {
     long forwarded = 0;
     while (!agent.over() && !leaderless().isZero()) {
       long before = forwarded;
-      forwarded = merges ? forward(forwarded) : 0;
+      if (merges && agent.config().client().split().isPresent()) {
+        forwarded = forward(forwarded);
+      }
       LockSupport.parkNanos(forwarded > before ? 0 : TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
     }
     end();
@@ -169,7 +171,7 @@ public final class ApartEpoch {
     }
   }
 
-  /** To the nodes of its part, if there are some: so the steps outlast this machine. */
+  /** To the nodes of its part: so the steps outlast this machine. */
   private long forward(long from) {
     try {
       LocalJournal.Batch batch;

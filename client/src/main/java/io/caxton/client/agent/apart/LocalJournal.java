@@ -96,7 +96,7 @@ public final class LocalJournal {
               .toList()) {
         try (FrameFile file = FrameFile.open(path)) {
           bringIn(file);
-          Files.delete(path);
+          Files.deleteIfExists(path);
         } catch (FrameFile.Held byAnotherInstance) {
           // That one brings it.
         }

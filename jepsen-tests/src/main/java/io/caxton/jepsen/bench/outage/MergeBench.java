@@ -31,7 +31,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -86,8 +88,8 @@ public final class MergeBench implements Callable<Integer> {
   @Option(names = "--batch", paramLabel = "N", description = "Updates in a call (default: 100).")
   private int batch = 100;
 
-  @Option(names = "--nodes", paramLabel = "N", description = "3 or 5 (default: 5).")
-  private int nodes = 5;
+  @Option(names = "--nodes", paramLabel = "N", description = "3 to 5 (default: 3).")
+  private int nodes = 3;
 
   @Option(
       names = "--rate",
@@ -98,8 +100,14 @@ public final class MergeBench implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "Of those before the healing, after as long a warm-up (default: 20).")
+      description = "Of those before the healing, after a warm-up (default: 20).")
   private int seconds = 20;
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Splits; in the first the servers still compile their merge (default: 3).")
+  private int rounds = 3;
 
   @Option(names = "--json", description = "End with one JSON object, for scripts.")
   private boolean json;
@@ -113,6 +121,7 @@ public final class MergeBench implements Callable<Integer> {
     Range.check("--nodes", nodes, 3, 5);
     Range.check("--rate", rate, 1, 10_000);
     Range.check("--seconds", seconds, 1, 3_600);
+    Range.check("--rounds", rounds, 1, 50);
     Path folder = Files.createTempDirectory("caxton-merge");
     try (TestBed bed =
         TestBed.of(
@@ -134,47 +143,116 @@ public final class MergeBench implements Callable<Integer> {
     }
   }
 
+  /** What one split has shown. */
+  private record Round(
+      boolean whole,
+      long keepMillis,
+      long mergeMillis,
+      long cpuMillis,
+      Histogram before,
+      Histogram during) {
+    double ratio() {
+      return millis(during, 99) / millis(before, 99);
+    }
+
+    static double millis(Histogram latencies, int percentile) {
+      return latencies.getValueAtPercentile(percentile) / 1e3;
+    }
+
+    Map<String, Object> object() {
+      return Json.object(
+          "whole",
+          whole,
+          "keep_millis",
+          keepMillis,
+          "merge_millis",
+          mergeMillis,
+          "server_cpu_millis",
+          cpuMillis,
+          "p99_before_millis",
+          millis(before, 99),
+          "p99_during_millis",
+          millis(during, 99),
+          "p99_ratio",
+          ratio());
+    }
+
+    String text() {
+      return "kept apart in %s; %s %s after the healing, with %s of the servers' processor time%n  the majority's writes: p50 %.1f, p99 %.1f ms before; p50 %.1f, p99 %.1f ms meanwhile: %.2f times"
+          .formatted(
+              Text.millis((double) keepMillis),
+              whole ? "merged" : "NOT EQUAL",
+              Text.millis((double) mergeMillis),
+              Text.millis((double) cpuMillis),
+              millis(before, 50),
+              millis(before, 99),
+              millis(during, 50),
+              millis(during, 99),
+              ratio());
+    }
+  }
+
   private int run(TestBed bed) {
-    TestNode leader = bed.cluster().awaitLeader();
-    List<TestNode> smaller =
-        bed.nodes().stream().filter(node -> !node.equals(leader)).limit(bed.minority()).toList();
+    PrintWriter out = spec.commandLine().getOut();
+    List<Round> all = new ArrayList<>();
     try (CaxtonClient client = bed.cluster().client()) {
       CaxtonException.join(
           client
               .values()
               .declare(VALUE, Fields.mapOf(Fields.counter("apart")), Fields.counter("majority")));
-      long declared = client.values().get(VALUE).join().info().getPosition();
-      smaller.forEach(node -> node.raw().digest(declared));
-      bed.net()
-          .cut(
-              Link.between(
-                  bed.hosts(smaller),
-                  bed.hosts(
-                      bed.nodes().stream().filter(node -> !smaller.contains(node)).toList())));
-      Calls.untilPresent(
-              PATIENCE, () -> smaller.getFirst().raw().view().filter(GetNodeResponse::hasApart))
-          .orElseThrow();
-      long keepMillis = keep(smaller.getFirst().raw());
-      write(client, after(seconds));
-      Histogram before = write(client, after(seconds));
-
-      long cpuMillis = cpuMillis(bed);
-      long began = System.nanoTime();
-      bed.net().mendAll();
-      CompletableFuture<Optional<Incident>> healed =
-          CompletableFuture.supplyAsync(
-              () -> Calls.untilPresent(PATIENCE, () -> healing(client)),
-              Thread::startVirtualThread);
-      Histogram during = write(client, healed::isDone);
-      long mergeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-      cpuMillis = cpuMillis(bed) - cpuMillis;
-      long merged = CaxtonException.join(client.values().get(VALUE)).count("apart");
-      print(merged, keepMillis, mergeMillis, cpuMillis, before, during);
-      return merged == updates
-              && healed.join().filter(row -> row.getUpdates() == updates).isPresent()
-          ? ExitCode.OK
-          : ExitCode.FAILED;
+      while (all.size() < rounds) {
+        all.add(round(bed, client, all.size() + 1));
+        if (!json) {
+          out.println(
+              "split "
+                  + all.size()
+                  + ": "
+                  + Text.plural(updates, "update")
+                  + " "
+                  + all.getLast().text());
+        }
+      }
     }
+    if (json) {
+      out.println(
+          Json.of(
+              Json.object("updates", updates, "rounds", all.stream().map(Round::object).toList())));
+    }
+    out.flush();
+    return all.stream().allMatch(Round::whole) ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private Round round(TestBed bed, CaxtonClient client, int number) {
+    TestNode leader = bed.cluster().awaitLeader();
+    List<TestNode> smaller =
+        bed.nodes().stream().filter(node -> !node.equals(leader)).limit(bed.minority()).toList();
+    long position = CaxtonException.join(client.values().get(VALUE)).info().getPosition();
+    smaller.forEach(node -> node.raw().digest(position));
+    bed.net()
+        .cut(
+            Link.between(
+                bed.hosts(smaller),
+                bed.hosts(bed.nodes().stream().filter(node -> !smaller.contains(node)).toList())));
+    Calls.untilPresent(
+            PATIENCE, () -> smaller.getFirst().raw().view().filter(GetNodeResponse::hasApart))
+        .orElseThrow();
+    long keepMillis = keep(smaller.getFirst().raw(), "round-" + number);
+    write(client, after(seconds / 2));
+    Histogram before = write(client, after(seconds));
+
+    long cpuMillis = cpuMillis(bed);
+    long began = System.nanoTime();
+    bed.net().mendAll();
+    CompletableFuture<Optional<Incident>> healed =
+        CompletableFuture.supplyAsync(
+            () -> Calls.untilPresent(PATIENCE, () -> healing(client, number)),
+            Thread::startVirtualThread);
+    Histogram during = write(client, healed::isDone);
+    long mergeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+    boolean whole =
+        CaxtonException.join(client.values().get(VALUE)).count("apart") == (long) number * updates
+            && healed.join().filter(row -> row.getUpdates() == updates).isPresent();
+    return new Round(whole, keepMillis, mergeMillis, cpuMillis(bed) - cpuMillis, before, during);
   }
 
   private static BooleanSupplier after(int seconds) {
@@ -188,16 +266,18 @@ public final class MergeBench implements Callable<Integer> {
         .sum();
   }
 
-  private static Optional<Incident> healing(CaxtonClient client) {
+  private static Optional<Incident> healing(CaxtonClient client, int number) {
     return CaxtonException.join(client.cluster().incidents(ReadOptions.getDefaultInstance()))
         .getIncidentsList()
         .stream()
         .filter(row -> row.getKind() == IncidentKind.INCIDENT_KIND_MERGED && !row.getOpen())
+        .sorted(Comparator.comparingLong(Incident::getId))
+        .skip(number - 1L)
         .findFirst();
   }
 
   /** Gives how long the node took for all updates. */
-  private long keep(RawNode node) {
+  private long keep(RawNode node, String writer) {
     long began = System.nanoTime();
     AtomicInteger next = new AtomicInteger();
     try (Progress progress = Progress.of("updates", updates)) {
@@ -207,7 +287,7 @@ public final class MergeBench implements Callable<Integer> {
             for (int from; (from = next.getAndAdd(batch)) < updates; ) {
               UpdateValuesRequest.Builder request =
                   UpdateValuesRequest.newBuilder()
-                      .setWriter("bench")
+                      .setWriter(writer)
                       .setNumber(from / batch + 1L)
                       .setAllowApart(true);
               for (int i = from; i < Math.min(updates, from + batch); i++) {
@@ -246,54 +326,5 @@ public final class MergeBench implements Callable<Integer> {
     }
     sent.forEach(CaxtonException::join);
     return latencies;
-  }
-
-  private void print(
-      long merged,
-      long keepMillis,
-      long mergeMillis,
-      long cpuMillis,
-      Histogram before,
-      Histogram during) {
-    double p99Before = before.getValueAtPercentile(99) / 1e3;
-    double p99During = during.getValueAtPercentile(99) / 1e3;
-    PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.println(
-          Json.of(
-              Json.object(
-                  "updates",
-                  updates,
-                  "merged",
-                  merged,
-                  "keep_millis",
-                  keepMillis,
-                  "merge_millis",
-                  mergeMillis,
-                  "server_cpu_millis",
-                  cpuMillis,
-                  "p99_before_millis",
-                  p99Before,
-                  "p99_during_millis",
-                  p99During,
-                  "p99_ratio",
-                  p99During / p99Before)));
-    } else {
-      out.printf(
-          "%s updates kept apart in %s; %s merged %s after the healing, with %s of the servers'"
-              + " processor time%n  the majority's writes: p50 %s, p99 %s before; p50 %s, p99 %s"
-              + " meanwhile: %.2f times%n",
-          Text.count(updates),
-          Text.millis((double) keepMillis),
-          Text.count(merged),
-          Text.millis((double) mergeMillis),
-          Text.millis((double) cpuMillis),
-          Text.millis(before.getValueAtPercentile(50) / 1e3),
-          Text.millis(p99Before),
-          Text.millis(during.getValueAtPercentile(50) / 1e3),
-          Text.millis(p99During),
-          p99During / p99Before);
-    }
-    out.flush();
   }
 }

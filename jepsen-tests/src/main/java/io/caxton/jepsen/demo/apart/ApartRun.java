@@ -1,5 +1,11 @@
 package io.caxton.jepsen.demo.apart;
 
+import static io.caxton.jepsen.demo.apart.Late.await;
+import static io.caxton.jepsen.demo.apart.Parts.agreed;
+import static io.caxton.jepsen.demo.apart.Parts.ids;
+import static io.caxton.jepsen.demo.apart.Parts.set;
+import static io.caxton.jepsen.demo.apart.Parts.shown;
+
 import com.google.protobuf.ByteString;
 import io.caxton.client.AgentEpoch;
 import io.caxton.client.CaxtonClient;
@@ -9,7 +15,6 @@ import io.caxton.client.console.Text;
 import io.caxton.client.value.Content;
 import io.caxton.client.value.Decision;
 import io.caxton.client.value.Fields;
-import io.caxton.jepsen.client.RawCall;
 import io.caxton.jepsen.disk.LoopDisk;
 import io.caxton.jepsen.net.Link;
 import io.caxton.jepsen.node.TestBed;
@@ -17,25 +22,19 @@ import io.caxton.jepsen.node.TestNode;
 import io.caxton.jepsen.workload.Calls;
 import io.caxton.v1.CommitRequest;
 import io.caxton.v1.Conflict;
-import io.caxton.v1.GetValueRequest;
-import io.caxton.v1.GetValueResponse;
+import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentKind;
 import io.caxton.v1.KeptApart;
 import io.caxton.v1.ListConflictsRequest;
 import io.caxton.v1.NewMessage;
 import io.caxton.v1.OpenConversationRequest;
-import io.caxton.v1.Page;
 import io.caxton.v1.Performative;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.Renewal;
 import io.caxton.v1.SharedWrite;
-import io.caxton.v1.UpdateValuesRequest;
-import io.caxton.v1.UpdateValuesResponse;
-import io.caxton.v1.ValuesGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,8 +42,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Rounds of split, work and healing on one cluster. */
@@ -58,10 +55,7 @@ final class ApartRun implements AutoCloseable {
   }
 
   private static final int MESSAGES = CountingAgent.MESSAGES;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final long SAY_NANOS = 250_000_000;
-  private static final ReadOptions STALE =
-      ReadOptions.newBuilder().setConsistency(ReadOptions.Consistency.STALE).build();
 
   private final long seed;
   private final Random random;
@@ -141,6 +135,11 @@ final class ApartRun implements AutoCloseable {
     List<TestNode> three = nodes.subList(2, 5);
     bed.net().cut(Link.between(hosts(two, smaller), hosts(three, larger)));
     say("split: %s | %s".formatted(ids(two), ids(three)));
+    await(
+        ids(two) + " to be apart",
+        () ->
+            two.stream()
+                .allMatch(node -> node.raw().view().filter(GetNodeResponse::hasApart).isPresent()));
     larger.go();
     smaller.go();
     work(round, value, two, three);
@@ -158,7 +157,7 @@ final class ApartRun implements AutoCloseable {
     await(
         value + " to be the same on all nodes",
         () ->
-            agreed(value)
+            agreed(bed.nodes(), value)
                 .filter(
                     all -> all.count("messages") >= 2 * MESSAGES && all.texts("owner").size() == 2)
                 .isPresent());
@@ -200,7 +199,10 @@ final class ApartRun implements AutoCloseable {
     }
     await(
         "the agents to hold their messages",
-        () -> larger.held() >= round && smaller.held() >= round && agreed(value).isPresent());
+        () ->
+            larger.held() >= round
+                && smaller.held() >= round
+                && agreed(bed.nodes(), value).isPresent());
   }
 
   private void work(int round, String value, List<TestNode> two, List<TestNode> three) {
@@ -223,36 +225,6 @@ final class ApartRun implements AutoCloseable {
           }
           return done;
         });
-  }
-
-  /** The count that all of these nodes have reached. */
-  private static long shown(List<TestNode> part, String value) {
-    return part.stream()
-        .mapToLong(
-            node -> read(node, value, true).map(content -> content.count("messages")).orElse(0L))
-        .min()
-        .orElseThrow();
-  }
-
-  private UpdateValuesResponse set(String value, List<TestNode> part, String text) {
-    RawCall<?, ?> call =
-        new RawCall<>(
-            ValuesGrpc.getUpdateValuesMethod(),
-            UpdateValuesRequest.newBuilder()
-                .setWriter(value + text)
-                .setNumber(1)
-                .setAllowApart(true)
-                .addUpdates(
-                    Fields.update(value, Fields.set("motto", text), Fields.set("owner", text)))
-                .build());
-    return (UpdateValuesResponse)
-        Calls.untilPresent(
-                PATIENCE,
-                () ->
-                    part.stream()
-                        .flatMap(node -> call.send(node.raw()).response().stream())
-                        .findFirst())
-            .orElseThrow(() -> new Late(ids(part) + " to take an update"));
   }
 
   private void strike(Victim victim, List<TestNode> two, String value) {
@@ -293,7 +265,9 @@ final class ApartRun implements AutoCloseable {
     await(
         "the decision to hold on all nodes",
         () ->
-            agreed(value).filter(all -> all.texts("owner").equals(List.of("larger"))).isPresent());
+            agreed(bed.nodes(), value)
+                .filter(all -> all.texts("owner").equals(List.of("larger")))
+                .isPresent());
   }
 
   private void check(int round, String value) {
@@ -322,62 +296,13 @@ final class ApartRun implements AutoCloseable {
     }
   }
 
-  /** The value, if the states of all nodes have the same. */
-  private Optional<Content> agreed(String value) {
-    List<Content> all =
-        bed.nodes().stream().flatMap(node -> read(node, value, false).stream()).toList();
-    return all.size() == bed.nodes().size()
-            && all.stream().map(Content::entries).distinct().count() == 1
-        ? Optional.of(all.getFirst())
-        : Optional.empty();
-  }
-
-  private static Optional<Content> read(TestNode node, String value, boolean withKept) {
-    node.raw().reconnect();
-    GetValueRequest request =
-        GetValueRequest.newBuilder()
-            .setName(value)
-            .setRead(STALE)
-            .setAllowApart(withKept)
-            .setPage(Page.newBuilder().setSize(1_000))
-            .build();
-    return new RawCall<>(ValuesGrpc.getGetValueMethod(), request)
-        .send(node.raw())
-        .response()
-        .map(GetValueResponse.class::cast)
-        .map(
-            answer ->
-                new Content(
-                    answer.getValue(),
-                    answer.getEntriesList(),
-                    answer.getInfo(),
-                    Optional.empty()));
-  }
-
   private List<String> hosts(List<TestNode> nodes, Side side) {
     return Stream.concat(bed.hosts(nodes).stream(), Stream.of(side.id())).toList();
-  }
-
-  private static String ids(List<TestNode> nodes) {
-    return nodes.stream().map(TestNode::id).sorted().collect(Collectors.joining(" "));
   }
 
   private void say(String line) {
     if (verbose) {
       progress.say(line);
-    }
-  }
-
-  private static void await(String what, BooleanSupplier reached) {
-    Calls.untilPresent(PATIENCE, () -> Optional.of(reached.getAsBoolean()).filter(yes -> yes))
-        .orElseThrow(() -> new Late(what));
-  }
-
-  private static final class Late extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    Late(String what) {
-      super("waited " + PATIENCE.toSeconds() + " s in vain for " + what);
     }
   }
 
