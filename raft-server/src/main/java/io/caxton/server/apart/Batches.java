@@ -23,13 +23,17 @@ final class Batches {
     for (int i = 0; i < calls.size(); i++) {
       KeptCall call = calls.get(i);
       bytes += call.getSerializedSize();
-      items +=
-          ValueChecks.changes(call.getUpdate().getUpdatesList()) + call.getSteps().getStepsCount();
+      items += items(call);
       if (i > 0 && (bytes > BYTES_MAX || items > itemsMax)) {
         return calls.subList(0, i);
       }
     }
     return calls;
+  }
+
+  /** Its changes or steps. */
+  static int items(KeptCall call) {
+    return ValueChecks.changes(call.getUpdate().getUpdatesList()) + call.getSteps().getStepsCount();
   }
 
   static List<KeptCall> notIn(VersionVector version, List<KeptCall> calls) {

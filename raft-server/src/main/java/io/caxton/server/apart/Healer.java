@@ -22,8 +22,12 @@ import org.slf4j.LoggerFactory;
 final class Healer {
   private static final Logger LOG = LoggerFactory.getLogger(Healer.class);
 
-  /** Of one command: the majority's own calls wait behind it. */
-  private static final int ITEMS_MAX = 1_000;
+  /**
+   * Of one command: few, for the majority's own calls wait behind it, but enough to keep the pace.
+   */
+  private static final int ITEMS_MIN = 400;
+
+  private static final int ITEMS_MAX = 2_000;
 
   private static final long PAUSE_MILLIS = 50;
 
@@ -58,6 +62,7 @@ final class Healer {
     private KeptLog.Place place = KeptLog.Place.FIRST;
     private VersionVector has = merged();
     private String told = "";
+    private int items = ITEMS_MIN;
 
     @Override
     public void run() {
@@ -103,11 +108,15 @@ final class Healer {
 
     private void sendAll() throws IOException {
       while (!place.equals(log.end())) {
-        KeptLog.Read read = log.read(place, Batches.BYTES_MAX);
+        KeptLog.Read read = log.read(place, Batches.BYTES_MAX / 2);
         for (List<KeptCall> left = Batches.notIn(has, read.calls());
             !left.isEmpty();
             left = Batches.notIn(has, left)) {
-          send(Batches.first(left, ITEMS_MAX), true);
+          long began = System.nanoTime();
+          send(Batches.first(left, items), true);
+          // A little less than the pace allows in that time: so batches shrink while it is kept.
+          long allowed = (System.nanoTime() - began) * 9 / 10 / Merger.NANOS_AN_ITEM;
+          items = Math.clamp((3L * items + allowed) / 4, ITEMS_MIN, ITEMS_MAX);
         }
         place = read.next();
         report.getPhasesBuilder().setReconciliationMillis(millis());

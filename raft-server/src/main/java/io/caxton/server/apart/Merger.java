@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * On the leader: proposes what was done apart, one batch at a time with a rest after each, so that
- * the majority's own calls hardly notice. Its callers may wait.
+ * On the leader: proposes what was done apart, one batch at a time and at a set pace, so that the
+ * majority's own calls hardly notice. Its callers may wait.
  */
 public final class Merger {
   /** Throws unless this node leads and has room. */
@@ -30,7 +30,8 @@ public final class Merger {
     CompletableFuture<Result> propose(Command command, Priority priority);
   }
 
-  private static final long REST_NANOS_MAX = 20_000_000;
+  /** A million in 19 s. */
+  static final long NANOS_AN_ITEM = 19_000;
 
   private final Log log;
   private final Supplier<State> state;
@@ -54,7 +55,8 @@ public final class Merger {
       if (!calls.isEmpty() || !batch.getReport().getOpen()) {
         long began = System.nanoTime();
         propose(batch.toBuilder().clearCalls().addAllCalls(calls), Priority.NEW_WORK).join();
-        LockSupport.parkNanos(Math.min(REST_NANOS_MAX, (System.nanoTime() - began) / 2));
+        long items = calls.stream().mapToLong(Batches::items).sum();
+        LockSupport.parkNanos(began + items * NANOS_AN_ITEM - System.nanoTime());
       }
       return Batches.within(batch.getCallsList(), state.get().header().getMerged());
     } finally {

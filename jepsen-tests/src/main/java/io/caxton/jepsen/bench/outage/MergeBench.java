@@ -70,6 +70,8 @@ public final class MergeBench implements Callable<Integer> {
           "-Xms256m",
           "-Xmx960m",
           "-Xmn160m",
+          "-XX:MetaspaceSize=128m",
+          "-XX:+UseCompactObjectHeaders",
           "-XX:-UseSerialGC",
           "-XX:+UseParallelGC",
           "-XX:ParallelGCThreads=1",
