@@ -23,7 +23,7 @@ final class Island implements Nemesis {
   @Override
   public String description() {
     return "a minority cut off; before the healing one node or the whole minority may be killed, or"
-               + " lose power";
+        + " lose power";
   }
 
   @Override

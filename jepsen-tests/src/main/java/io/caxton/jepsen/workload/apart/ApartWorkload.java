@@ -48,7 +48,7 @@ public final class ApartWorkload implements Workload {
   @Override
   public String description() {
     return "a shared value in both parts of a split: each update counts once, after those it had"
-               + " seen";
+        + " seen";
   }
 
   @Override
