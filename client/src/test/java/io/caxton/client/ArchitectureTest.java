@@ -22,6 +22,7 @@ import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RecoveryReport;
 import io.caxton.client.agent.Run;
+import io.caxton.client.agent.StepsApart;
 import io.caxton.client.agent.StopReason;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.TaskContext;
@@ -37,6 +38,7 @@ class ArchitectureTest {
     "io.caxton.client.agent.state",
     "io.caxton.client.run",
     "io.caxton.client.store",
+    "io.caxton.client.value",
     "io.caxton.client.langchain4j"
   };
 
@@ -73,6 +75,7 @@ class ArchitectureTest {
               Run.class,
               Suspended.class,
               RecoveryReport.class,
+              StepsApart.class,
               StopReason.class,
               TaskContext.class,
               TaskHandler.class)
@@ -107,7 +110,7 @@ class ArchitectureTest {
         .areDeclaredInClassesThat()
         .arePublic()
         .and()
-        .haveFullNameNotMatching("io.caxton.client.run.*<init>.*")
+        .haveFullNameNotMatching("io.caxton.client.(run|value).*<init>.*")
         .and()
         .arePublic()
         .should()

@@ -52,7 +52,7 @@ class FingerprintTest {
         changes++;
       }
     }
-    assertThat(kinds()).hasSize(55);
+    assertThat(kinds()).hasSize(58);
     assertThat(changes).isGreaterThan(200);
   }
 

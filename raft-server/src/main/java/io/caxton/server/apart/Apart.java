@@ -40,7 +40,7 @@ public final class Apart implements AutoCloseable {
    * What it needs of the node.
    *
    * @param level that the cluster has reached, as far as the data directory knows
-   * @param snapshot makes the state durable
+   * @param snapshot begins to make the state durable
    * @param afterMillis the bounds, as in the settings
    */
   public record Node(
@@ -49,7 +49,7 @@ public final class Apart implements AutoCloseable {
       Supplier<ConsensusStatus> status,
       Supplier<State> state,
       IntSupplier level,
-      Supplier<CompletableFuture<?>> snapshot,
+      Runnable snapshot,
       PeerKept peers,
       FreeSpace disk,
       StateMemory memory,
@@ -117,7 +117,7 @@ public final class Apart implements AutoCloseable {
    */
   private void save() {
     if (saved.compareAndSet(false, true)) {
-      node.blocking().execute(() -> node.snapshot().get());
+      node.blocking().execute(node.snapshot());
     }
   }
 

@@ -1,7 +1,7 @@
 package io.caxton.server.apart;
 
 import io.caxton.state.value.ValueChecks;
-import io.caxton.state.value.Versions;
+import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.Dot;
 import io.caxton.v1.KeptCall;
 import io.caxton.v1.VersionVector;
@@ -37,7 +37,7 @@ final class Batches {
   }
 
   static List<KeptCall> notIn(VersionVector version, List<KeptCall> calls) {
-    return calls.stream().filter(call -> !Versions.has(version, call.getDot())).toList();
+    return calls.stream().filter(call -> !VersionVectors.has(version, call.getDot())).toList();
   }
 
   /** What these versions have together, of the origins of the calls. */
@@ -59,7 +59,7 @@ final class Batches {
   static VersionVector union(VersionVector version, List<Dot> dots) {
     VersionVector all = version;
     for (Dot dot : dots) {
-      all = Versions.has(all, dot) ? all : Versions.with(all, dot);
+      all = VersionVectors.has(all, dot) ? all : VersionVectors.with(all, dot);
     }
     return all;
   }

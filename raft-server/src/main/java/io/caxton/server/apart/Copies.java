@@ -1,7 +1,7 @@
 package io.caxton.server.apart;
 
 import io.caxton.server.consensus.ConsensusStatus;
-import io.caxton.state.value.Versions;
+import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.Dot;
 import io.caxton.v1.Incident;
 import io.caxton.v1.KeptCall;
@@ -86,7 +86,8 @@ final class Copies {
   }
 
   private synchronized int nodesWith(Dot dot) {
-    return 1 + (int) peers.values().stream().filter(peer -> Versions.has(peer.has, dot)).count();
+    return 1
+        + (int) peers.values().stream().filter(peer -> VersionVectors.has(peer.has, dot)).count();
   }
 
   private void answer() {
@@ -114,7 +115,7 @@ final class Copies {
     }
 
     boolean owes(Dot dot) {
-      return (reached || !tried) && !Versions.has(has, dot);
+      return (reached || !tried) && !VersionVectors.has(has, dot);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.caxton.server.apart;
 
-import io.caxton.state.value.Versions;
+import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentKind;
 import io.caxton.v1.IncidentPhases;
@@ -80,7 +80,7 @@ final class Healer {
     private boolean tryToEnd() throws InterruptedException {
       try {
         sendAll();
-        if (!Versions.hasAll(merged(), log.version())) {
+        if (!VersionVectors.hasAll(merged(), log.version())) {
           return false;
         }
         IncidentPhases.Builder phases = report.getPhasesBuilder();

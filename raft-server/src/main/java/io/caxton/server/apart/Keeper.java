@@ -3,7 +3,7 @@ package io.caxton.server.apart;
 import io.caxton.server.error.RefusedException;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.value.ValueView;
-import io.caxton.state.value.Versions;
+import io.caxton.state.value.VersionVectors;
 import io.caxton.state.view.State;
 import io.caxton.v1.Dot;
 import io.caxton.v1.ErrorReason;
@@ -131,7 +131,7 @@ final class Keeper implements AutoCloseable {
     synchronized (log) {
       ValueView values = view();
       VersionVector version = log.version().toBuilder().setPosition(values.position()).build();
-      if (!Versions.has(version, last)) {
+      if (!VersionVectors.has(version, last)) {
         // A number is never given twice: each process, and each log after an emptied one, is
         // another origin.
         last =
@@ -154,7 +154,8 @@ final class Keeper implements AutoCloseable {
         calls.add(
             one.call().toBuilder().setDot(last).setSeen(version).setWallMillis(wallMillis).build());
         values.add(calls.getLast());
-        VersionVector with = version = Versions.with(version, last);
+        version = VersionVectors.with(version, last);
+        VersionVector with = version;
         answers.add(() -> one.kept().complete(with));
       }
       log.append(calls, group.getFirst().sinceWallMillis());

@@ -1,7 +1,7 @@
 package io.caxton.server.apart;
 
 import io.caxton.frame.FrameFile;
-import io.caxton.state.value.Versions;
+import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.Dot;
 import io.caxton.v1.KeptCall;
 import io.caxton.v1.KeptCalls;
@@ -59,7 +59,7 @@ final class KeptLog implements AutoCloseable {
   private void note(KeptCalls frame) {
     VersionVector more = version;
     for (KeptCall call : frame.getCallsList()) {
-      more = Versions.with(more, call.getDot());
+      more = VersionVectors.with(more, call.getDot());
       lastWallMillis = Math.max(lastWallMillis, call.getWallMillis());
     }
     sinceWallMillis = sinceWallMillis == 0 ? frame.getSinceWallMillis() : sinceWallMillis;
@@ -111,15 +111,15 @@ final class KeptLog implements AutoCloseable {
     List<KeptCall> added = new ArrayList<>();
     for (KeptCall call : calls) {
       Dot dot = call.getDot();
-      if (Versions.has(has, dot)) {
+      if (VersionVectors.has(has, dot)) {
         continue;
       }
       if (dot.getNumber() > 1
-          && !Versions.has(has, dot.toBuilder().setNumber(dot.getNumber() - 1).build())) {
+          && !VersionVectors.has(has, dot.toBuilder().setNumber(dot.getNumber() - 1).build())) {
         break;
       }
       added.add(call);
-      has = Versions.with(has, dot);
+      has = VersionVectors.with(has, dot);
     }
     append(added, apartSinceWallMillis);
     return has;
@@ -144,7 +144,7 @@ final class KeptLog implements AutoCloseable {
 
   /** Empties it if the state has all of it. */
   synchronized boolean forgetIfIn(VersionVector merged) throws IOException {
-    if (!Versions.hasAll(merged, version)) {
+    if (!VersionVectors.hasAll(merged, version)) {
       return false;
     }
     file().clear();

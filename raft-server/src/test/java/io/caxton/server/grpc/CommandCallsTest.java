@@ -3,11 +3,15 @@ package io.caxton.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.caxton.server.grpc.apart.CommitsService;
+import io.caxton.server.grpc.apart.ConflictsService;
+import io.caxton.server.grpc.apart.ValuesService;
 import io.caxton.v1.AgentsGrpc;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.Command;
 import io.caxton.v1.Command.RequestCase;
 import io.caxton.v1.CommitsGrpc;
+import io.caxton.v1.ConflictsGrpc;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.RecoveriesGrpc;
@@ -17,6 +21,7 @@ import io.caxton.v1.SagasGrpc;
 import io.caxton.v1.SchedulesGrpc;
 import io.caxton.v1.SessionsGrpc;
 import io.caxton.v1.TasksGrpc;
+import io.caxton.v1.ValuesGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -40,7 +45,9 @@ class CommandCallsTest {
           CommitsGrpc.getServiceDescriptor(),
           RecoveriesGrpc.getServiceDescriptor(),
           SchedulesGrpc.getServiceDescriptor(),
-          SagasGrpc.getServiceDescriptor());
+          SagasGrpc.getServiceDescriptor(),
+          ValuesGrpc.getServiceDescriptor(),
+          ConflictsGrpc.getServiceDescriptor());
 
   private static final List<Class<?>> WITH_METHODS =
       List.of(
@@ -52,7 +59,10 @@ class CommandCallsTest {
           ConversationsService.class,
           RecoveriesService.class,
           SchedulesService.class,
-          SagasService.class);
+          SagasService.class,
+          ValuesService.class,
+          ConflictsService.class,
+          CommitsService.class);
 
   /** A call with a method that is not served would never reach it. */
   @Test

@@ -9,7 +9,7 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.value.Stamp;
 import io.caxton.state.value.ValueChecks;
 import io.caxton.state.value.ValueStore;
-import io.caxton.state.value.Versions;
+import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.CommitRequest;
 import io.caxton.v1.Conflict;
 import io.caxton.v1.ConflictKind;
@@ -26,6 +26,7 @@ import io.caxton.v1.SharedWrite;
 import io.caxton.v1.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -83,10 +84,10 @@ final class MergeCalls {
   /** False if it was merged before. */
   private boolean takeDot(Dot dot) {
     VersionVector merged = replica.progress().merged();
-    if (Versions.has(merged, dot)) {
+    if (VersionVectors.has(merged, dot)) {
       return false;
     }
-    merged = Versions.with(merged, dot);
+    merged = VersionVectors.with(merged, dot);
     replica
         .progress()
         .merged(
@@ -162,9 +163,11 @@ final class MergeCalls {
         .addSides(
             stamp.write().toBuilder()
                 .setText(
-                    "take its events (%s) and updates (%s)"
-                        .formatted(
-                            step.getEventsCount(), ValueChecks.changes(step.getUpdatesList()))))
+                    String.format(
+                        Locale.ROOT,
+                        "take its events (%s) and updates (%s)",
+                        step.getEventsCount(),
+                        ValueChecks.changes(step.getUpdatesList()))))
         .setStep(step)
         .build();
   }

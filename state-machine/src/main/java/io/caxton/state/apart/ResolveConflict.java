@@ -20,6 +20,7 @@ import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.ResolveConflictRequest;
 import io.caxton.v1.ResolveConflictResponse;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -82,11 +83,12 @@ final class ResolveConflict {
       return Optional.of(
           Refusals.of(
               ErrorReason.REVISION_MISMATCH,
-              "conflict \"%s\" was decided before, by %s: %s"
-                  .formatted(
-                      conflict.getId(),
-                      conflict.getDecidedBy(),
-                      Checks.shown(conflict.getDecision())),
+              String.format(
+                  Locale.ROOT,
+                  "conflict \"%s\" was decided before, by %s: %s",
+                  conflict.getId(),
+                  conflict.getDecidedBy(),
+                  Checks.shown(conflict.getDecision())),
               "revision",
               Long.toString(conflict.getRevision())));
     }

@@ -102,11 +102,12 @@ final class FieldConflicts {
               .setSubject(value.getName())
               .setField(key.field())
               .setCause(
-                  "the field is %s now, and was changed apart as %s%s"
-                      .formatted(
-                          Rules.describe(declared),
-                          key.key().isEmpty() ? "" : "map of ",
-                          Rules.word(key.kind())))
+                  String.format(
+                      Locale.ROOT,
+                      "the field is %s now, and was changed apart as %s%s",
+                      Rules.describe(declared),
+                      key.key().isEmpty() ? "" : "map of ",
+                      Rules.word(key.kind())))
               .build(),
           "rule",
           "both are kept");

@@ -66,7 +66,7 @@ public record Stamp(SharedWrite write) {
       return true;
     }
     for (Dot dot : other.getDotsList()) {
-      if (dot.equals(write.getDots(0)) || Versions.has(write.getSeen(), dot)) {
+      if (dot.equals(write.getDots(0)) || VersionVectors.has(write.getSeen(), dot)) {
         return true;
       }
     }

@@ -28,6 +28,7 @@ import io.caxton.v1.UpdateValuesRequest;
 import io.caxton.v1.UpdateValuesResponse;
 import io.caxton.v1.ValueChange;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -75,8 +76,12 @@ public final class ValueRoom implements Room {
         return Refusals.reply(
             Refusals.of(
                 ErrorReason.ALREADY_EXISTS,
-                "field \"%s\" of value \"%s\" is %s; a rule never changes"
-                    .formatted(field.getField(), request.getName(), Rules.describe(declared))));
+                String.format(
+                    Locale.ROOT,
+                    "field \"%s\" of value \"%s\" is %s; a rule never changes",
+                    field.getField(),
+                    request.getName(),
+                    Rules.describe(declared))));
       }
     }
     if (fields.size() > ValueChecks.FIELDS_MAX) {

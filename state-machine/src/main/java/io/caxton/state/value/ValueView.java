@@ -82,10 +82,10 @@ public final class ValueView {
 
   /** No effect if it has the call. */
   public void add(KeptCall call) {
-    if (Versions.has(has, call.getDot())) {
+    if (VersionVectors.has(has, call.getDot())) {
       return;
     }
-    has = Versions.with(has, call.getDot());
+    has = VersionVectors.with(has, call.getDot());
     if (call.hasUpdate()) {
       add(
           call.getUpdate().getFleet(),

@@ -104,7 +104,7 @@ class MergeLawsTest {
       }
       VersionVector seen = VersionVector.newBuilder().setPosition(common).build();
       for (KeptCall call : log) {
-        seen = Versions.with(seen, call.getDot());
+        seen = VersionVectors.with(seen, call.getDot());
       }
       String origin = "n" + move.node();
       long number =

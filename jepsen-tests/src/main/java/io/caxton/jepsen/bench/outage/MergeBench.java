@@ -235,9 +235,11 @@ public final class MergeBench implements Callable<Integer> {
             Link.between(
                 bed.hosts(smaller),
                 bed.hosts(bed.nodes().stream().filter(node -> !smaller.contains(node)).toList())));
-    Calls.untilPresent(
+    if (Calls.untilPresent(
             PATIENCE, () -> smaller.getFirst().raw().view().filter(GetNodeResponse::hasApart))
-        .orElseThrow();
+        .isEmpty()) {
+      throw new IllegalStateException("the split does not part the nodes");
+    }
     long keepMillis = keep(smaller.getFirst().raw(), "round-" + number);
     write(client, after(seconds / 2));
     Histogram before = write(client, after(seconds));

@@ -15,7 +15,7 @@ import io.caxton.jepsen.workload.Calls;
 import io.caxton.jepsen.workload.Context;
 import io.caxton.jepsen.workload.Pauses;
 import io.caxton.jepsen.workload.Workload;
-import io.caxton.state.value.Versions;
+import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.UpdateValuesRequest;
 import io.caxton.v1.UpdateValuesResponse;
 import io.caxton.v1.ValuesGrpc;
@@ -156,7 +156,7 @@ public final class ApartWorkload implements Workload {
     private boolean sawLast(UpdateValuesResponse answer) {
       VersionVector seen = answer.getApart().getVersion();
       if (lastAnswer.hasApart()) {
-        return Versions.has(seen, lastAnswer.getApart().getVersion().getDotsList().getLast());
+        return VersionVectors.has(seen, lastAnswer.getApart().getVersion().getDotsList().getLast());
       }
       return lastAnswer.hasApplied()
           && (answer.hasApplied() || lastAnswer.getApplied().getPosition() <= seen.getPosition());

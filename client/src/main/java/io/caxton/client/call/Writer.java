@@ -1,8 +1,8 @@
-package io.caxton.client.value;
+package io.caxton.client.call;
 
 import java.util.UUID;
 
-/** For the library itself: names calls that have no session. Thread-safe. */
+/** Names calls that have no session. Thread-safe. */
 public final class Writer {
   /** Each call that does not count leaves a gap in the numbers, which the cluster has to keep. */
   private static final int GAPS_MAX = 100;

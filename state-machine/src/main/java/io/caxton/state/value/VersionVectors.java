@@ -4,8 +4,8 @@ import io.caxton.v1.Dot;
 import io.caxton.v1.VersionVector;
 
 /** Version vectors. Each origin numbers what it keeps, so one number says what of it is there. */
-public final class Versions {
-  private Versions() {}
+public final class VersionVectors {
+  private VersionVectors() {}
 
   public static boolean has(VersionVector version, Dot dot) {
     // The newest origins stand last.
