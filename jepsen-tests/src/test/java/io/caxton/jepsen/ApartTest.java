@@ -188,13 +188,15 @@ class ApartTest {
     try (StatefulAgent<Long> elsewhere = counter(client).start()) {
       count(elsewhere, 1);
     }
-    clusters.closing(
-        counter(client)
-            .apart(journal)
-            .onConflict("counter/", (count, conflict) -> Optional.of(new Decision.Side(2)))
-            .start());
+    StatefulAgent<Long> last =
+        clusters.closing(
+            counter(client)
+                .apart(journal)
+                .onConflict("counter/", (count, conflict) -> Optional.of(new Decision.Side(2)))
+                .start());
 
     await().until(() -> client.values().get("steps").join().count("n") == 27);
+    await().until(() -> last.read(count -> count) == 27);
     assertThat(
             client
                 .conflicts()

@@ -162,7 +162,7 @@ public final class Calls implements AutoCloseable {
   }
 
   public NodeChoice leaderOrApart(boolean allowsApart) {
-    return new ApartChoice(leader(), home(), allowsApart);
+    return new ApartChoice(leader(), allowsApart);
   }
 
   public <Q, R> CompletableFuture<R> read(

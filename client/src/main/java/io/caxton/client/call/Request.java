@@ -69,6 +69,11 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     return nowNanos - deadlineNanos >= 0;
   }
 
+  @Override
+  public boolean hasNode() {
+    return !toLeader() && choice.pick().isPresent();
+  }
+
   /** Makes the next try, or waits for a leader to try at. */
   @Override
   public void next() {

@@ -28,6 +28,9 @@ public final class LeaderFinder implements NodeChoice {
     void next();
 
     boolean overdue(long nowNanos);
+
+    /** It can go on without a leader. */
+    boolean hasNode();
   }
 
   /** A hint to a node that refused so recently is out of date: ask everybody instead. */
@@ -211,7 +214,8 @@ public final class LeaderFinder implements NodeChoice {
       }
     }
     for (Waiting request : waiting) {
-      if ((request.overdue(nowNanos) || connections.closed()) && waiting.remove(request)) {
+      if ((request.overdue(nowNanos) || connections.closed() || request.hasNode())
+          && waiting.remove(request)) {
         request.next();
       }
     }

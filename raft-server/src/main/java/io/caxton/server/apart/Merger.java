@@ -64,7 +64,10 @@ public final class Merger {
     }
   }
 
-  /** Of an agent, which waits for it to go on. */
+  /**
+   * Of an agent, which waits for it to go on: also in a cluster that is full, which the agent may
+   * empty.
+   */
   public CompletableFuture<Result> merge(MergeStepsRequest steps) {
     Incident.Builder report =
         Incident.newBuilder()
@@ -78,7 +81,7 @@ public final class Merger {
             .setOpen(steps.getMore());
     return propose(
         MergeApart.newBuilder().addCalls(KeptCall.newBuilder().setSteps(steps)).setReport(report),
-        Priority.NEW_WORK);
+        Priority.ORDINARY);
   }
 
   private CompletableFuture<Result> propose(MergeApart.Builder batch, Priority priority) {

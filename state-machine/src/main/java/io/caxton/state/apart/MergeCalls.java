@@ -6,6 +6,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.incident.Healings;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
 import io.caxton.state.value.Stamp;
 import io.caxton.state.value.ValueChecks;
 import io.caxton.state.value.ValueStore;
@@ -14,10 +15,12 @@ import io.caxton.v1.CommitRequest;
 import io.caxton.v1.Conflict;
 import io.caxton.v1.ConflictKind;
 import io.caxton.v1.Dot;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Incident;
 import io.caxton.v1.KeptCall;
 import io.caxton.v1.KeptStep;
 import io.caxton.v1.MergeApart;
+import io.caxton.v1.MergeStepsRequest;
 import io.caxton.v1.MergedApart;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
@@ -30,8 +33,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Merges a batch of calls that were acknowledged apart, so none is refused. A copy of one is known
- * by its dot, and another try of it by writer and number.
+ * Merges a batch of calls that were acknowledged apart, so none of a node is refused. A copy of one
+ * is known by its dot, and another try of it by writer and number.
  */
 final class MergeCalls {
   /** A node begins one origin for each split. */
@@ -52,6 +55,14 @@ final class MergeCalls {
   }
 
   Reply apply(MergeApart batch) {
+    Optional<Refusal> refusal =
+        batch.getCallsList().stream()
+            .filter(call -> !call.hasDot())
+            .flatMap(call -> unlessRoom(call.getSteps()).stream())
+            .findFirst();
+    if (refusal.isPresent()) {
+      return Refusals.reply(refusal.get());
+    }
     Incident.Builder counts = batch.getReport().toBuilder();
     int conflictsBefore = conflicts.raised();
     List<KeptCall> calls = unmerged(batch);
@@ -68,6 +79,16 @@ final class MergeCalls {
     return Reply.newBuilder()
         .setMergeApart(MergedApart.newBuilder().setCalls(calls.size()))
         .build();
+  }
+
+  /** What an agent brings itself stays in its journal if it is refused. */
+  private Optional<Refusal> unlessRoom(MergeStepsRequest steps) {
+    Fleet fleet = replica.fleets().get(steps.getFleet());
+    return fleet == null
+        ? replica.checkFleets()
+        : steps.getStepsList().stream()
+            .flatMap(step -> values.writers().check(fleet, step.getCommit().getWriter()).stream())
+            .findFirst();
   }
 
   /** In their order; from now on they count as merged. */
@@ -129,7 +150,7 @@ final class MergeCalls {
         conflicts.note(fleet, conflict(step, stamp, kept.getMalformed()), "rule", "dropped");
       }
     } else if (isFirstTry(fleet, step.getUpdatesList(), stamp)) {
-      Optional<Refusal> refusal = commits.apply(fleet, step, stamp);
+      Optional<Refusal> refusal = unlessRecent(kept).or(() -> commits.apply(fleet, step, stamp));
       if (refusal.isPresent()) {
         refused(fleet, step, conflict(step, stamp, refusal.get().getMessage()));
       } else {
@@ -140,7 +161,18 @@ final class MergeCalls {
     }
   }
 
-  /** A message or task that the step did not end is handled once, but by another step. */
+  /** One that ends a message or task cannot count twice, however old it is. */
+  private Optional<Refusal> unlessRecent(KeptStep kept) {
+    return kept.getCommit().getAcksCount() + kept.getCommit().getCompletionsCount() == 0
+            && values.writers().mayHaveForgotten(kept.getWallMillis())
+        ? Optional.of(
+            Refusals.of(
+                ErrorReason.SEQUENCE_TOO_OLD,
+                "the step is older than 14 days: nobody knows any more whether it counts already"))
+        : Optional.empty();
+  }
+
+  /** The message or task that such a step did not end goes its own way: nothing is to decide. */
   private void refused(Fleet fleet, CommitRequest step, Conflict conflict) {
     if (step.getCompletionsCount() > 0) {
       conflicts.note(fleet, conflict, "the task's fence", "dropped");

@@ -69,21 +69,22 @@ final class Commit {
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
     }
-    return switch (decider.decide(fleet, request, false)) {
-      case CommitDecider.Refused(Refusal refused) -> Refusals.reply(refused);
-      case CommitDecider.Decided decided -> once(fleet, request, decided);
-    };
-  }
-
-  private Reply once(Fleet fleet, CommitRequest request, CommitDecider.Decided decided) {
-    String writer = request.getWriter();
-    if (values.writers().has(fleet, writer, request.getNumber())) {
+    if (values.writers().has(fleet, request.getWriter(), request.getNumber())) {
       return Reply.newBuilder()
           .setCommit(
               CommitResponse.newBuilder()
                   .setApplied(replica.applied().toBuilder().setReplayed(true)))
           .build();
     }
+    return switch (decider.decide(fleet, request, false)) {
+      case CommitDecider.Refused(Refusal refused) -> Refusals.reply(refused);
+      case CommitDecider.Decided decided -> withUpdates(fleet, request, decided);
+    };
+  }
+
+  private Reply withUpdates(Fleet fleet, CommitRequest request, CommitDecider.Decided decided) {
+    String writer = request.getWriter();
+
     Optional<Refusal> refusal =
         values
             .check(fleet, request.getUpdatesList())

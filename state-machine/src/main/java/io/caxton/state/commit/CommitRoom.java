@@ -27,6 +27,7 @@ public final class CommitRoom implements Room {
           finishing(Command::getCommit, CommitRequest::getCall)
               .with(CommitChecks::check, room -> room.commit::apply));
 
+  private final Replica replica;
   private final Commit commit;
   private final CompleteTasks completes;
 
@@ -39,6 +40,7 @@ public final class CommitRoom implements Room {
       ObligationStore obligations,
       MailRouting mailRouting,
       ValueStore values) {
+    this.replica = replica;
     completes = new CompleteTasks(replica, tasks);
     commit =
         new Commit(
@@ -53,6 +55,6 @@ public final class CommitRoom implements Room {
   }
 
   public LateCommit late() {
-    return new LateCommit(commit, completes);
+    return new LateCommit(replica.progress(), commit, completes);
   }
 }

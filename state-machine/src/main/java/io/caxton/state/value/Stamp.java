@@ -56,6 +56,11 @@ public record Stamp(SharedWrite write) {
         .setPosition(position);
   }
 
+  /** Of the cluster's state, as far as one that was apart had seen it. */
+  public long seenPosition() {
+    return write.getSeen().getPosition();
+  }
+
   boolean isApart() {
     return write.hasSeen();
   }

@@ -79,7 +79,8 @@ public final class ValueChecks {
   }
 
   public static void writer(Checks checks, String writer, long number) {
-    checks.textMax(Path.ROOT, "writer", writer, KEY_BYTES_MAX);
+    // It is the key of a row, and snapshots need keys that sort alike as text and as bytes.
+    checks.nameOrEmpty(Path.ROOT, "writer", writer, Characters.ID, CommonChecks.ID_CHARACTERS_MAX);
     if (!writer.isEmpty()) {
       checks.range(Path.ROOT, "number", number, 1, Long.MAX_VALUE - 1);
     } else if (number != 0) {

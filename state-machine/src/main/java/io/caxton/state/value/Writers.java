@@ -40,6 +40,11 @@ public final class Writers {
     return !writer.isEmpty() && Numbers.has(rows.get(fleet, writer), number);
   }
 
+  /** Whether a call of this time may have counted and been forgotten since. */
+  public boolean mayHaveForgotten(long wallMillis) {
+    return wallMillis < replica.progress().wallMillis() - KEPT_APART_MILLIS;
+  }
+
   /** Empty if the writer may make one more call. */
   public Optional<Refusal> check(Fleet fleet, String writer) {
     StoredWriter row = writer.isEmpty() ? null : rows.get(fleet, writer);

@@ -44,11 +44,17 @@ class LateStepsTest {
   }
 
   private void merge(CommitRequest.Builder... steps) {
+    merge(talk.replica.machine.position(), talk.replica.wallMillis, steps);
+  }
+
+  private void merge(long position, long wallMillis, CommitRequest.Builder... steps) {
     KeptCall.Builder call = KeptCall.newBuilder();
     for (CommitRequest.Builder step : steps) {
       call.getStepsBuilder()
           .addStepsBuilder()
           .setCommit(step)
+          .setPosition(position)
+          .setWallMillis(wallMillis)
           .setMalformed(CommitChecks.malformed(step.build()));
     }
     values.merge(call.build());
@@ -109,6 +115,31 @@ class LateStepsTest {
     assertCounted(1);
     assertThat(talk.state().inbox("")).isEmpty();
     assertThat(values.conflicts()).extracting(Conflict::getDecidedBy).containsExactly("the inbox");
+  }
+
+  @Test
+  void shouldNotEndAMessageThatOnlyHasTheSameNumber() {
+    long before = talk.replica.machine.position();
+    Agent ann = talk.register("ann");
+    talk.open(ann, "c");
+    talk.send(ann, TestConversations.message("c", "bob", "of a later conversation"));
+
+    merge(before, talk.replica.wallMillis, step(1).addAcks(TestConversations.id("c", 1)));
+
+    assertCounted(0);
+    assertThat(talk.state().inbox("")).hasSize(1);
+  }
+
+  @Test
+  void shouldAskAboutAStepThatComesAgainWhenItsWriterIsForgotten() {
+    long taken = talk.replica.wallMillis;
+    merge(step(1));
+    talk.replica.pass(15 * 86_400_000L);
+
+    merge(0, taken, step(1));
+
+    assertCounted(1);
+    assertThat(values.conflicts()).singleElement().matches(Conflict::getOpen);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.caxton.state.testing.TestValues.update;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.caxton.state.Commands;
 import io.caxton.state.testing.TestValues;
 import io.caxton.v1.Command;
 import io.caxton.v1.Conflict;
@@ -170,6 +171,17 @@ class ValuesTest {
             "updates[0].changes[1].field is \"map-of-set\", which in value \"v\" is declared as map"
                 + " of set; it takes insert or remove, with a key");
     assertThat(values.entries()).isEmpty();
+  }
+
+  @Test
+  void shouldRefuseAWriterThatASnapshotCouldNotSort() {
+    Command command =
+        Command.newBuilder()
+            .setUpdateValues(
+                update(field("counter").setAdd(1)).setWriter("\uD83D\uDE00").setNumber(1))
+            .build();
+
+    assertThat(Commands.check(command).orElseThrow().getField()).isEqualTo("writer");
   }
 
   @Test

@@ -204,6 +204,32 @@ public final class ApartEpoch {
     }
   }
 
+  /**
+   * The agent stops for good, and its program may end with it: this is the last chance of its
+   * steps.
+   */
+  public void leave() {
+    end();
+    if (kept().isEmpty()) {
+      return;
+    }
+    String why = "no leader is found";
+    try {
+      if (leaderless().isZero()) {
+        journal.bringIn();
+        return;
+      }
+    } catch (CaxtonException | IllegalStateException notNow) {
+      why = notNow.getMessage();
+    }
+    AgentLife.LOG.log(
+        Level.WARNING,
+        "agent "
+            + agent.id()
+            + " stops with steps in its local journal, which its next start brings in: "
+            + why);
+  }
+
   /** No more steps are kept, and the file is free to be brought in. */
   public synchronized void end() {
     ended = true;

@@ -17,6 +17,7 @@ import io.caxton.v1.ReadOptions;
 import io.caxton.v1.WatchRequest;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -132,14 +133,14 @@ public final class ConflictDesk {
 
   private Optional<Decision> decide(Conflict conflict) {
     try {
-      return judge.decide(conflict);
-    } catch (Exception failed) {
+      return Objects.requireNonNullElse(judge.decide(conflict), Optional.empty());
+    } catch (Exception | Error failed) {
       leave(conflict, failed);
       return Optional.empty();
     }
   }
 
-  private void leave(Conflict conflict, Exception why) {
+  private void leave(Conflict conflict, Throwable why) {
     AgentLife.LOG.log(
         Level.WARNING,
         "agent " + agent.id() + " leaves conflict " + conflict.getId() + " to a person",

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,7 @@ public final class LocalJournal {
   private final Path folder;
   private final long bytesMax;
   private final String prefix;
+  private final ReentrantLock bringing = new ReentrantLock();
 
   /** Makes the folder: a slip in its name shows at the start, not in a split. */
   public LocalJournal(Fleet fleet, String agentId, Path folder, long bytesMax) {
@@ -87,7 +89,8 @@ public final class LocalJournal {
    * @throws CaxtonException if it does not take them now; they stay
    * @throws IllegalStateException if one cannot be read
    */
-  public synchronized void bringIn() {
+  public void bringIn() {
+    bringing.lock();
     try (Stream<Path> files = Files.list(folder)) {
       for (Path path :
           files
@@ -109,6 +112,8 @@ public final class LocalJournal {
               + e.getMessage()
               + ". To go on without them, move the file away",
           e);
+    } finally {
+      bringing.unlock();
     }
   }
 

@@ -13,6 +13,9 @@ public interface Life {
   /** The epoch is over: what still works for it has to stop. */
   void abandon();
 
+  /** No epoch follows this one; may be called twice. */
+  default void last() {}
+
   /** Whether the thread runs a handler of it: that one cannot wait for its own end. */
   boolean isHandledBy(Thread thread);
 }

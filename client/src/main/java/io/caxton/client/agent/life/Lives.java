@@ -278,6 +278,7 @@ public final class Lives<L extends Life> {
   }
 
   private void stop(StopReason reason) {
+    now.last();
     if (!stopped.complete(reason)) {
       return;
     }

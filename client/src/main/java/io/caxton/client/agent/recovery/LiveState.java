@@ -44,7 +44,7 @@ public final class LiveState<S> {
     tentative = true;
   }
 
-  boolean isTentative() {
+  public boolean isTentative() {
     return tentative;
   }
 

@@ -114,6 +114,9 @@ public final class StatefulLife<S> implements Life {
             (prefix, handler) ->
                 new ConflictDesk(agent, fleet, prefix, conflict -> decide(handler, conflict))
                     .start());
+    if (apart.isPresent() || !config.onConflict().isEmpty()) {
+      new MergedEvents<>(agent, fleet, memory).start();
+    }
     agent.open();
   }
 
@@ -210,6 +213,12 @@ public final class StatefulLife<S> implements Life {
       worker.ifPresent(working -> working.close(agent.config().closeGrace()));
     }
     agent.close();
+    last();
+  }
+
+  @Override
+  public void last() {
+    apart.ifPresent(ApartEpoch::leave);
   }
 
   private void checkpointBeforeLeaving() {

@@ -115,8 +115,10 @@ final class StepCommit<S> {
         if (apart.isPresent() && !apart.get().awaits(answer)) {
           return keep(apart.get(), true);
         }
-        answered(CaxtonException.join(answer));
-        return End.COUNTS;
+        if (answered(CaxtonException.join(answer))) {
+          return End.COUNTS;
+        }
+        pause();
       } catch (CaxtonException failure) {
         Optional<End> end = failed(failure);
         if (end.isPresent()) {
@@ -154,10 +156,16 @@ final class StepCommit<S> {
     return new AgentOver(!mayCount);
   }
 
-  private void answered(CommitResponse response) {
+  /** False if its events are not in the state yet: the same try again asks again. */
+  private boolean answered(CommitResponse response) {
     config.at(Milestone.COMMIT_ANSWERED);
     apart.ifPresent(epoch -> epoch.heard(response.getApplied().getPosition()));
+    if (step.getEventsCount() > 0 && response.getFirstSeq() == 0) {
+      // Known by its name: it counts by an earlier try, and the journal says where.
+      return found(true) != Found.NOT_KNOWN;
+    }
     applyFrom(response.getFirstSeq());
+    return true;
   }
 
   private void applyFrom(long firstSeq) {
@@ -198,6 +206,11 @@ final class StepCommit<S> {
     };
   }
 
+  /** Of a step with a name the cluster itself says whether an earlier try counts. */
+  private boolean mayCountUnnamed() {
+    return unknown && apart.isEmpty();
+  }
+
   /** Whether a second try cannot be accepted after the first one was. */
   private boolean guarded() {
     return apart.isPresent()
@@ -229,7 +242,7 @@ final class StepCommit<S> {
     if (!handled) {
       throw failure;
     }
-    if (!unknown) {
+    if (!mayCountUnnamed()) {
       return Optional.of(End.OVER_BEFORE);
     }
     return step.getEventsCount() > 0 ? endIfNotOurs(End.OVER_BEFORE) : Optional.of(End.COUNTS);
@@ -264,8 +277,8 @@ final class StepCommit<S> {
       }
       return Found.NOT_KNOWN;
     }
-    // Without a try that may count, equal events are those of an instance that was apart.
-    boolean ours = unknown && beginsWithStep(more);
+    // Else equal events are those of an instance that was apart.
+    boolean ours = mayCountUnnamed() && beginsWithStep(more);
     apply(more);
     return ours ? Found.OURS : Found.NOT_OURS;
   }

@@ -10,8 +10,10 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.OpenSessionResponse;
 import io.caxton.v1.UpdateValuesRequest;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
@@ -62,7 +64,14 @@ public final class Changes {
       key.ifPresent(Changes::checkKey);
       return router.ask(
           endpoint,
-          key.map(given -> update.toBuilder().setWriter("key/" + given).setNumber(1).build())
+          key.map(
+                  given ->
+                      update.toBuilder()
+                          .setWriter(
+                              "key/"
+                                  + UUID.nameUUIDFromBytes(given.getBytes(StandardCharsets.UTF_8)))
+                          .setNumber(1)
+                          .build())
               .orElse(update),
           caller);
     }

@@ -110,7 +110,8 @@ final class RandomValues {
     }
     UpdateValuesRequest update = update().build();
     String agent = history.agentId();
-    CommitRequest.Builder step = call.getStepsBuilder().addStepsBuilder().getCommitBuilder();
+    CommitRequest.Builder step =
+        call.getStepsBuilder().addStepsBuilder().setPosition(position).getCommitBuilder();
     step.setAgentId(agent)
         .setEpoch(history.state().agent("", agent).map(Agent::getEpoch).orElse(1L));
     step.setWriter(update.getWriter())
