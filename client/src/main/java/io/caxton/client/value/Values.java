@@ -1,7 +1,7 @@
 package io.caxton.client.value;
 
 import io.caxton.client.call.Calls;
-import io.caxton.client.call.Writer;
+import io.caxton.client.writer.Writer;
 import io.caxton.v1.DeclareValueRequest;
 import io.caxton.v1.DeclareValueResponse;
 import io.caxton.v1.DeleteValueRequest;

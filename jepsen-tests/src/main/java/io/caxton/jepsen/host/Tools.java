@@ -50,4 +50,9 @@ public final class Tools {
         .distinct()
         .toList();
   }
+
+  /** Whether nodes can have networks and disks of their own here, without installing anything. */
+  public static boolean areUsable() {
+    return Shell.isRoot() && missing().isEmpty();
+  }
 }

@@ -117,7 +117,7 @@ public final class TestBed implements AutoCloseable {
     return processes;
   }
 
-  /** Of a plain bed: this process, which has not dialled yet, is on a host that links can name. */
+  /** So that proxies know it: this process, which has not dialled yet, is on this host. */
   public void place(Process process, String host) {
     guests.put(process.pid(), host);
     process.onExit().thenRun(() -> guests.remove(process.pid()));

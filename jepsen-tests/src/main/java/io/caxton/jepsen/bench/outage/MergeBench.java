@@ -13,7 +13,7 @@ import io.caxton.jepsen.client.RawCall;
 import io.caxton.jepsen.client.RawError;
 import io.caxton.jepsen.client.RawNode;
 import io.caxton.jepsen.disk.LoopDisk;
-import io.caxton.jepsen.host.Shell;
+import io.caxton.jepsen.host.Tools;
 import io.caxton.jepsen.net.Link;
 import io.caxton.jepsen.node.TestBed;
 import io.caxton.jepsen.node.TestNode;
@@ -129,7 +129,7 @@ public final class MergeBench implements Callable<Integer> {
         TestBed.of(
             new TestBed.Plan(
                 nodes,
-                !Shell.isRoot(),
+                !Tools.areUsable(),
                 true,
                 LoopDisk.FileSystem.XFS,
                 SERVER_FLAGS,

@@ -22,8 +22,7 @@ import picocli.CommandLine.Option;
             + " fields. Then the split heals, and every node must show the same 200.",
     footer = {
       "",
-      "Nodes and agents are real processes behind proxies, and end with the command. It needs"
-          + " Linux.",
+      "Nodes and agents are real processes, and end with the command. It needs Linux.",
       "Exit code 1 if anything was lost, counted twice, or differs between nodes.",
       "",
       "Examples:",

@@ -16,6 +16,7 @@ import io.caxton.client.value.Content;
 import io.caxton.client.value.Decision;
 import io.caxton.client.value.Fields;
 import io.caxton.jepsen.disk.LoopDisk;
+import io.caxton.jepsen.host.Tools;
 import io.caxton.jepsen.net.Link;
 import io.caxton.jepsen.node.TestBed;
 import io.caxton.jepsen.node.TestNode;
@@ -42,7 +43,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Rounds of split, work and healing on one cluster. */
 final class ApartRun implements AutoCloseable {
@@ -74,10 +74,16 @@ final class ApartRun implements AutoCloseable {
     bed =
         TestBed.of(
             new TestBed.Plan(
-                5, true, true, LoopDisk.FileSystem.XFS, List.of(), Optional.empty(), folder));
+                5,
+                !Tools.areUsable(),
+                true,
+                LoopDisk.FileSystem.XFS,
+                List.of(),
+                Optional.empty(),
+                folder));
     bed.cluster().set("apart-after-millis", 2_000).set("snapshot-log-bytes", 16 << 20);
-    larger = new Side("larger", bed, folder);
-    smaller = new Side("smaller", bed, folder);
+    larger = new Side("larger", bed.nodes().getLast(), bed, folder);
+    smaller = new Side("smaller", bed.nodes().getFirst(), bed, folder);
     client = bed.cluster().client();
   }
 
@@ -111,6 +117,7 @@ final class ApartRun implements AutoCloseable {
       }
     } catch (Late late) {
       faults.add(late.getMessage());
+      bed.net().mendAll();
     }
     List<Incident> rows =
         CaxtonException.join(client.cluster().incidents(ReadOptions.getDefaultInstance()))
@@ -130,10 +137,11 @@ final class ApartRun implements AutoCloseable {
     String value = "round-" + round;
     hand(round, value, sender);
     List<TestNode> nodes = new ArrayList<>(bed.nodes());
-    Collections.shuffle(nodes, random);
+    // The first and the last have the agents.
+    Collections.shuffle(nodes.subList(1, 4), random);
     List<TestNode> two = nodes.subList(0, 2);
     List<TestNode> three = nodes.subList(2, 5);
-    bed.net().cut(Link.between(hosts(two, smaller), hosts(three, larger)));
+    bed.net().cut(Link.between(bed.hosts(two), bed.hosts(three)));
     say("split: %s | %s".formatted(ids(two), ids(three)));
     await(
         ids(two) + " to be apart",
@@ -294,10 +302,6 @@ final class ApartRun implements AutoCloseable {
     if (!is.equals(must)) {
       faults.add(what + " is " + is + ", not " + must);
     }
-  }
-
-  private List<String> hosts(List<TestNode> nodes, Side side) {
-    return Stream.concat(bed.hosts(nodes).stream(), Stream.of(side.id())).toList();
   }
 
   private void say(String line) {

@@ -3,14 +3,17 @@ package io.caxton.jepsen.demo.apart;
 import io.caxton.client.cluster.JavaProgram;
 import io.caxton.jepsen.demo.process.SpokenLines;
 import io.caxton.jepsen.node.TestBed;
+import io.caxton.jepsen.node.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The agent of one side, as the demo sees its process. */
 final class Side implements AutoCloseable {
   private final String id;
+  private final TestNode neighbour;
   private final TestBed bed;
   private final Path folder;
   private final AtomicLong counted = new AtomicLong();
@@ -19,9 +22,10 @@ final class Side implements AutoCloseable {
   private Process process;
 
   /**
-   * @param id of the agent, and of its host
+   * @param neighbour on whose host it runs
    */
-  Side(String id, TestBed bed, Path folder) {
+  Side(String id, TestNode neighbour, TestBed bed, Path folder) {
+    this.neighbour = neighbour;
     this.id = id;
     this.bed = bed;
     this.folder = folder;
@@ -33,11 +37,10 @@ final class Side implements AutoCloseable {
             String.join(",", bed.cluster().clientAddresses()),
             id,
             folder.resolve("journals").toString());
-    process =
-        new ProcessBuilder(JavaProgram.agent(CountingAgent.class, arguments))
-            .redirectErrorStream(true)
-            .start();
-    bed.place(process, id);
+    List<String> command = new ArrayList<>(bed.net().enter(bed.host(neighbour)));
+    command.addAll(JavaProgram.agent(CountingAgent.class, arguments));
+    process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    bed.place(process, bed.host(neighbour));
     SpokenLines.listen(process, folder.resolve(id + ".log"), this::heard);
   }
 

@@ -1,4 +1,4 @@
-package io.caxton.client.call;
+package io.caxton.client.writer;
 
 import java.util.UUID;
 
