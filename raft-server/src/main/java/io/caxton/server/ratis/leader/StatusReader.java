@@ -95,9 +95,12 @@ public final class StatusReader {
   }
 
   /** Without a known leader: how long there has been none, as far as this role can tell. */
-  private static long leaderSilenceMillis(RoleInfoProto roleInfo) {
+  private long leaderSilenceMillis(RoleInfoProto roleInfo) {
     if (roleInfo.hasFollowerInfo() && roleInfo.getFollowerInfo().getLeaderInfo().hasId()) {
-      return roleInfo.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
+      // Ratis counts a pre-vote that it grants as a sign of the leader: also the old leader's own.
+      return Math.max(
+          roleInfo.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs(),
+          whereabouts.appendSilenceMillis());
     }
     if (roleInfo.hasCandidateInfo()) {
       return roleInfo.getCandidateInfo().getLastLeaderElapsedTimeMs();
