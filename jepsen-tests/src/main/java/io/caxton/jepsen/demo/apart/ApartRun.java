@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -151,7 +152,7 @@ final class ApartRun implements AutoCloseable {
     larger.go();
     smaller.go();
     work(round, value, two, three);
-    // The smaller part writes last, so its text is the newest.
+
     set(value, three, "larger");
     KeptApart kept = set(value, two, "smaller").getApart();
     say(
@@ -175,8 +176,7 @@ final class ApartRun implements AutoCloseable {
       smaller.start();
     }
     await("the agent of the smaller part to recover", () -> smaller.recoveries() > recoveries);
-    decide(value);
-    check(round, value);
+    check(round, value, decide(value));
     return millis;
   }
 
@@ -255,7 +255,8 @@ final class ApartRun implements AutoCloseable {
     }
   }
 
-  private void decide(String value) {
+  /** Gives the text of the side that wrote later by its clock: the two may differ by a little. */
+  private String decide(String value) {
     List<Conflict> open =
         CaxtonException.join(client.conflicts().list(ListConflictsRequest.getDefaultInstance()))
             .getConflictsList();
@@ -276,15 +277,22 @@ final class ApartRun implements AutoCloseable {
             agreed(bed.nodes(), value)
                 .filter(all -> all.texts("owner").equals(List.of("larger")))
                 .isPresent());
+    return open.stream()
+        .flatMap(one -> one.getSidesList().stream())
+        .max(
+            Comparator.comparingLong(SharedWrite::getWallMillis)
+                .thenComparing(SharedWrite::getWriter))
+        .map(SharedWrite::getText)
+        .orElse("");
   }
 
-  private void check(int round, String value) {
+  private void check(int round, String value, String newest) {
     Content all = CaxtonException.join(client.values().get(value));
     expect(value + ": messages", all.count("messages"), 2L * MESSAGES);
     expect(value + ": handled", all.texts("handled").size(), 2 * MESSAGES);
     expect(
         value + ": different ones handled", Set.copyOf(all.texts("handled")).size(), 2 * MESSAGES);
-    expect(value + ": motto", all.texts("motto"), List.of("smaller"));
+    expect(value + ": motto", all.texts("motto"), List.of(newest));
     for (Side side : List.of(larger, smaller)) {
       expect(value + ": state of " + side.id(), side.counted(), (long) round * MESSAGES);
     }
