@@ -240,8 +240,7 @@ final class Catalogue {
       new Entry(
           new SeededBug(
               "wrong-once", "one replica applies one command differently", 9, "", List.of(), 0),
-          List.of(
-              new Patch(STATE + "replica.Progress", "wallMillis", 0, StateBugs.WrongOnce.class)));
+          List.of(new Patch(STATE + "queue.TaskMaker", "begin", 2, StateBugs.WrongOnce.class)));
 
   /** In the order of the documentation. */
   static final List<Entry> ENTRIES =

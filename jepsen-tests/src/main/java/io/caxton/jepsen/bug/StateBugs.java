@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.state.table.ChangedKeys;
 import io.caxton.v1.Route;
+import io.caxton.v1.Task;
 import net.bytebuddy.asm.Advice;
 
 /** Replicas that differ, and snapshots that are not the state. */
@@ -20,12 +21,12 @@ final class StateBugs {
     }
   }
 
-  /** Of {@code Progress.wallMillis}: one command of all gets another time than elsewhere. */
+  /** Of {@code TaskMaker.begin}: one task of all gets another time than elsewhere. */
   static final class WrongOnce {
     @Advice.OnMethodExit
-    static void exit(@Advice.Return(readOnly = false) long wallMillis) {
+    static void exit(@Advice.Return Task.Builder task) {
       if (Counts.isCall(200)) {
-        wallMillis++;
+        task.setSubmittedWallMillis(task.getSubmittedWallMillis() + 1);
       }
     }
   }
