@@ -1,6 +1,6 @@
 package io.caxton.server.apart;
 
-import io.caxton.state.value.ValueChecks;
+import io.caxton.state.apart.Sums;
 import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.Dot;
 import io.caxton.v1.KeptCall;
@@ -23,17 +23,12 @@ final class Batches {
     for (int i = 0; i < calls.size(); i++) {
       KeptCall call = calls.get(i);
       bytes += call.getSerializedSize();
-      items += items(call);
+      items += Sums.items(call);
       if (i > 0 && (bytes > BYTES_MAX || items > itemsMax)) {
         return calls.subList(0, i);
       }
     }
     return calls;
-  }
-
-  /** Its changes or steps. */
-  static int items(KeptCall call) {
-    return ValueChecks.changes(call.getUpdate().getUpdatesList()) + call.getSteps().getStepsCount();
   }
 
   static List<KeptCall> notIn(VersionVector version, List<KeptCall> calls) {

@@ -1,5 +1,6 @@
 package io.caxton.server.apart;
 
+import io.caxton.state.apart.Sums;
 import io.caxton.state.value.VersionVectors;
 import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentKind;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,14 @@ final class Healer {
   private static final int ITEMS_MIN = 400;
 
   private static final int ITEMS_MAX = 2_000;
+
+  /** Adds are read in such portions, and at this pace: the node is a follower, too. */
+  private static final int SUM_BYTES = 16 << 10;
+
+  private static final long NANOS_AN_ADD = 12_000;
+
+  /** Of one batch: the report goes on every second or so. */
+  private static final long ADDS_MAX = 100_000;
 
   private static final long PAUSE_MILLIS = 50;
 
@@ -94,7 +104,7 @@ final class Healer {
         if (!place.equals(log.end())) {
           return false;
         }
-        send(List.of(), false);
+        send(MergeApart.newBuilder(), false);
         return log.forgetIfIn(merged());
       } catch (IOException | RuntimeException e) {
         // The same cause comes many times a second.
@@ -108,27 +118,71 @@ final class Healer {
 
     private void sendAll() throws IOException {
       while (!place.equals(log.end())) {
-        KeptLog.Read read = log.read(place, Batches.BYTES_MAX / 2);
-        for (List<KeptCall> left = Batches.notIn(has, read.calls());
-            !left.isEmpty();
-            left = Batches.notIn(has, left)) {
-          long began = System.nanoTime();
-          send(Batches.first(left, items), true);
-          // A little less than the pace allows in that time: so batches shrink while it is kept.
-          long allowed = (System.nanoTime() - began) * 9 / 10 / Merger.NANOS_AN_ITEM;
-          items = Math.clamp((3L * items + allowed) / 4, ITEMS_MIN, ITEMS_MAX);
+        Sums sums = new Sums();
+        KeptLog.Place until = gather(sums);
+        if (sums.cost() == 0) {
+          place = until;
+        } else if (!sendSummed(sums, until)) {
+          do {
+            sendAsTheyAre();
+          } while (place.offset() < until.offset());
         }
-        place = read.next();
         report.getPhasesBuilder().setReconciliationMillis(millis());
       }
     }
 
-    private void send(List<KeptCall> calls, boolean open) {
+    /** Reads on until they fill a batch; gives where that is. */
+    private KeptLog.Place gather(Sums sums) throws IOException {
+      long began = System.nanoTime();
+      KeptLog.Place at = place;
+      while (!at.equals(log.end())
+          && sums.cost() < ITEMS_MAX
+          && sums.spared() < ADDS_MAX
+          && sums.bytes() < Batches.BYTES_MAX / 2) {
+        KeptLog.Read read = log.read(at, SUM_BYTES);
+        Batches.notIn(has, read.calls()).forEach(sums::add);
+        at = read.next();
+        LockSupport.parkNanos(began + sums.spared() * NANOS_AN_ADD - System.nanoTime());
+      }
+      return at;
+    }
+
+    /** False if it is not worth it, or if one of the calls counts by another try. */
+    private boolean sendSummed(Sums sums, KeptLog.Place until) {
+      if (sums.spared() <= sums.cost()
+          || sums.cost() > 2 * ITEMS_MAX
+          || sums.bytes() > Batches.BYTES_MAX) {
+        return false;
+      }
+      MergeApart.Builder batch = sums.batch();
+      send(batch, true);
+      int left = Batches.notIn(has, batch.getCallsList()).size();
+      if (left == 0) {
+        place = until;
+      }
+      // Where another node has brought some of them, the rest is summed anew.
+      return left < batch.getCallsCount();
+    }
+
+    private void sendAsTheyAre() throws IOException {
+      KeptLog.Read read = log.read(place, Batches.BYTES_MAX / 2);
+      for (List<KeptCall> left = Batches.notIn(has, read.calls());
+          !left.isEmpty();
+          left = Batches.notIn(has, left)) {
+        long began = System.nanoTime();
+        send(MergeApart.newBuilder().addAllCalls(Batches.first(left, items)), true);
+        // A little less than the pace allows in that time: so batches shrink while it is kept.
+        long allowed = (System.nanoTime() - began) * 9 / 10 / Merger.NANOS_AN_ITEM;
+        items = Math.clamp((3L * items + allowed) / 4, ITEMS_MIN, ITEMS_MAX);
+      }
+      place = read.next();
+    }
+
+    private void send(MergeApart.Builder batch, boolean open) {
       String leader =
           node.status().get().leaderId().orElseThrow(() -> new IllegalStateException("no leader"));
-      MergeApart batch =
-          MergeApart.newBuilder().addAllCalls(calls).setReport(report.setOpen(open)).build();
-      has = Batches.union(has, node.peers().merge(leader, batch).getDotsList());
+      batch.setReport(report.setOpen(open));
+      has = Batches.union(has, node.peers().merge(leader, batch.build()).getDotsList());
     }
 
     private long millis() {

@@ -1,5 +1,6 @@
 package io.caxton.server.apart;
 
+import io.caxton.state.apart.Sums;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.result.Result;
@@ -51,11 +52,12 @@ public final class Merger {
     turn.lock();
     try {
       List<KeptCall> calls = Batches.notIn(state.get().header().getMerged(), batch.getCallsList());
-      // Each node of a part brings the same calls.
-      if (!calls.isEmpty() || !batch.getReport().getOpen()) {
+      // Each node of a part brings the same calls, and sums cannot be taken apart.
+      boolean whole = !batch.hasSummedChanges() || calls.size() == batch.getCallsCount();
+      if (whole && (!calls.isEmpty() || !batch.getReport().getOpen())) {
         long began = System.nanoTime();
         propose(batch.toBuilder().clearCalls().addAllCalls(calls), Priority.NEW_WORK).join();
-        long items = calls.stream().mapToLong(Batches::items).sum();
+        long items = calls.stream().mapToLong(Sums::items).sum();
         LockSupport.parkNanos(began + items * NANOS_AN_ITEM - System.nanoTime());
       }
       return Batches.within(batch.getCallsList(), state.get().header().getMerged());

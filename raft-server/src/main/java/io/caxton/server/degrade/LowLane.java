@@ -30,7 +30,7 @@ public final class LowLane {
   private static final int TASKS_ADVISED = 32;
 
   /** Each pause is so many times as long as the command before it took. */
-  private static final int PAUSE_FACTOR = 7;
+  private static final int PAUSE_FACTOR = 15;
 
   /** Below the time after which clients try again by themselves. */
   private static final long HELD_NANOS_MAX = 700_000_000;

@@ -26,11 +26,14 @@ import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.SharedUpdate;
 import io.caxton.v1.SharedWrite;
+import io.caxton.v1.UpdateValuesRequest;
 import io.caxton.v1.VersionVector;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Merges a batch of calls that were acknowledged apart, so none of a node is refused. A copy of one
@@ -39,6 +42,8 @@ import java.util.Optional;
 final class MergeCalls {
   /** A node begins one origin for each split. */
   private static final int ORIGINS_MAX = 1_000;
+
+  private record Name(Fleet fleet, String writer, long number) {}
 
   private final Replica replica;
   private final ValueStore values;
@@ -63,7 +68,11 @@ final class MergeCalls {
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
     }
+    if (batch.hasSummedChanges() && !isAllNew(batch)) {
+      return Reply.newBuilder().setMergeApart(MergedApart.getDefaultInstance()).build();
+    }
     Incident.Builder counts = batch.getReport().toBuilder();
+    counts.setUpdates(counts.getUpdates() + batch.getSummedChanges());
     int conflictsBefore = conflicts.raised();
     List<KeptCall> calls = unmerged(batch);
     for (KeptCall call : calls) {
@@ -89,6 +98,31 @@ final class MergeCalls {
         : steps.getStepsList().stream()
             .flatMap(step -> values.writers().check(fleet, step.getCommit().getWriter()).stream())
             .findFirst();
+  }
+
+  /** Whether each update would count: else sums hold what must not. */
+  private boolean isAllNew(MergeApart batch) {
+    VersionVector merged = replica.progress().merged();
+    Set<Name> names = new HashSet<>();
+    for (KeptCall call : batch.getCallsList()) {
+      if (VersionVectors.has(merged, call.getDot())) {
+        return false;
+      }
+      merged = VersionVectors.with(merged, call.getDot());
+      for (KeptStep step : call.getSteps().getStepsList()) {
+        CommitRequest commit = step.getCommit();
+        names.add(
+            new Name(fleet(call.getSteps().getFleet()), commit.getWriter(), commit.getNumber()));
+      }
+      UpdateValuesRequest update = call.getUpdate();
+      if (!update.getWriter().isEmpty()) {
+        Name name = new Name(fleet(update.getFleet()), update.getWriter(), update.getNumber());
+        if (!names.add(name) || values.writers().has(name.fleet(), name.writer(), name.number())) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /** In their order; from now on they count as merged. */

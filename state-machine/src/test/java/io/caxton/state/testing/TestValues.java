@@ -2,6 +2,7 @@ package io.caxton.state.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.apart.Sums;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.value.ValueView;
 import io.caxton.v1.Command;
@@ -77,7 +78,17 @@ public final class TestValues {
   }
 
   public void merge(List<KeptCall> calls) {
-    MergeApart.Builder batch = MergeApart.newBuilder().addAllCalls(calls);
+    merge(MergeApart.newBuilder().addAllCalls(calls));
+  }
+
+  /** With their adds summed up. */
+  public void mergeSummed(List<KeptCall> calls) {
+    Sums sums = new Sums();
+    calls.forEach(sums::add);
+    merge(sums.batch());
+  }
+
+  private void merge(MergeApart.Builder batch) {
     batch
         .getReportBuilder()
         .setKind(IncidentKind.INCIDENT_KIND_MERGED)

@@ -154,6 +154,18 @@ class MergeLawsTest {
         .isEqualTo(new World(story).merged(of(0), of(1)));
   }
 
+  /** Logs overlap: then sums are passed by, and the calls are sent again as they are. */
+  @Property
+  void shouldGiveTheSameFromSums(@ForAll("stories") List<Move> story) {
+    World summed = new World(story);
+    for (List<KeptCall> log : summed.logs) {
+      summed.values.mergeSummed(log);
+      summed.values.merge(log);
+    }
+
+    assertThat(summed.values.entries()).isEqualTo(new World(story).merged(of(0), of(1), of(2)));
+  }
+
   @Property
   void shouldGiveWhatANodeShowsOfTheSameCalls(@ForAll("stories") List<Move> story) {
     World world = new World(story);
