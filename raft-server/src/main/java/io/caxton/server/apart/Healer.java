@@ -34,10 +34,10 @@ final class Healer {
   /** Adds are read in such portions, and at this pace: the node is a follower, too. */
   private static final int SUM_BYTES = 16 << 10;
 
-  private static final long NANOS_AN_ADD = 12_000;
+  private static final long NANOS_AN_ADD = 20_000;
 
-  /** Of one batch: the report goes on every second or so. */
-  private static final long ADDS_MAX = 100_000;
+  /** Of one batch: more would spare little, and make the majority's calls wait longer. */
+  private static final long ADDS_MAX = 25_000;
 
   private static final long PAUSE_MILLIS = 50;
 
