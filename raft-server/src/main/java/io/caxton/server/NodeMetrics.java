@@ -88,7 +88,7 @@ final class NodeMetrics {
     CounterWithCallback.builder()
         .name("caxton_snapshots_failed_total")
         .help("Snapshots that could not be written")
-        .callback(failed -> failed.call(snapshots.failed()))
+        .callback(failed -> failed.call(snapshots.failures().count()))
         .register(counters);
   }
 

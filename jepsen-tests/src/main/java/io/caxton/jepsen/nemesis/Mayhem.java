@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Lets one fault after the other begin and end, now and then two at once, drawn from the seed; each
  * kind has its turn before one comes again. Where the time is short for so many kinds, they come in
  * pairs and are shorter, so that each bites; what has not bitten when the time is over is made up
- * for, in at most that time again, or in what so many faults take.
+ * for, in at most that time again, or in twice what so many faults take.
  */
 public final class Mayhem {
   private static final Duration SHORTEST = Duration.ofMillis(300);
@@ -88,7 +88,7 @@ public final class Mayhem {
   /** A slow machine left no time for some kinds, or not enough: now each has it to itself. */
   private void makeUp(Duration howLong) throws InterruptedException {
     long faults = mix.stream().mapToInt(Nemesis::faultsToBite).max().orElseThrow();
-    long until = System.nanoTime() + Math.max(howLong.toNanos(), ROOM.toNanos() * faults);
+    long until = System.nanoTime() + Math.max(howLong.toNanos(), 2 * ROOM.toNanos() * faults);
     for (Nemesis nemesis : mix) {
       int tries = TRIES * nemesis.faultsToBite();
       for (int i = 0; i < tries && !hasBitten(nemesis) && System.nanoTime() - until < 0; i++) {

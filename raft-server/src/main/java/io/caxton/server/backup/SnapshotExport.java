@@ -72,8 +72,8 @@ public final class SnapshotExport {
       if (saved.isPresent()) {
         return saved.get();
       }
-      if (tried == TRIES || engine.snapshotFailure().isPresent()) {
-        throw notNow(engine.snapshotFailure().orElse("it is busy with other snapshots"));
+      if (tried == TRIES || engine.snapshotFailures().last().isPresent()) {
+        throw notNow(engine.snapshotFailures().last().orElse("it is busy with other snapshots"));
       }
     }
   }

@@ -260,9 +260,8 @@ public final class Engine implements Replicated {
     }
   }
 
-  /** Why the last snapshot was not written; empty if it was. */
-  public Optional<String> snapshotFailure() {
-    return snapshots.failure();
+  public SnapshotFailures snapshotFailures() {
+    return snapshots.failures();
   }
 
   /** To be called every second while the node serves. */

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,8 +74,7 @@ public final class Snapshots {
   /** The wall time of the state in the newest one; 0 if there is none. */
   private volatile long snapshotWallMillis;
 
-  private final LongAdder failed = new LongAdder();
-  private volatile Optional<String> failure = Optional.empty();
+  private final SnapshotFailures failures = new SnapshotFailures();
 
   /** Before that a start replays the log: a snapshot meanwhile only makes the start longer. */
   private volatile boolean caughtUp;
@@ -230,7 +228,7 @@ public final class Snapshots {
     try {
       SnapshotManifest manifest = store.write(view.source(), at.term(), at.index(), this::pace);
       durable = true;
-      failure = Optional.empty();
+      failures.written();
       count(manifest);
       view.bodiesDurable(store.newBodies(manifest, view.bodies()));
       forgetPacked(view, machine, store.newSections(manifest, view.packs()));
@@ -242,7 +240,7 @@ public final class Snapshots {
           (System.nanoTime() - began) / 1_000_000,
           manifest.getRunsCount());
     } catch (IOException e) {
-      failure = Optional.of("the last snapshot was not written: " + e.getMessage());
+      failures.failed(e);
       LOG.error("a snapshot was not written, the older ones stay: {}", e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -269,7 +267,6 @@ public final class Snapshots {
     stateLock.lock();
     try {
       if (!durable) {
-        failed.increment();
         machine.snapshotFailed(view);
       }
       bodyMemory.set(machine.unsavedBytes());
@@ -317,13 +314,8 @@ public final class Snapshots {
     return snapshotWallMillis;
   }
 
-  /** How many were not written since this node started. */
-  public long failed() {
-    return failed.sum();
-  }
-
-  Optional<String> failure() {
-    return failure;
+  public SnapshotFailures failures() {
+    return failures;
   }
 
   Optional<HeldSnapshot> hold(long position) {

@@ -196,7 +196,7 @@ public final class Api implements AutoCloseable {
                 () -> describe(node),
                 node.consensus(),
                 node.peers(),
-                node.engine().views(),
+                node.engine(),
                 node.levels(),
                 node.replicas(),
                 node.files(),

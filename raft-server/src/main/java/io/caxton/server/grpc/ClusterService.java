@@ -3,6 +3,8 @@ package io.caxton.server.grpc;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.consensus.OutcomeUnknownException;
+import io.caxton.server.engine.Engine;
+import io.caxton.server.engine.SnapshotFailures;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
@@ -64,6 +66,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final Consensus consensus;
   private final PeerViews peers;
   private final Views views;
+  private final SnapshotFailures snapshotFailures;
   private final LevelRaiser levels;
   private final ReplicaCheck replicas;
   private final FilesCheck files;
@@ -74,7 +77,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       Supplier<GetNodeResponse> node,
       Consensus consensus,
       PeerViews peers,
-      Views views,
+      Engine engine,
       LevelRaiser levels,
       ReplicaCheck replicas,
       FilesCheck files,
@@ -83,7 +86,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     this.node = node;
     this.consensus = consensus;
     this.peers = peers;
-    this.views = views;
+    views = engine.views();
+    snapshotFailures = engine.snapshotFailures();
     this.levels = levels;
     this.replicas = replicas;
     this.files = files;
@@ -167,8 +171,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     UnaryReplies.send(
         call,
         () ->
-            consensus
-                .takeSnapshot()
+            snapshotFailures
+                .unlessOneFails(consensus::takeSnapshot)
                 .thenApply(
                     at ->
                         TakeSnapshotResponse.newBuilder()

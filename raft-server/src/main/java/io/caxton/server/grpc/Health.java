@@ -37,7 +37,7 @@ final class Health {
         service("reads", node),
         service("claims", node),
         service("streams", node.or(streams::whyFull)),
-        service("snapshots", engine.snapshotFailure()));
+        service("snapshots", engine.snapshotFailures().last()));
   }
 
   private String whyNotReady() {

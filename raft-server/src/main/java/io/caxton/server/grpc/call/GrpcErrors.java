@@ -38,12 +38,14 @@ public final class GrpcErrors {
           toStatus(
               RefusedException.retryLater(
                   ErrorReason.NO_QUORUM, "not answered in time by this cluster", 100));
-      case UncheckedIOException damaged ->
-          toStatus(
-              RefusedException.retryLater(
-                  ErrorReason.NOT_READY,
-                  "this node cannot read a part of its state, and takes another node's",
-                  100));
+      case UncheckedIOException disk -> {
+        LOG.warn("a call failed at a file: {}", disk.getMessage());
+        yield toStatus(
+            RefusedException.retryLater(
+                ErrorReason.NOT_READY,
+                "this node cannot read or write one of its files; its log has the details",
+                100));
+      }
       default -> {
         LOG.error("a call failed by a fault of the server", cause);
         yield toStatus(
