@@ -2,8 +2,11 @@ package io.caxton.server.degrade;
 
 /** Decides from looks at the leader's load when an overload begins and ends. One thread. */
 final class Overload {
-  /** So much more busy time than calm time is no burst any more. */
-  private static final long PRESSURE_MILLIS = 600;
+  /** So much busy time is no burst any more. */
+  private static final long PRESSURE_MILLIS = 300;
+
+  /** A flood comes in large calls, with gaps between: calm time undoes only a part of busy time. */
+  private static final long RELIEF_DIVISOR = 4;
 
   private static final long CALM_MILLIS = 3_000;
 
@@ -23,7 +26,10 @@ final class Overload {
    */
   boolean look(long elapsedMillis, boolean busy, boolean crowded) {
     pressureMillis =
-        Math.clamp(pressureMillis + (busy ? elapsedMillis : -elapsedMillis), 0, PRESSURE_MILLIS);
+        Math.clamp(
+            pressureMillis + (busy ? elapsedMillis : -elapsedMillis / RELIEF_DIVISOR),
+            0,
+            PRESSURE_MILLIS);
     calmMillis = crowded ? Math.max(0, calmMillis - 2 * elapsedMillis) : calmMillis + elapsedMillis;
     easyMillis += elapsedMillis;
     if (pressureMillis == PRESSURE_MILLIS) {

@@ -17,9 +17,18 @@ class OverloadTest {
   @Test
   void shouldLetBurstsPass() {
     for (int i = 0; i < 10; i++) {
-      assertThat(looks(5, true, false)).containsOnly(false);
-      looks(5, false, false);
+      assertThat(looks(2, true, false)).containsOnly(false);
+      looks(8, false, false);
     }
+  }
+
+  @Test
+  void shouldSeeAFloodThatHasGaps() {
+    for (int i = 0; i < 3; i++) {
+      looks(1, true, false);
+      looks(1, false, false);
+    }
+    assertThat(looks(1, true, false)).containsExactly(true);
   }
 
   @Test
