@@ -2,6 +2,7 @@ package io.caxton.jepsen.run;
 
 import io.caxton.jepsen.workload.Workload;
 import io.caxton.jepsen.workload.apart.ApartWorkload;
+import io.caxton.jepsen.workload.apart.SumsWorkload;
 import io.caxton.jepsen.workload.commit.CommitWorkload;
 import io.caxton.jepsen.workload.conversation.ConversationWorkload;
 import io.caxton.jepsen.workload.counter.CounterWorkload;
@@ -43,7 +44,8 @@ public final class Workloads {
         new DeadWorkload(),
         new SchedulesWorkload(),
         new RunsWorkload(),
-        new ApartWorkload());
+        new ApartWorkload(),
+        new SumsWorkload());
   }
 
   public static Optional<Workload> named(String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.jepsen.history.History;
 import io.caxton.jepsen.workload.apart.MergeChecker;
+import io.caxton.jepsen.workload.apart.SumsChecker;
 import io.caxton.jepsen.workload.commit.CommitChecker;
 import io.caxton.jepsen.workload.conversation.ConversationChecker;
 import io.caxton.jepsen.workload.counter.CounterChecker;
@@ -74,6 +75,7 @@ class RecordedHistoriesTest {
       case "sagas" -> new SagaChecker();
       case "runs" -> new RunChecker();
       case "merge" -> new MergeChecker();
+      case "sums" -> new SumsChecker();
       case "keys" -> new KeyRules();
       case "dead" -> new DeadChecker(3);
       case "schedules" -> new ScheduleChecker();

@@ -6,9 +6,6 @@ import io.caxton.client.value.Fields;
 import io.caxton.jepsen.checker.Checker;
 import io.caxton.jepsen.checker.Statistics;
 import io.caxton.jepsen.checker.WellFormed;
-import io.caxton.jepsen.client.RawAnswer;
-import io.caxton.jepsen.client.RawCall;
-import io.caxton.jepsen.client.RawNode;
 import io.caxton.jepsen.history.Operation;
 import io.caxton.jepsen.workload.Caller;
 import io.caxton.jepsen.workload.Calls;
@@ -16,9 +13,8 @@ import io.caxton.jepsen.workload.Context;
 import io.caxton.jepsen.workload.Pauses;
 import io.caxton.jepsen.workload.Workload;
 import io.caxton.state.value.VersionVectors;
-import io.caxton.v1.UpdateValuesRequest;
+import io.caxton.v1.SharedUpdate;
 import io.caxton.v1.UpdateValuesResponse;
-import io.caxton.v1.ValuesGrpc;
 import io.caxton.v1.VersionVector;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +31,7 @@ import java.util.stream.IntStream;
 public final class ApartWorkload implements Workload {
   private static final int WORKERS_A_NODE = 2;
   private static final int PAUSE_MILLIS = 60;
-  private static final Duration TRY = Duration.ofMillis(1_200);
+  private static final int REPEAT_ONE_IN = 8;
   private static final Duration MERGED = Duration.ofSeconds(30);
 
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -76,50 +72,43 @@ public final class ApartWorkload implements Workload {
     private final Context context;
     private final int index;
     private final Caller caller;
-    private final Random random;
+    private final Tries tries;
     private final Pauses pace;
     private long number;
     private String last = "";
     private UpdateValuesResponse lastAnswer = UpdateValuesResponse.getDefaultInstance();
 
-    /** One try alone of the update can count. */
-    private boolean once;
-
     Updater(Context context, int index) {
       this.context = context;
       this.index = index;
       caller = new Caller(context);
-      random = context.random("updater-" + index);
+      Random random = context.random("updater-" + index);
+      tries = new Tries(context, index, random, REPEAT_ONE_IN);
       pace = new Pauses(random, PAUSE_MILLIS);
     }
 
     @Override
     public void step() throws InterruptedException {
       String id = "w" + index + "-" + ++number;
-      RawCall<?, ?> call =
-          new RawCall<>(
-              ValuesGrpc.getUpdateValuesMethod(),
-              UpdateValuesRequest.newBuilder()
-                  .setWriter("w" + index)
-                  .setNumber(number)
-                  .setAllowApart(true)
-                  .addUpdates(
-                      Fields.update(
-                          context.prefix(),
-                          Fields.add("count", 1),
-                          Fields.append("list", id),
-                          Fields.insert("set", id),
-                          Fields.remove("set", last)))
-                  .build());
+      SharedUpdate update =
+          Fields.update(
+              context.prefix(),
+              Fields.add("count", 1),
+              Fields.append("list", id),
+              Fields.insert("set", id),
+              Fields.remove("set", last));
       caller
           .change(
               "update",
               context.prefix(),
               Operation.map("id", id, "last", last),
-              () -> send(call),
+              () -> tries.send(number, update),
               answer ->
                   Operation.map(
-                      "nodes", answer.getApart().getNodes(), "saw_last", once && sawLast(answer)))
+                      "nodes",
+                      answer.getApart().getNodes(),
+                      "saw_last",
+                      tries.once() && sawLast(answer)))
           .ifPresent(
               answer -> {
                 acknowledged.add(id);
@@ -127,29 +116,6 @@ public final class ApartWorkload implements Workload {
                 lastAnswer = answer;
               });
       pace.pause();
-    }
-
-    private UpdateValuesResponse send(RawCall<?, ?> call) {
-      List<RawNode> nodes = context.nodes();
-      long until = System.nanoTime() + Calls.TIMEOUT.toNanos();
-      once = true;
-      for (int tries = 0; ; tries++) {
-        RawNode node = nodes.get((index + tries) % nodes.size());
-        RawAnswer answer = call.send(node, TRY);
-        if (answer.response().isPresent()) {
-          if (random.nextInt(8) == 0) {
-            once = false;
-            call.send(random.nextBoolean() ? node : nodes.get(random.nextInt(nodes.size())), TRY);
-          }
-          return (UpdateValuesResponse) answer.response().get();
-        }
-        once &= answer.error().orElseThrow().definite();
-        if (System.nanoTime() - until > 0) {
-          throw new Caller.NoAnswer(answer.error().get().toString(), once);
-        }
-        node.reconnect();
-        Calls.sleep(tries < nodes.size() ? 0 : PAUSE_MILLIS);
-      }
     }
 
     /** By what the two answers say of themselves. */
