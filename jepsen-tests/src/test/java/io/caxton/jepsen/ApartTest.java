@@ -21,6 +21,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +144,34 @@ class ApartTest {
     }
     await()
         .untilAsserted(() -> assertThat(lone.getFirst().dataDir().resolve("apart")).isEmptyFile());
+  }
+
+  @Test
+  void shouldMergeWhatANodeKeptThatNeverComesBack() throws IOException {
+    // given a node that has kept adds
+    TestCluster cluster = clusters.of(3).start();
+    List<TestNode> lone = cluster.nodes().subList(0, 1);
+    List<TestNode> others = cluster.nodes().subList(1, 3);
+    at(cluster.nodes(), "value declare stock sold=counter").succeeded();
+    await().until(() -> at(lone, "value get stock --stale").exitCode() == 0);
+    others.forEach(TestNode::kill);
+    for (int amount = 1; amount <= 10; amount++) {
+      at(lone, "value add stock sold " + amount + " --apart").succeeded();
+    }
+    lone.getFirst().kill();
+
+    // when another one starts with its file
+    Files.copy(
+        lone.getFirst().dataDir().resolve("apart"), others.getFirst().dataDir().resolve("apart"));
+    others.forEach(TestNode::start);
+
+    // then
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(at(others, "cluster recoveries").output())
+                    .containsPattern("merged, n1: [^u].*10 updates"));
+    assertThat(at(others, "value get stock").output()).containsPattern("sold +counter +55\n");
   }
 
   private StatefulAgentBuilder<Long> counter(CaxtonClient client) {
