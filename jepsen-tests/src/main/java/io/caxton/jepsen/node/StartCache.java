@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,20 +49,28 @@ public enum StartCache {
       return List.of();
     }
     Path cache = Path.of(FOLDER, name().toLowerCase(Locale.ROOT) + ".aot");
-    if (!tried) {
-      tried = true;
+    if (!tried && !isFresh(cache)) {
       make(cache, jvmFlags);
     }
+    tried = true;
     return Files.exists(cache)
         ? List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off")
         : List.of();
   }
 
+  private static boolean isFresh(Path cache) {
+    long made = cache.toFile().lastModified();
+    return Arrays.stream(classPath().split(File.pathSeparator))
+        .allMatch(entry -> new File(entry).lastModified() < made);
+  }
+
+  /** Aside, and renamed whole: half a cache would crash the JVMs of later runs. */
   private void make(Path cache, List<String> jvmFlags) {
+    Path aside = Path.of(cache + "." + ProcessHandle.current().pid());
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmFlags);
-    command.addAll(List.of("-XX:AOTCacheOutput=" + cache, "-cp", classPath(), main, "train"));
+    command.addAll(List.of("-XX:AOTCacheOutput=" + aside, "-cp", classPath(), main, "train"));
     try {
       Files.createDirectories(cache.getParent());
       Files.deleteIfExists(cache);
@@ -72,6 +81,8 @@ public enum StartCache {
               .start();
       if (!training.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
         training.destroyForcibly();
+      } else if (Files.exists(aside)) {
+        Files.move(aside, cache, StandardCopyOption.ATOMIC_MOVE);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
