@@ -119,7 +119,10 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
     return self();
   }
 
-  /** Told once, on a thread of its own, when the agent has stopped for good. */
+  /**
+   * Told once, on a thread of its own, when the agent has stopped for good. Closing the agent waits
+   * up to two seconds for the listener to return.
+   */
   public B onStopped(Consumer<StopReason> listener) {
     onStopped = listener;
     return self();

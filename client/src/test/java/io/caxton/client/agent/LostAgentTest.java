@@ -51,6 +51,24 @@ class LostAgentTest extends TextAgentTestBase {
     assertThat(stops).extracting(StopReason::kind).containsExactly(StopReason.Kind.CLOSED);
   }
 
+  /** A program may end as soon as it has closed its agent. */
+  @Test
+  void shouldHaveToldASlowListenerWhenItIsClosed() {
+    Agent[] self = new Agent[1];
+    self[0] =
+        worker(task -> ByteString.EMPTY)
+            .onStopped(
+                reason -> {
+                  self[0].close();
+                  await().pollDelay(Duration.ofMillis(200)).until(() -> stops.add(reason));
+                })
+            .start();
+
+    self[0].close();
+
+    assertThat(stops).extracting(StopReason::kind).containsExactly(StopReason.Kind.CLOSED);
+  }
+
   @Test
   void shouldRecoverAnAgentWithAState() {
     try (StatefulAgent<String> agent = agent().lease(LEASE).onMessage(appending()).start()) {

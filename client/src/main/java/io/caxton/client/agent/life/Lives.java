@@ -32,6 +32,11 @@ public final class Lives<L extends Life> {
   private final AgentConfig config;
   private final Function<Optional<L>, L> beginning;
   private final CompletableFuture<StopReason> stopped = new CompletableFuture<>();
+
+  /** Done when the listener of {@link #stopped} has returned. */
+  private final CompletableFuture<Void> told = new CompletableFuture<>();
+
+  private volatile Optional<Thread> telling = Optional.empty();
   private volatile L now;
   private volatile boolean draining;
   private volatile boolean closing;
@@ -97,8 +102,11 @@ public final class Lives<L extends Life> {
     }
     comingBack.ifPresent(Thread::interrupt);
     now.close();
+    if (telling.equals(Optional.of(Thread.currentThread()))) {
+      return;
+    }
     try {
-      stopped.get(2 * LAST_WORD_MILLIS + PAUSE_MIN_MILLIS, TimeUnit.MILLISECONDS);
+      told.get(2 * LAST_WORD_MILLIS + PAUSE_MIN_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException comesBack) {
@@ -279,13 +287,18 @@ public final class Lives<L extends Life> {
 
   private void stop(StopReason reason) {
     now.last();
+    telling = Optional.of(Thread.currentThread());
     if (!stopped.complete(reason)) {
       return;
     }
     if (reason.kind() != StopReason.Kind.CLOSED) {
       log(Level.WARNING, "has stopped, " + reason.kind() + ": " + reason.message());
     }
-    config.onStopped().accept(reason);
+    try {
+      config.onStopped().accept(reason);
+    } finally {
+      told.complete(null);
+    }
   }
 
   private void log(Level level, String what) {
