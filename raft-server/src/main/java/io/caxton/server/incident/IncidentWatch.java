@@ -19,7 +19,7 @@ public final class IncidentWatch implements AutoCloseable {
   private String leader = "";
   private long term = -1;
   private long heardAt = Reporter.nowMillis() - ManagementFactory.getRuntimeMXBean().getUptime();
-  private long timeouts;
+  private long missed;
 
   public IncidentWatch(Reporter.Node node) {
     this.node = node;
@@ -54,13 +54,12 @@ public final class IncidentWatch implements AutoCloseable {
     }
   }
 
-  /** Who is handed leadership stands without having waited in vain. */
+  /** Who is handed leadership stands without having missed a leader. */
   private void filled(Vacancy open, long now, long appliedIndex) {
-    long before = timeouts;
-    timeouts =
-        node.consensus().gauges().getOrDefault("raft_election_timeouts", () -> 0).getAsLong();
+    long before = missed;
+    missed = count("raft_election_timeouts") + count("raft_leaders_found_gone");
     vacancy = Optional.empty();
-    boolean waited = open.isStart() || timeouts != before;
+    boolean waited = open.isStart() || missed != before;
     Optional<Vacancy> recentStart = start.filter(first -> first.isRecent(now));
     if (open.isStart()) {
       open.filled(now);
@@ -79,6 +78,10 @@ public final class IncidentWatch implements AutoCloseable {
                         open.report(reporter, now, appliedIndex);
                       }
                     }));
+  }
+
+  private long count(String gauge) {
+    return node.consensus().gauges().getOrDefault(gauge, () -> 0).getAsLong();
   }
 
   /** Every second. */

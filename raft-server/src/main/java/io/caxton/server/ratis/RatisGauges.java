@@ -1,6 +1,7 @@
 package io.caxton.server.ratis;
 
 import io.caxton.server.ratis.leader.ProgressWatch;
+import io.caxton.server.ratis.leader.Succession;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -18,7 +19,10 @@ final class RatisGauges {
   private RatisGauges() {}
 
   static Map<String, LongSupplier> of(
-      RaftServer.Division division, RatisStateMachine machine, ProgressWatch progress) {
+      RaftServer.Division division,
+      RatisStateMachine machine,
+      ProgressWatch progress,
+      Succession succession) {
     String member = division.getMemberId().toString();
     Map<String, LongSupplier> gauges = new LinkedHashMap<>();
     gauges.put("raft_flush_count", () -> count(member, "log_worker", "flushTime"));
@@ -28,6 +32,7 @@ final class RatisGauges {
     gauges.put("raft_pending_records", () -> value(member, "server", "numPendingRequestInQueue"));
     gauges.put("raft_elections", () -> count(member, "leader_election", "electionCount"));
     gauges.put("raft_election_timeouts", () -> count(member, "leader_election", "timeoutCount"));
+    gauges.put("raft_leaders_found_gone", succession::stood);
     gauges.put("raft_leaderships_given_up", progress::handOvers);
     gauges.put("raft_snapshots_installed", machine::snapshotsInstalled);
     gauges.put("raft_follower_lag_entries_max", () -> lag(division));

@@ -17,9 +17,11 @@ import io.caxton.server.ratis.disk.VoteGate;
 import io.caxton.server.ratis.leader.Membership;
 import io.caxton.server.ratis.leader.ProgressWatch;
 import io.caxton.server.ratis.leader.StatusReader;
+import io.caxton.server.ratis.leader.Succession;
 import io.caxton.server.ratis.leader.Transfers;
 import io.caxton.server.ratis.leader.VoteReturn;
 import io.caxton.server.ratis.peer.Cut;
+import io.caxton.server.ratis.peer.LeaderLine;
 import io.caxton.server.ratis.peer.Peers;
 import io.caxton.server.ratis.peer.RaftPort;
 import io.caxton.server.ratis.peer.Redial;
@@ -62,6 +64,7 @@ record RatisNode(
     ProgressWatch progress,
     VoteReturn voteReturn,
     Redial redial,
+    Succession succession,
     Map<String, LongSupplier> gauges) {
   private static final long SNAPSHOT_TIMEOUT_MILLIS = 10_000;
 
@@ -90,6 +93,7 @@ record RatisNode(
     List<RaftPeer> first = firstPeers(options);
     Whereabouts whereabouts = new Whereabouts();
     whereabouts.heard(first);
+    LeaderLine line = new LeaderLine();
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(options.self().getNodeId()))
@@ -100,7 +104,13 @@ record RatisNode(
                 parameters(
                     options,
                     new RaftPort(
-                        options.self().getNodeId(), votes, gate, cut, whereabouts, options.tls())))
+                        options.self().getNodeId(),
+                        votes,
+                        gate,
+                        cut,
+                        whereabouts,
+                        line,
+                        options.tls())))
             .setThreadGroup(new RatisThreads(options.self().getNodeId(), halt))
             // The other choice refuses a directory that exists. A directory that is missing is
             // formatted silently: DataDirectory has refused that before we come here.
@@ -120,6 +130,7 @@ record RatisNode(
           taker,
           gate,
           whereabouts,
+          line,
           options.timeouts().electionMillisMax(),
           halt);
     } catch (IOException | RuntimeException e) {
@@ -136,6 +147,7 @@ record RatisNode(
       SnapshotTaker taker,
       VoteGate gate,
       Whereabouts whereabouts,
+      LeaderLine line,
       int electionMillisMax,
       Halt halt)
       throws IOException {
@@ -156,20 +168,25 @@ record RatisNode(
                     SNAPSHOT_TIMEOUT_MILLIS,
                     1)));
     taker.execute(machine::settleSoon);
+    Redial redial = new Redial(server, division).start();
+    Succession succession =
+        new Succession(server, division, line, redial, () -> gate.isOpen() && !machine.lacksState())
+            .start();
     return new RatisNode(
         server,
         division,
         machine,
         taker,
         submitter,
-        new StatusReader(division, gate, whereabouts),
+        new StatusReader(division, gate, whereabouts, line),
         new Membership(server, division, submitter),
         whereabouts,
         transfers,
         progress,
         new VoteReturn(server, division, submitter, gate, halt).start(),
-        new Redial(server, division).start(),
-        RatisGauges.of(division, machine, progress));
+        redial,
+        succession,
+        RatisGauges.of(division, machine, progress, succession));
   }
 
   private static LogPosition newestSnapshot(Path storage, Replicated replicated)
@@ -215,6 +232,7 @@ record RatisNode(
     machine.expectClose();
     progress.close();
     voteReturn.close();
+    succession.close();
     redial.close();
     taker.close();
     try {

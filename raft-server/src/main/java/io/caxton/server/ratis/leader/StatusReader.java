@@ -4,6 +4,7 @@ import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.consensus.Follower;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.ratis.disk.VoteGate;
+import io.caxton.server.ratis.peer.LeaderLine;
 import io.caxton.server.ratis.peer.Peers;
 import io.caxton.server.ratis.peer.Whereabouts;
 import io.caxton.v1.NodeAddress;
@@ -28,15 +29,18 @@ public final class StatusReader {
   private final RaftServer.Division division;
   private final VoteGate gate;
   private final Whereabouts whereabouts;
+  private final LeaderLine line;
 
   private record Members(RaftConfiguration configuration, long moves, List<NodeAddress> nodes) {}
 
   private volatile Members members;
 
-  public StatusReader(RaftServer.Division division, VoteGate gate, Whereabouts whereabouts) {
+  public StatusReader(
+      RaftServer.Division division, VoteGate gate, Whereabouts whereabouts, LeaderLine line) {
     this.division = division;
     this.gate = gate;
     this.whereabouts = whereabouts;
+    this.line = line;
   }
 
   public ConsensusStatus read(LogPosition applied) {
@@ -100,7 +104,7 @@ public final class StatusReader {
       // Ratis counts a pre-vote that it grants as a sign of the leader: also the old leader's own.
       return Math.max(
           roleInfo.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs(),
-          whereabouts.appendSilenceMillis());
+          line.silenceMillis());
     }
     if (roleInfo.hasCandidateInfo()) {
       return roleInfo.getCandidateInfo().getLastLeaderElapsedTimeMs();

@@ -20,19 +20,23 @@ final class OwnMail<Q> extends SimpleForwardingServerCallListener<Q> {
   private final ByteString self;
   private final Cut cut;
   private final Whereabouts whereabouts;
+  private final LeaderLine line;
   private final ServerCall<Q, ?> call;
   private boolean refused;
+  private volatile boolean broken;
 
   OwnMail(
       ByteString self,
       Cut cut,
       Whereabouts whereabouts,
+      LeaderLine line,
       ServerCall<Q, ?> call,
       ServerCall.Listener<Q> next) {
     super(next);
     this.self = self;
     this.cut = cut;
     this.whereabouts = whereabouts;
+    this.line = line;
     this.call = call;
   }
 
@@ -49,6 +53,7 @@ final class OwnMail<Q> extends SimpleForwardingServerCallListener<Q> {
       refuse("cut off by a drill");
     } else {
       if (message instanceof AppendEntriesRequestProto append) {
+        line.heard(this);
         whereabouts.arriving(append.getEntriesList());
       }
       super.onMessage(message);
@@ -65,6 +70,17 @@ final class OwnMail<Q> extends SimpleForwardingServerCallListener<Q> {
     if (!refused) {
       super.onHalfClose();
     }
+  }
+
+  @Override
+  public void onCancel() {
+    broken = !refused;
+    line.broke(this);
+    super.onCancel();
+  }
+
+  boolean isBroken() {
+    return broken;
   }
 
   private static RaftRpcRequestProto envelope(Object message) {

@@ -43,6 +43,7 @@ public final class RaftPort implements GrpcServices.Customizer, ServerIntercepto
   private final VoteGate gate;
   private final Cut cut;
   private final Whereabouts whereabouts;
+  private final LeaderLine line;
   private final Optional<RatisTls> tls;
   private final Callers callers;
   private final AtomicLong complainedNanos = new AtomicLong(System.nanoTime() - COMPLAINT_NANOS);
@@ -53,12 +54,14 @@ public final class RaftPort implements GrpcServices.Customizer, ServerIntercepto
       VoteGate gate,
       Cut cut,
       Whereabouts whereabouts,
+      LeaderLine line,
       Optional<RatisTls> tls) {
     self = ByteString.copyFromUtf8(nodeId);
     this.votes = votes;
     this.gate = gate;
     this.cut = cut;
     this.whereabouts = whereabouts;
+    this.line = line;
     this.tls = tls;
     callers = tls.map(RatisTls::callers).orElse(Callers.ALL_ALIKE);
   }
@@ -90,6 +93,7 @@ public final class RaftPort implements GrpcServices.Customizer, ServerIntercepto
         self,
         cut,
         whereabouts,
+        line,
         call,
         next.startCall(VOTE.equals(method) ? new DurableReply<>(call) : call, headers));
   }

@@ -20,8 +20,6 @@ public final class Whereabouts {
   /** By node: the address that Ratis heard of first, which it dials for ever. */
   private final Map<String, String> dialled = new ConcurrentHashMap<>();
 
-  private volatile long appendNanos = System.nanoTime();
-
   private final Map<String, NodeAddress> found = new ConcurrentHashMap<>();
   private volatile long changes;
   private volatile Consumer<Collection<RaftPeer>> ratis = peers -> {};
@@ -43,7 +41,6 @@ public final class Whereabouts {
    * and nobody here would know: so both hear of the newest one before.
    */
   void arriving(List<LogEntryProto> entries) {
-    appendNanos = System.nanoTime();
     for (LogEntryProto entry : entries.reversed()) {
       if (entry.hasConfigurationEntry()) {
         RaftConfiguration configuration = LogProtoUtils.toRaftConfiguration(entry);
@@ -79,10 +76,5 @@ public final class Whereabouts {
             .setClientAddress(known.getClientAddress())
             .setRaftAddress(known.getRaftAddress())
             .build();
-  }
-
-  /** Since entries or a heartbeat arrived. */
-  public long appendSilenceMillis() {
-    return (System.nanoTime() - appendNanos) / 1_000_000;
   }
 }
