@@ -1,25 +1,32 @@
 package io.caxton.jepsen.bench.compare;
 
+import com.google.protobuf.ByteString;
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.cluster.TemporaryCluster;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
-import io.caxton.client.console.Json;
 import io.caxton.client.console.Range;
-import io.caxton.client.console.Table;
+import io.caxton.jepsen.bench.loop.Loop;
+import io.caxton.jepsen.bench.loop.OpenLoop;
+import io.caxton.jepsen.bench.outage.LeaderKills;
 import io.caxton.jepsen.bench.run.Bench;
 import io.caxton.jepsen.bench.run.BenchHome;
-import io.caxton.jepsen.bench.run.BenchReport;
+import io.caxton.jepsen.bench.run.Stored;
 import io.caxton.jepsen.bench.start.ColdLoad;
 import io.caxton.jepsen.bench.start.Lap;
-import io.caxton.jepsen.bench.start.Timeline;
+import io.caxton.jepsen.bench.task.ReadWork;
+import io.caxton.jepsen.bench.task.SubmitWork;
+import io.caxton.jepsen.bench.task.Work;
+import io.caxton.v1.ReadOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,21 +34,46 @@ import picocli.CommandLine.Option;
 @Command(
     name = "compare",
     description =
-        "Runs the same task cycles on new clusters of Caxton and of RabbitMQ's quorum queues,"
-            + " alternately.",
+        "Runs the same work on new clusters of Caxton and of a rival, alternately: task cycles"
+            + " beside RabbitMQ's quorum queues; writes, reads and failover beside etcd.",
     footer = {
       "",
-      "Ratios are Caxton's figure by RabbitMQ's. RabbitMQ answers no ack: its cycle ends when the"
-          + " ack is sent.",
+      "Ratios are Caxton's figure by the rival's. RabbitMQ answers no ack: its cycle ends when the"
+          + " ack is sent. A write is a submit, or the put of a new key; reads are linearizable.",
       "",
       "Examples:",
       "  caxton bench compare",
-      "  caxton bench compare --rate 1000      latency at a fixed load"
+      "  caxton bench compare --rate 1000      latency at a fixed load",
+      "  caxton bench compare --work failover"
     })
 public final class CompareBench extends Bench {
-  private static final int BAR_WIDTH = 30;
+  private static final int KILLS_A_ROUND = 5;
+  private static final int WRITES_BETWEEN_KILLS_PER_SECOND = 500;
+  private static final long DRAIN_MILLIS = 60_000;
+  private static final Duration PATIENT = Duration.ofSeconds(30);
+
+  /** A member of etcd without a leader keeps a call until its deadline. */
+  private static final Duration IMPATIENT = Duration.ofMillis(100);
+
+  enum Kind {
+    CYCLES,
+    WRITES,
+    READS,
+    FAILOVER
+  }
+
+  private interface Kill {
+    long outageMillis() throws IOException, InterruptedException;
+  }
 
   @Mixin private ColdLoad load;
+
+  @Option(
+      names = "--work",
+      paramLabel = "KIND",
+      defaultValue = "cycles",
+      description = "cycles, writes, reads or failover (default: ${DEFAULT-VALUE}).")
+  private Kind kind;
 
   @Option(
       names = "--rounds",
@@ -57,88 +89,133 @@ public final class CompareBench extends Bench {
       description = "RabbitMQ's own start script (default: ${DEFAULT-VALUE}).")
   private Path rabbitServer;
 
-  private final List<ColdLoad.Ran> caxton = new ArrayList<>();
-  private final List<ColdLoad.Ran> rabbit = new ArrayList<>();
-  private final BenchReport report = new BenchReport("compare");
-  private final Table picture = new Table("", "", ">", "");
+  @Option(
+      names = "--etcd",
+      paramLabel = "FILE",
+      defaultValue = "/usr/bin/etcd",
+      description = "etcd's server (default: ${DEFAULT-VALUE}).")
+  private Path etcd;
+
+  private final List<Stored> stored = new ArrayList<>();
+  private long failed;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     load.check(options);
     Range.check("--rounds", rounds, 1, 100);
-    if (!Files.isRegularFile(rabbitServer) || !Files.isExecutable(rabbitServer)) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "there is no program " + rabbitServer,
-          "Install RabbitMQ (Debian: apt-get install rabbitmq-server), or give --rabbitmq-server.");
+    if (kind == Kind.FAILOVER) {
+      Range.check("--nodes of a failover", options.nodes, 3, 9);
     }
+    String rival = kind == Kind.CYCLES ? "RabbitMQ" : "etcd";
+    if (kind == Kind.CYCLES) {
+      require(rabbitServer, rival, "rabbitmq-server", "--rabbitmq-server");
+    } else {
+      require(etcd, rival, "etcd-server", "--etcd");
+    }
+    Comparison comparison = new Comparison(rival);
     for (int round = 1; round <= rounds; round++) {
-      round(round);
-    }
-    compare("cold", Timeline::cold);
-    compare("warm", Timeline::warm);
-    say(picture.toString());
-    List<ColdLoad.Ran> all = Stream.concat(caxton.stream(), rabbit.stream()).toList();
-    report.put("failed", all.stream().mapToLong(ColdLoad.Ran::failed).sum());
-    return print(report, all.stream().flatMap(ran -> ran.stored().stream()).toList());
-  }
-
-  private void round(int round) throws IOException, InterruptedException {
-    say("round " + round + " of " + rounds + ": Caxton");
-    try (BenchHome home = BenchHome.open(options)) {
-      caxton.add(load.run(home, options.payload(3), this::say));
-      home.client().close();
-      home.cluster().killAll();
-      say("round " + round + " of " + rounds + ": RabbitMQ");
-      RabbitCluster cluster =
-          new RabbitCluster(rabbitServer.toAbsolutePath(), home.own().dir(), home.own().children());
-      cluster.start(options.nodes);
-      try (RabbitWork work = new RabbitWork(cluster, options.payload(3), load.inFlight)) {
-        rabbit.add(load.run(work, cluster.pids(), this::say));
+      say("round " + round + " of " + rounds + ": Caxton");
+      try (BenchHome home = BenchHome.open(options)) {
+        Map<String, Double> ours = onCaxton(home);
+        home.client().close();
+        home.cluster().killAll();
+        say("round " + round + " of " + rounds + ": " + rival);
+        comparison.add(ours, kind == Kind.CYCLES ? onRabbitMq(home.own()) : onEtcd(home.own()));
       }
     }
+    say(comparison.picture());
+    return print(comparison.report().put("failed", failed), stored);
   }
 
-  private void compare(String when, Function<Timeline, Lap> lap) {
-    figure(when + "_per_second", run -> lap.apply(run).perSecond());
-    figure(when + "_server_cpu_micros_each", run -> lap.apply(run).cpuMicrosEach());
-    figure(when + "_p50_millis", run -> lap.apply(run).millis(50));
-    figure(when + "_p99_millis", run -> lap.apply(run).millis(99));
-  }
-
-  private void figure(String name, ToDoubleFunction<Timeline> figure) {
-    double ours = 0;
-    double theirs = 0;
-    DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
-    for (int round = 0; round < rounds; round++) {
-      double our = figure.applyAsDouble(caxton.get(round).timeline());
-      double their = figure.applyAsDouble(rabbit.get(round).timeline());
-      ours += our / rounds;
-      theirs += their / rounds;
-      ratios.accept(our / their);
+  private static void require(Path program, String name, String debian, String flag) {
+    if (!Files.isRegularFile(program) || !Files.isExecutable(program)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "there is no program " + program,
+          "Install %s (Debian: apt-get install %s), or give %s.".formatted(name, debian, flag));
     }
-    report.put(
-        name,
-        Json.object(
-            "caxton",
-            BenchReport.rounded(ours),
-            "rabbitmq",
-            BenchReport.rounded(theirs),
-            "ratio",
-            BenchReport.rounded(ours / theirs),
-            "ratio_min",
-            BenchReport.rounded(ratios.getMin()),
-            "ratio_max",
-            BenchReport.rounded(ratios.getMax())));
-    bar(name, "Caxton", ours, Math.max(ours, theirs));
-    bar("", "RabbitMQ", theirs, Math.max(ours, theirs));
   }
 
-  private void bar(String name, String who, double value, double most) {
-    picture.row(
-        name,
-        who,
-        BenchReport.rounded(value),
-        "█".repeat((int) Math.ceil(value / most * BAR_WIDTH)));
+  private Map<String, Double> onCaxton(BenchHome home) throws IOException, InterruptedException {
+    home.own();
+    CaxtonClient client = home.client();
+    ByteString payload = options.payload(3);
+    return switch (kind) {
+      case CYCLES -> figures(load.run(home, payload, this::say));
+      case WRITES -> run(new SubmitWork(client, payload, 1), home.pids());
+      case READS ->
+          run(new ReadWork(client, ReadOptions.getDefaultInstance(), payload), home.pids());
+      case FAILOVER -> {
+        try (CaxtonClient prober = home.newClient().build()) {
+          LeaderKills kills = new LeaderKills(home, prober);
+          yield outages(new SubmitWork(client, payload, 1), () -> kills.kill().outageMillis());
+        }
+      }
+    };
+  }
+
+  private Map<String, Double> onRabbitMq(TemporaryCluster place)
+      throws IOException, InterruptedException {
+    RabbitCluster cluster =
+        new RabbitCluster(rabbitServer.toAbsolutePath(), place.dir(), place.children());
+    cluster.start(options.nodes);
+    try (RabbitWork work = new RabbitWork(cluster, options.payload(3), load.inFlight)) {
+      return run(work, cluster.pids());
+    }
+  }
+
+  private Map<String, Double> onEtcd(TemporaryCluster place)
+      throws IOException, InterruptedException {
+    EtcdCluster cluster =
+        new EtcdCluster(etcd.toAbsolutePath(), place.dir(), place.children(), options.nodes);
+    try (EtcdClient client =
+        new EtcdClient(cluster.ports(), kind == Kind.FAILOVER ? IMPATIENT : PATIENT)) {
+      cluster.start(client);
+      ByteString payload = options.payload(3);
+      Work work =
+          kind == Kind.READS ? EtcdWork.reads(client, payload) : EtcdWork.writes(client, payload);
+      return kind == Kind.FAILOVER
+          ? outages(work, () -> cluster.killLeader(client))
+          : run(work, cluster.pids());
+    }
+  }
+
+  private Map<String, Double> run(Work work, List<Long> pids) throws InterruptedException {
+    return figures(load.run(work, pids, this::say));
+  }
+
+  private Map<String, Double> figures(ColdLoad.Ran ran) {
+    stored.addAll(ran.stored());
+    failed += ran.failed();
+    Map<String, Double> figures = new LinkedHashMap<>();
+    add(figures, "cold", ran.timeline().cold());
+    add(figures, "warm", ran.timeline().warm());
+    return figures;
+  }
+
+  private static void add(Map<String, Double> figures, String when, Lap lap) {
+    figures.put(when + "_per_second", lap.perSecond());
+    figures.put(when + "_server_cpu_micros_each", lap.cpuMicrosEach());
+    figures.put(when + "_p50_millis", lap.millis(50));
+    figures.put(when + "_p99_millis", lap.millis(99));
+  }
+
+  private Map<String, Double> outages(Work writes, Kill kill)
+      throws IOException, InterruptedException {
+    Loop loop = new OpenLoop(10_000, WRITES_BETWEEN_KILLS_PER_SECOND);
+    loop.start(writes::slot);
+    long[] millis = new long[KILLS_A_ROUND];
+    try {
+      for (int i = 0; i < millis.length; i++) {
+        millis[i] = kill.outageMillis();
+        say("leader killed, served again after " + millis[i] + " ms");
+      }
+    } finally {
+      loop.stop(DRAIN_MILLIS);
+    }
+    stored.addAll(writes.stored(loop.meter()));
+    failed += loop.meter().failed();
+    Arrays.sort(millis);
+    return Map.of("failover_median_millis", (double) millis[millis.length / 2]);
   }
 }

@@ -1,2 +1,2 @@
-/** Caxton beside RabbitMQ, on one machine in one run. */
+/** Caxton beside RabbitMQ and etcd, on one machine in one run. */
 package io.caxton.jepsen.bench.compare;
