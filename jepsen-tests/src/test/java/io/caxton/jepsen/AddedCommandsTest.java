@@ -54,6 +54,13 @@ class AddedCommandsTest {
   }
 
   @Test
+  void shouldSayHowToGetEtcd() {
+    assertThat(run("bench", "compare", "--work", "reads", "--etcd", dir.toString()))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString()).contains("apt-get install etcd-server");
+  }
+
+  @Test
   void shouldMeasureTheCoreAlone() {
     assertThat(run("bench", "core", "--commands", "1000", "--pending", "10", "--json"))
         .isEqualTo(ExitCode.OK);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
 /** What some tests cannot do without; a test that is left out says so. */
-final class Needs {
+public final class Needs {
   private Needs() {}
 
   static void root() {
@@ -30,7 +30,7 @@ final class Needs {
     return shim.orElseThrow();
   }
 
-  static void skip(String why) {
+  public static void skip(String why) {
     System.err.println("SKIPPED, " + why);
     Assumptions.abort(why);
   }

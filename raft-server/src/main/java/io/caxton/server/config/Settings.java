@@ -122,7 +122,8 @@ public final class Settings {
           50,
           60_000,
           "A follower that hears nothing for this long may stand for election. Too small: false"
-              + " elections when a machine is busy. Too big: long outages after a crash.");
+              + " elections when a machine is busy. Too big: long outages after a machine's"
+              + " crash.");
 
   public static final Setting<Long> ELECTION_TIMEOUT_MAX_MILLIS =
       Setting.number(
