@@ -10,6 +10,7 @@ import io.caxton.server.engine.TakenDigests;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.NodeAddress;
+import io.caxton.v1.NodeRole;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class NodeDescription {
                 .map(NodeAddress::getClientAddress)
                 .findFirst()
                 .orElse(""))
-        .setReady(ready.getAsBoolean())
+        .setReady(isReady(status))
         .setPosition(engine.position())
         .setTickMillis(engine.live().appliedTick())
         .setWallMillis(wallClock.getAsLong())
@@ -96,6 +97,13 @@ final class NodeDescription {
         .setVerifiedPosition(digests.verifiedPosition())
         .setRebuilding(engine.inDoubt())
         .build();
+  }
+
+  /** A follower may be elected between two looks at its readiness. */
+  private boolean isReady(ConsensusStatus status) {
+    return ready.getAsBoolean()
+        && (status.role() != NodeRole.NODE_ROLE_LEADER
+            || (status.leaderReady() && leadership.leading()));
   }
 
   private long gauge(String name) {

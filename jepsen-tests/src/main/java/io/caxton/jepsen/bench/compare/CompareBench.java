@@ -112,7 +112,7 @@ public final class CompareBench extends Bench {
     } else {
       require(etcd, rival, "etcd-server", "--etcd");
     }
-    Comparison comparison = new Comparison(rival);
+    SideBySide comparison = new SideBySide(rival);
     for (int round = 1; round <= rounds; round++) {
       say("round " + round + " of " + rounds + ": Caxton");
       try (BenchHome home = BenchHome.open(options)) {

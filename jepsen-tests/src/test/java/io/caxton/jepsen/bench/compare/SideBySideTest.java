@@ -6,10 +6,10 @@ import com.google.gson.JsonParser;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ComparisonTest {
+class SideBySideTest {
   @Test
   void shouldTellTheRatioOfTheMeansAndTheSpreadOfTheRounds() {
-    Comparison comparison = new Comparison("RabbitMQ");
+    SideBySide comparison = new SideBySide("RabbitMQ");
     comparison.add(Map.of("rate", 40.0), Map.of("rate", 20.0));
     comparison.add(Map.of("rate", 80.0), Map.of("rate", 10.0));
 

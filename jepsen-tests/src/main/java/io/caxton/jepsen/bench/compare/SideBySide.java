@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The figures of Caxton and a rival, round by round: their means, ratios and spread. */
-final class Comparison {
+final class SideBySide {
   private static final int BAR_WIDTH = 30;
 
   private record Pair(double ours, double theirs) {}
@@ -19,7 +19,7 @@ final class Comparison {
   private final String rival;
   private final Map<String, List<Pair>> figures = new LinkedHashMap<>();
 
-  Comparison(String rival) {
+  SideBySide(String rival) {
     this.rival = rival;
   }
 
