@@ -31,6 +31,8 @@ public final class StateMemory {
   /** In a heap too small for all that, the state has one part of these. */
   private static final int SMALL_HEAP_PART = 8;
 
+  private static final int YOUNG_PART = 6;
+
   private final long roomBytes;
   private final LongSupplier stateBytes;
   private final BodyMemory bodies;
@@ -49,14 +51,18 @@ public final class StateMemory {
     this.bodies = bodies;
   }
 
-  /** Of this process's heap, without the part for young objects where there is one. */
+  /** Of this process's heap, without the part for young objects. */
   public static long oldBytesOfHeap() {
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getType() == MemoryType.HEAP)
-        .map(MemoryPoolMXBean::getUsage)
-        .mapToLong(usage -> usage.getMax())
-        .max()
-        .orElse(-1);
+    long poolBytes =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
+            .map(MemoryPoolMXBean::getUsage)
+            .mapToLong(usage -> usage.getMax())
+            .max()
+            .orElse(-1);
+    // G1 names the whole heap for its old objects.
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    return poolBytes < heapBytes ? poolBytes : heapBytes - heapBytes / YOUNG_PART;
   }
 
   /** Looks again; call it every 20 ms or so. */

@@ -104,14 +104,14 @@ final class RatisProperties {
     // the server's lock, with votes and heartbeats behind it.
     RaftServerConfigKeys.Log.setQueueElementLimit(properties, 4096);
     RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("64MB"));
-    // The log is purged by whole segments, and all of it is read at a start: so not too large.
+    // The open segment stays on the heap: a small one dies young, and no collection is long by it.
     // Preallocation writes real zeros while appends wait: so not larger.
-    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("32MB"));
+    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("4MB"));
     // At least the largest entry and 8 bytes. It is direct memory.
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("8MB"));
     // Heap: what followers in step need is in the open segment, which is always cached.
-    RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
+    RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
     // A dead follower must not pin the log; what a short outage needs is kept by answering with the
     // older of two snapshots (see SnapshotShelf), which bounds it by bytes and not by entries.

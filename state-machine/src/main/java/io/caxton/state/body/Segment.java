@@ -1,5 +1,6 @@
 package io.caxton.state.body;
 
+import io.caxton.state.limit.Slabs;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -16,8 +17,6 @@ import kotlinx.collections.immutable.PersistentMap;
 final class Segment {
   private static final VarHandle LENGTHS =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final int CHUNK_BYTES_MIN = 4 << 10;
-  private static final int CHUNK_BYTES_MAX = 256 << 10;
   private static final int STREAM_BYTES = 160;
 
   private volatile PersistentMap<Long, SegmentStream> streams = ExtensionsKt.persistentHashMapOf();
@@ -57,7 +56,7 @@ final class Segment {
 
   /** Where so many bytes go: large ones get an array of their own. */
   private long place(int size) {
-    int chunkBytes = (int) Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, bytes));
+    int chunkBytes = Slabs.nextBytes(bytes);
     if (size > chunkBytes / 4) {
       return (long) addChunk(size) << 32;
     }

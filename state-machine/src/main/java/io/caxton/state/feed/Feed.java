@@ -1,7 +1,7 @@
 package io.caxton.state.feed;
 
 import com.google.protobuf.MessageLite;
-import io.caxton.state.table.PackedRow;
+import io.caxton.state.pack.RowBytes;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Change;
 import io.caxton.v1.Checkpoint;
@@ -18,7 +18,6 @@ import io.caxton.v1.ValueChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * The newest changes of all nouns, in order. Renewals and extensions are not among them.
@@ -28,41 +27,36 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * begins at the position of the snapshot.
  */
 public final class Feed {
-  static final int RESOURCE_BYTES = 256;
+  private static final int RESOURCE_BYTES = 256;
 
-  private final AtomicReferenceArray<FeedChange> ring;
-  private final int mask;
+  /** Below it a task's contents are copied faster than they are left out. */
+  private static final int CONTENT_BYTES_MAX = 512;
+
+  /** The same for one that has to be read for it. */
+  private static final int PACKED_BYTES_MAX = 2_048;
+
+  private final ChangeRing ring;
   private final int changesMax;
   private final long bytesMax;
 
-  // The writer's own; of each kept change what its dropping needs, so that it is not looked at.
-  private final long[] positions;
-  private final int[] sizes;
+  // The writer's own.
   private long position;
-  private long nextSerial;
-  private long firstSerial;
-  private long bytes;
 
   // Every change of a position above compactedTo is in the ring, up to publishedPosition.
   private final AtomicLong compactedTo = new AtomicLong();
-  private final AtomicLong publishedFirst = new AtomicLong();
   private final AtomicLong publishedEnd = new AtomicLong();
   private final AtomicLong publishedPosition = new AtomicLong();
   private final AtomicLong restoredPosition = new AtomicLong();
 
   public Feed(int changesMax, long bytesMax) {
-    int length = Integer.highestOneBit(Math.max(2, changesMax) * 2 - 1);
-    this.ring = new AtomicReferenceArray<>(length);
-    this.mask = length - 1;
-    this.positions = new long[length];
-    this.sizes = new int[length];
+    this.ring = new ChangeRing(changesMax);
     this.changesMax = changesMax;
     this.bytesMax = bytesMax;
   }
 
   /** Begins anew at a restored position. Writer. */
   public void restart(long loadedPosition) {
-    while (firstSerial < nextSerial) {
+    while (ring.size() > 0) {
       dropFirst();
     }
     position = loadedPosition;
@@ -87,49 +81,57 @@ public final class Feed {
 
   /** The resource was put. Writer. */
   public void add(String fleet, MessageLite resource) {
-    add(new FeedChange(nextSerial, position, fleet, false, resource));
+    add(fleet, false, resource);
   }
 
   /** The resource was removed; it was as given. Writer. */
   public void addRemoved(String fleet, MessageLite resource) {
-    add(new FeedChange(nextSerial, position, fleet, true, resource));
+    add(fleet, true, resource);
   }
 
-  /** As {@link #add}, of a row that is packed. Writer. */
-  public void add(String fleet, PackedRow<?> resource) {
-    add(new FeedChange(nextSerial, position, fleet, false, resource));
+  /** As {@link #add}, of a task that is packed. Writer. */
+  public void add(String fleet, RowBytes task) {
+    add(fleet, false, task);
   }
 
-  /** As {@link #addRemoved}, of a row that was packed. Writer. */
-  public void addRemoved(String fleet, PackedRow<?> resource) {
-    add(new FeedChange(nextSerial, position, fleet, true, resource));
+  /** As {@link #addRemoved}, of a task that was packed. Writer. */
+  public void addRemoved(String fleet, RowBytes task) {
+    add(fleet, true, task);
   }
 
-  private void add(FeedChange change) {
-    while (nextSerial - firstSerial >= changesMax
-        || (bytes > bytesMax && nextSerial > firstSerial)) {
+  private void add(String fleet, boolean removed, RowBytes task) {
+    if (task.length() > PACKED_BYTES_MAX) {
+      add(fleet, removed, task.parse(Task.parser()));
+    } else {
+      makeRoom();
+      ring.add(position, fleet, removed, task);
+    }
+  }
+
+  private void add(String fleet, boolean removed, MessageLite resource) {
+    makeRoom();
+    if (resource instanceof Task task) {
+      boolean large = task.getPayload().size() + task.getResult().size() > CONTENT_BYTES_MAX;
+      ring.add(position, fleet, removed, large ? strip(task) : task);
+    } else {
+      ring.add(position, fleet, removed, resource, bytesOf(resource));
+    }
+  }
+
+  private void makeRoom() {
+    while (ring.size() >= changesMax || (ring.bytes() > bytesMax && ring.size() > 0)) {
       dropFirst();
     }
-    int slot = (int) nextSerial & mask;
-    positions[slot] = change.position();
-    sizes[slot] = change.bytes();
-    bytes += sizes[slot];
-    ring.setRelease(slot, change);
-    nextSerial++;
   }
 
   private void dropFirst() {
-    int slot = (int) firstSerial & mask;
-    // Before the slot changes: who finds it changed must find this raised.
-    compactedTo.setRelease(positions[slot]);
-    publishedFirst.setRelease(++firstSerial);
-    bytes -= sizes[slot];
-    ring.setRelease(slot, null);
+    // Before the change goes: who finds it gone must find this raised.
+    compactedTo.setRelease(ring.positionOf(ring.first()));
+    ring.dropFirst();
   }
 
-  static int bytesOf(MessageLite resource) {
+  private static int bytesOf(MessageLite resource) {
     return switch (resource) {
-      case Task task -> RESOURCE_BYTES + task.getPayload().size() + task.getResult().size();
       // Rows of one conversation share the names of their participants.
       case Conversation conversation ->
           RESOURCE_BYTES * 2 + 8 * conversation.getParticipantsCount();
@@ -144,7 +146,7 @@ public final class Feed {
 
   /** Shows readers all commands up to the current one. Writer. */
   public void publish() {
-    publishedEnd.setRelease(nextSerial);
+    publishedEnd.setRelease(ring.end());
     publishedPosition.setRelease(position);
   }
 
@@ -161,14 +163,14 @@ public final class Feed {
     // In this order: the end may be of a later moment than the position, never of an earlier one.
     long upTo = publishedPosition.getAcquire();
     long end = publishedEnd.getAcquire();
-    long first = publishedFirst.getAcquire();
+    long first = ring.first();
     if (fromPosition < compactedTo.getAcquire()) {
       return compacted();
     }
     List<FeedChange> changes = new ArrayList<>();
     for (long serial = lowestAbove(fromPosition, first, end); serial < end; serial++) {
-      FeedChange change = ring.getAcquire((int) serial & mask);
-      if (change == null || change.serial() != serial) {
+      FeedChange change = ring.get(serial);
+      if (change == null) {
         return compacted();
       }
       if (change.position() > upTo) {
@@ -199,9 +201,8 @@ public final class Feed {
     long high = end;
     while (low < high) {
       long middle = (low + high) >>> 1;
-      FeedChange change = ring.getAcquire((int) middle & mask);
       // One that was dropped or overwritten meanwhile was low; the caller finds out.
-      if (change == null || change.serial() != middle || change.position() <= fromPosition) {
+      if (ring.positionOf(middle) <= fromPosition) {
         low = middle + 1;
       } else {
         high = middle;

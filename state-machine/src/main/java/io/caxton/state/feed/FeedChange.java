@@ -1,7 +1,8 @@
 package io.caxton.state.feed;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.caxton.state.table.PackedRow;
+import io.caxton.v1.Task;
 import java.util.Locale;
 
 /** One kept change. Any thread. */
@@ -10,18 +11,10 @@ public final class FeedChange {
   private final long position;
   private final String fleet;
   private final boolean removed;
-  // The message, or its PackedRow until somebody asks: a task that has ended lies there as bytes.
+  // The message, or the bytes of a task until somebody asks.
   private volatile Object kept;
 
-  FeedChange(long serial, long position, String fleet, boolean removed, MessageLite resource) {
-    this(serial, position, fleet, removed, (Object) resource);
-  }
-
-  FeedChange(long serial, long position, String fleet, boolean removed, PackedRow<?> resource) {
-    this(serial, position, fleet, removed, (Object) resource);
-  }
-
-  private FeedChange(long serial, long position, String fleet, boolean removed, Object kept) {
+  FeedChange(long serial, long position, String fleet, boolean removed, Object kept) {
     this.serial = serial;
     this.position = position;
     this.fleet = fleet;
@@ -48,22 +41,25 @@ public final class FeedChange {
     return removed;
   }
 
-  /** An Agent, Route, Task, Saga and so on as it is stored, with payload and result. */
-  public MessageLite resource() {
+  /** Whether the resource is a task, which costs more to look at. */
+  public boolean isTask() {
     Object now = kept;
-    if (now instanceof PackedRow<?> row) {
-      MessageLite message = row.message();
-      kept = message;
-      return message;
-    }
-    return (MessageLite) now;
+    return now instanceof byte[] || now instanceof Task;
   }
 
-  /** Rough bytes that it holds on to. */
-  int bytes() {
-    return kept instanceof PackedRow<?> row
-        ? Feed.RESOURCE_BYTES + row.bytes().length()
-        : Feed.bytesOf((MessageLite) kept);
+  /** An Agent, Route, Task, Saga and so on as it is stored; a task may lack payload and result. */
+  public MessageLite resource() {
+    Object now = kept;
+    if (!(now instanceof byte[] bytes)) {
+      return (MessageLite) now;
+    }
+    try {
+      Task task = Task.parseFrom(bytes);
+      kept = task;
+      return task;
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the change at " + position + " cannot be read", e);
+    }
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.caxton.state.pack.RowBytes;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
-import io.caxton.state.table.PackedRow;
 import io.caxton.state.table.PackedTable;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
@@ -80,15 +79,16 @@ public final class TaskStore {
         return false;
       }
       addCold(queue, task, place);
+      replica.feed().add(queue.fleet().name(), queue.fleet().tasks().rowAt(place));
     } else {
       if (!queue.fleet().tasks().insert(task.getId(), task)) {
         return false;
       }
       index.add(queue, task, NO_PLACE);
+      replica.feed().add(queue.fleet().name(), task);
     }
     queues.settle(queue);
     queue.totals.submitted++;
-    replica.feed().add(queue.fleet().name(), task);
     tell(Task.getDefaultInstance(), task);
     return true;
   }
@@ -259,8 +259,7 @@ public final class TaskStore {
   }
 
   private void dropPacked(QueueState queue, long order, long place) {
-    PackedRow<Task> row = queue.fleet().tasks().removeAt(place);
-    RowBytes bytes = row.bytes();
+    RowBytes bytes = queue.fleet().tasks().removeAt(place);
     if (glance.at(bytes.array(), bytes.from(), bytes.length()).order() != order) {
       throw new IllegalStateException("task is not the stored one: " + bytes.key());
     }
@@ -268,7 +267,7 @@ public final class TaskStore {
     replica.fleets().touch(queue.fleet());
     queue.touch();
     queues.settle(queue);
-    replica.feed().addRemoved(queue.fleet().name(), row);
+    replica.feed().addRemoved(queue.fleet().name(), bytes);
   }
 
   private void drop(QueueState queue, Task task) {

@@ -1,5 +1,6 @@
 package io.caxton.state.table;
 
+import io.caxton.state.limit.Slabs;
 import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.RowMarks;
@@ -17,10 +18,6 @@ import java.util.Arrays;
  * and what an append writes lies above that.
  */
 final class PackedSegment implements PackPart.Segment {
-  // Each array is twice the one before: a thousand fleets may have a few rows each.
-  private static final int FIRST_SLAB_BYTES = 4 << 10;
-  // Small enough to be an ordinary object for every collector.
-  private static final int SLAB_BYTES_MAX = 256 << 10;
   private static final int HEAD_BYTES = 2 * Integer.BYTES;
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -30,7 +27,6 @@ final class PackedSegment implements PackPart.Segment {
   private int[] slabBytes = {};
   private boolean slabsShared;
   private int slabCount;
-  private int nextSlabBytes = FIRST_SLAB_BYTES;
   // Of the last slab.
   private int used;
 
@@ -211,8 +207,7 @@ final class PackedSegment implements PackPart.Segment {
         slabBytes = Arrays.copyOf(slabBytes, length);
         slabsShared = false;
       }
-      slabs[slabCount++] = new byte[Math.max(bytes, nextSlabBytes)];
-      nextSlabBytes = Math.min(nextSlabBytes * 2, SLAB_BYTES_MAX);
+      slabs[slabCount++] = new byte[Math.max(bytes, Slabs.nextBytes(liveBytes))];
       used = 0;
     }
     int at = used;

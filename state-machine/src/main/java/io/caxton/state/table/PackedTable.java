@@ -122,17 +122,17 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
     packed.remove(place);
   }
 
-  /** A packed row as it is now; it does not hold on to the rows beside it, which may go first. */
-  public PackedRow<V> rowAt(long place) {
-    return new PackedRow<>(packed.at(place).copy(), parser);
+  /** A packed row as it is now; who keeps it holds on to the rows beside it. */
+  public RowBytes rowAt(long place) {
+    return packed.at(place);
   }
 
   /** Removes a packed row, of whose place nobody must be told any more, and returns it. */
-  public PackedRow<V> removeAt(long place) {
-    RowBytes row = packed.at(place).copy();
+  public RowBytes removeAt(long place) {
+    RowBytes row = packed.at(place);
     packed.removeAndMove(place);
     packedChanged(row.key());
-    return new PackedRow<>(row, parser);
+    return row;
   }
 
   /** Returns the row before, or null. */

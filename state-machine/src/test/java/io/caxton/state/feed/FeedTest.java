@@ -2,9 +2,12 @@ package io.caxton.state.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.caxton.state.pack.RowBytes;
 import io.caxton.v1.Change;
 import io.caxton.v1.Task;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -66,16 +69,71 @@ class FeedTest {
     Feed small = new Feed(1_000, 10_000);
     for (int position = 1; position <= 10; position++) {
       small.begin(position);
-      small.add(
-          "f",
-          Task.newBuilder()
-              .setPayload(com.google.protobuf.ByteString.copyFrom(new byte[4_000]))
-              .build());
+      small.add("f", Task.newBuilder().setProgress("p".repeat(4_000)).build());
     }
     small.publish();
 
     assertThat(small.read(0, 9)).isInstanceOf(FeedRead.Compacted.class);
     assertThat(small.read(8, 9)).isInstanceOf(FeedRead.Batch.class);
+  }
+
+  @Test
+  void shouldNotHoldOnToLargePayloads() {
+    Task task =
+        Task.newBuilder().setId("x").setPayload(ByteString.copyFrom(new byte[1 << 20])).build();
+    byte[] packed = task.toByteArray();
+    feed.begin(1);
+    feed.add("f", task);
+    feed.add("f", new RowBytes(packed, 0, 0, 0, packed.length));
+    feed.addRemoved("f", task);
+    feed.publish();
+
+    assertThat(batch(0).changes())
+        .extracting(FeedChange::resource)
+        .containsExactlyElementsOf(Collections.nCopies(3, Feed.strip(task)));
+  }
+
+  @Test
+  void shouldNeverGiveBytesThatWereWrittenOver() throws Exception {
+    int commands = 300_000;
+    Feed narrow = new Feed(200, 1 << 30);
+    CompletableFuture<Integer> reader =
+        CompletableFuture.supplyAsync(() -> followOldest(narrow, commands));
+
+    for (int position = 1; position <= commands; position++) {
+      narrow.begin(position);
+      narrow.add("f" + position % 7, taskOf(position));
+      narrow.publish();
+    }
+
+    assertThat(reader.get(60, TimeUnit.SECONDS)).isPositive();
+  }
+
+  /** Of many sizes, some of them larger than a slab takes. */
+  private static Task taskOf(long position) {
+    int length =
+        position % 1_000 == 0 ? 65_520 + (int) (position / 1_000 % 16) : (int) position % 1_500;
+    return Task.newBuilder().setRevision(position).setProgress("p".repeat(length)).build();
+  }
+
+  /** Reads what is about to be dropped, again and again; counts the changes. */
+  private static int followOldest(Feed feed, int end) {
+    int read = 0;
+    for (long from = 0; from < end; ) {
+      switch (feed.read(from, 5)) {
+        case FeedRead.Compacted(long first) -> from = first - 1;
+        case FeedRead.Batch(List<FeedChange> changes, long upTo) -> {
+          for (FeedChange change : changes) {
+            assertThat(change.position()).isEqualTo(++from);
+            assertThat(change.fleet()).isEqualTo("f" + from % 7);
+            assertThat(change.resource()).isEqualTo(taskOf(from));
+            read++;
+          }
+          assertThat(upTo).isEqualTo(from);
+        }
+      }
+    }
+    return read;
   }
 
   @Test

@@ -46,7 +46,7 @@ class PackedTableTest {
   }
 
   private void packed(PackedTable<Task> table, Task row, long place) {
-    assertThat(table.at(place)).isEqualTo(row).isEqualTo(table.rowAt(place).message());
+    assertThat(table.at(place)).isEqualTo(row).isEqualTo(table.rowAt(place).parse(Task.parser()));
     placesByRevision.put(row.getRevision(), place);
   }
 
@@ -132,7 +132,8 @@ class PackedTableTest {
       }
       case 4 -> {
         if (before != null) {
-          assertThat(table.removeAt(before).message()).isEqualTo(forget(model.remove(key)));
+          assertThat(table.removeAt(before).parse(Task.parser()))
+              .isEqualTo(forget(model.remove(key)));
         }
       }
       default -> assertThat(table.remove(key)).isEqualTo(forget(model.remove(key)));
@@ -169,13 +170,6 @@ class PackedTableTest {
     table.replace("a", row("a", 2, 9));
     assertThat(table.freeze()).isNotSameAs(view).containsEntry("a", row("a", 2, 9));
     assertThat(view).containsEntry("a", row("a", 1, 9));
-  }
-
-  @Test
-  void shouldGiveARowWithoutTheRowsBesideIt() {
-    PackedTable<Task> table = table(1 << 18);
-    long place = table.insertPacked("a", row("a", 1, 9));
-    assertThat(table.rowAt(place).bytes().array()).hasSizeLessThan(1_000);
   }
 
   @Test
@@ -223,7 +217,7 @@ class PackedTableTest {
       packed(table, row, table.insertPacked(row.getId(), row));
       if (i >= 100) {
         long oldest = placesByRevision.remove(i - 100);
-        assertThat(table.removeAt(oldest).message().getRevision()).isEqualTo(i - 100);
+        assertThat(table.removeAt(oldest).parse(Task.parser()).getRevision()).isEqualTo(i - 100);
       }
     }
     assertThat(placesByRevision).hasSize(100);
@@ -277,7 +271,8 @@ class PackedTableTest {
     }
     for (long i = 0; i < 1_000; i++) {
       if (i % 10 != 0) {
-        assertThat(table.removeAt(placesByRevision.remove(i)).message().getRevision()).isEqualTo(i);
+        assertThat(table.removeAt(placesByRevision.remove(i)).parse(Task.parser()).getRevision())
+            .isEqualTo(i);
       }
     }
     assertThat(table.packedSegments()).isLessThan(5);

@@ -67,13 +67,14 @@ public final class MergeBench implements Callable<Integer> {
   /** Heap, collector and compiler as bin/caxton has them, in place of the tests' small ones. */
   private static final List<String> SERVER_FLAGS =
       List.of(
-          "-Xms256m",
+          "-Xms448m",
           "-Xmx960m",
           "-Xmn160m",
           "-XX:MetaspaceSize=128m",
           "-XX:+UseCompactObjectHeaders",
           "-XX:-UseSerialGC",
-          "-XX:+UseParallelGC",
+          "-XX:+UseG1GC",
+          "-XX:G1HeapRegionSize=4m",
           "-XX:ParallelGCThreads=1",
           "-XX:TieredStopAtLevel=4");
 

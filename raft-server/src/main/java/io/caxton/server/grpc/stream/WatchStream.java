@@ -189,7 +189,7 @@ public final class WatchStream implements WatchHub.Pumped {
   }
 
   private boolean matches(FeedChange entry) {
-    if (!entry.fleet().equals(fleet)) {
+    if (!entry.fleet().equals(fleet) || (entry.isTask() && !wants(Noun.NOUN_TASK))) {
       return false;
     }
     return switch (entry.resource()) {
@@ -213,8 +213,11 @@ public final class WatchStream implements WatchHub.Pumped {
   }
 
   private boolean wants(Noun noun, String id) {
-    return (request.getNounsCount() == 0 || request.getNounsList().contains(noun))
-        && id.startsWith(request.getIdPrefix());
+    return wants(noun) && id.startsWith(request.getIdPrefix());
+  }
+
+  private boolean wants(Noun noun) {
+    return request.getNounsCount() == 0 || request.getNounsList().contains(noun);
   }
 
   private static RefusedException compacted(long firstPosition) {
