@@ -13,7 +13,8 @@ import java.util.Optional;
 public final class JavaProgram {
   /** Servers: also in bin/caxton, which passes its own on. */
   private static final String SERVER_FLAGS =
-      "-Xms256m -Xmx1g -XX:+UseParallelGC -XX:+ExitOnOutOfMemoryError -Dcaxton.log=INFO";
+      "-Xms256m -Xmx1g -XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:+ExitOnOutOfMemoryError"
+          + " -Dcaxton.log=INFO";
 
   /** Small and quickly up: a demo kills and starts them all the time. */
   private static final String AGENT_FLAGS =

@@ -21,8 +21,15 @@ class ServerFlagsTest {
   @Test
   void shouldEndEveryServerThatRunsOutOfMemory() throws Exception {
     assertThat(JavaProgram.server(List.of())).contains(ENDS);
-    assertThat(flags(Map.of())).contains(ENDS, "-XX:+UseParallelGC");
+    assertThat(flags(Map.of())).contains(ENDS, "-XX:+UseG1GC");
     assertThat(flags(Map.of("CAXTON_SERVER_OPTS", "-Xmx2g"))).contains(ENDS, "-Xmx2g");
+  }
+
+  @Test
+  void shouldGiveWayToAnotherCollectorAndASmallerHeap() throws Exception {
+    assertThat(flags(Map.of("CAXTON_OPTS", "-XX:+UseParallelGC -Xmx300m")))
+        .contains("-XX:+UseParallelGC", "-Xms256m", "-Xmx300m")
+        .doesNotContain("-XX:+UseG1GC");
   }
 
   /** Those that bin/caxton gives a server, told by a java that only says what it was given. */

@@ -142,7 +142,8 @@ public final class Snapshots {
     if (bytes(manifest) > heapBytes / 2) {
       LOG.warn(
           "the snapshot has {} MB and the heap {} MB: if this node ends with an OutOfMemoryError,"
-              + " start it with a larger heap, CAXTON_SERVER_OPTS=\"-Xmx{}m -XX:+UseParallelGC\"",
+              + " start it with a larger heap,"
+              + " CAXTON_SERVER_OPTS=\"-Xmx{}m -XX:+UseG1GC -XX:G1HeapRegionSize=4m\"",
           bytes(manifest) >> 20,
           heapBytes >> 20,
           heapBytes >> 19);
