@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  */
 final class ChangeRing {
   private static final int SLAB_BYTES = 64 << 10;
+  private static final int IN_SLAB_BYTES_MAX = SLAB_BYTES / 8;
   private static final int SPARE_SLABS_MAX = 16;
   private static final int SHARED_MAX = 4_096;
   private static final int SHARED_BYTES_MAX = 1_024;
@@ -78,7 +79,7 @@ final class ChangeRing {
   void add(long position, String fleet, boolean removed, Task task) {
     int size = task.getSerializedSize();
     byte[] into = room(size);
-    int offset = into == slab ? used - size : 0;
+    int offset = size > IN_SLAB_BYTES_MAX ? 0 : used - size;
     try {
       task.writeTo(CodedOutputStream.newInstance(into, offset, size));
     } catch (IOException e) {
@@ -90,7 +91,7 @@ final class ChangeRing {
   void add(long position, String fleet, boolean removed, RowBytes task) {
     int size = task.length();
     byte[] into = room(size);
-    int offset = into == slab ? used - size : 0;
+    int offset = size > IN_SLAB_BYTES_MAX ? 0 : used - size;
     System.arraycopy(task.array(), task.from(), into, offset, size);
     put(position, fleet, removed, into, offset, size);
   }
@@ -101,7 +102,7 @@ final class ChangeRing {
 
   /** The current slab with so many more bytes used, or for much an array of its own. */
   private byte[] room(int size) {
-    if (size > SLAB_BYTES / 8) {
+    if (size > IN_SLAB_BYTES_MAX) {
       // A slab is told by its length.
       return new byte[size == SLAB_BYTES ? size + 1 : size];
     }
@@ -125,6 +126,7 @@ final class ChangeRing {
     bytes += size;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The very array, not an equal one.
   void dropFirst() {
     long serial = first.getPlain();
     first.setRelease(serial + 1);
