@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -325,7 +326,9 @@ final class RatisStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-    halt.halt("the log failed", cause);
+    // Of a segment that could not be begun Ratis tells with the next write, as that one's cause.
+    boolean earlier = cause instanceof RaftLogIOException && cause.getCause() != null;
+    halt.halt("the log failed", earlier ? cause.getCause() : cause);
   }
 
   @Override

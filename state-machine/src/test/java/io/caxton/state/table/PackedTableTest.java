@@ -249,6 +249,17 @@ class PackedTableTest {
   }
 
   @Test
+  void shouldTakeWholeRegionsOnlyWhenItHoldsAsMuch() {
+    PackedSegment segment = new PackedSegment(0);
+    byte[] row = new byte[100_000];
+    for (int i = 0; i < 100; i++) {
+      segment.append(new byte[] {(byte) i}, 0, 1, row, 0, row.length);
+    }
+    assertThat(segment.at(40).array().length).isEqualTo(256 << 10);
+    assertThat(segment.at(99).array().length).isBetween((4 << 20) - 100, (4 << 20) - 16);
+  }
+
+  @Test
   void shouldCountWhatAnArrayOfItsOwnLeavesUnusedBesideIt() {
     PackedSegment segment = new PackedSegment(0);
     byte[] large = new byte[300_000];
@@ -257,8 +268,8 @@ class PackedTableTest {
       segment.remove(segment.append(new byte[] {(byte) i, 'l'}, 0, 2, large, 0, large.length));
     }
     assertThat(segment.live()).isEqualTo(100);
-    // Each small one has an array of its own, of 256 KiB but for the first three.
-    assertThat(segment.heldBytes()).isGreaterThan(99 * 250_000L);
+    // Each small one has an array of its own, of 4 KiB; the last large one is held, too.
+    assertThat(segment.heldBytes()).isEqualTo(100 * 4_096 + 300_010);
     assertThat(segment.liveBytes()).isLessThan(100 * 20);
   }
 
