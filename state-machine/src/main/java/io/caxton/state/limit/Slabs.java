@@ -7,7 +7,7 @@ public final class Slabs {
 
   /**
    * With its header it fills one region of the server's heap. G1 never copies such an array, and
-   * frees it with the next young collection after its last use.
+   * frees it without a full collection.
    */
   private static final int REGION_BYTES = (4 << 20) - 64;
 
