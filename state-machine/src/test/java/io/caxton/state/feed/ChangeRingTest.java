@@ -28,7 +28,9 @@ class ChangeRingTest {
     }
   }
 
+  /** Large ones after small ones: the writer would overtake what is still kept in a slab. */
   private static Task task(long serial) {
-    return Task.newBuilder().setRevision(serial).setProgress("p".repeat(900)).build();
+    int length = serial % 1_000 < 700 ? 300 : 6_000;
+    return Task.newBuilder().setRevision(serial).setProgress("p".repeat(length)).build();
   }
 }
