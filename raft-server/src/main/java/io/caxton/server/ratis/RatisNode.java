@@ -6,6 +6,7 @@ import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.consensus.Replicated;
 import io.caxton.server.consensus.Replicated.SnapshotFile;
 import io.caxton.server.consensus.SnapshotFetcher;
+import io.caxton.server.ratis.append.Appender;
 import io.caxton.server.ratis.disk.DirectorySync;
 import io.caxton.server.ratis.disk.DurableVotes;
 import io.caxton.server.ratis.disk.LogCheck;
@@ -20,11 +21,11 @@ import io.caxton.server.ratis.leader.StatusReader;
 import io.caxton.server.ratis.leader.Succession;
 import io.caxton.server.ratis.leader.Transfers;
 import io.caxton.server.ratis.leader.VoteReturn;
+import io.caxton.server.ratis.link.Transport;
 import io.caxton.server.ratis.peer.Cut;
+import io.caxton.server.ratis.peer.Inbox;
 import io.caxton.server.ratis.peer.LeaderLine;
 import io.caxton.server.ratis.peer.Peers;
-import io.caxton.server.ratis.peer.RaftPort;
-import io.caxton.server.ratis.peer.Redial;
 import io.caxton.server.ratis.peer.Whereabouts;
 import io.caxton.server.ratis.snapshot.SnapshotInstaller;
 import io.caxton.server.ratis.snapshot.SnapshotShelf;
@@ -33,6 +34,7 @@ import io.caxton.server.ratis.submit.Submitter;
 import io.caxton.v1.NodeAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,8 +42,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -63,7 +63,6 @@ record RatisNode(
     Transfers transfers,
     ProgressWatch progress,
     VoteReturn voteReturn,
-    Redial redial,
     Succession succession,
     Map<String, LongSupplier> gauges) {
   private static final long SNAPSHOT_TIMEOUT_MILLIS = 10_000;
@@ -94,29 +93,24 @@ record RatisNode(
     Whereabouts whereabouts = new Whereabouts();
     whereabouts.heard(first);
     LeaderLine line = new LeaderLine();
+    String nodeId = options.self().getNodeId();
+    ThreadGroup threads = new RatisThreads(nodeId, halt);
+    Inbox inbox = new Inbox(nodeId, votes, gate, cut, whereabouts, line, options.tls());
+    Transport transport =
+        new Transport(port(options), inbox, whereabouts, options.tls(), threads, Appender::new);
     RaftServer server =
         RaftServer.newBuilder()
-            .setServerId(RaftPeerId.valueOf(options.self().getNodeId()))
+            .setServerId(RaftPeerId.valueOf(nodeId))
             .setGroup(RaftGroup.valueOf(group, first))
             .setStateMachineRegistry(id -> machine)
             .setProperties(RatisProperties.of(options, gate.isOpen()))
-            .setParameters(
-                parameters(
-                    options,
-                    new RaftPort(
-                        options.self().getNodeId(),
-                        votes,
-                        gate,
-                        cut,
-                        whereabouts,
-                        line,
-                        options.tls())))
-            .setThreadGroup(new RatisThreads(options.self().getNodeId(), halt))
+            .setParameters(transport.asParameters())
+            .setThreadGroup(threads)
             // The other choice refuses a directory that exists. A directory that is missing is
             // formatted silently: DataDirectory has refused that before we come here.
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
-    whereabouts.connect(server.getServerRpc()::addRaftPeers);
+
     try {
       server.start();
       machine.run();
@@ -168,9 +162,9 @@ record RatisNode(
                     SNAPSHOT_TIMEOUT_MILLIS,
                     1)));
     taker.execute(machine::settleSoon);
-    Redial redial = new Redial(server, division).start();
+
     Succession succession =
-        new Succession(server, division, line, redial, () -> gate.isOpen() && !machine.lacksState())
+        new Succession(server, division, line, () -> gate.isOpen() && !machine.lacksState())
             .start();
     return new RatisNode(
         server,
@@ -184,7 +178,6 @@ record RatisNode(
         transfers,
         progress,
         new VoteReturn(server, division, submitter, gate, halt).start(),
-        redial,
         succession,
         RatisGauges.of(division, machine, progress, succession));
   }
@@ -206,16 +199,14 @@ record RatisNode(
         : Peers.peers(options.bootstrap());
   }
 
-  private static Parameters parameters(RatisOptions options, RaftPort port) {
-    Parameters parameters = new Parameters();
-    GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
-    options.tls().ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls.config()));
-    return parameters;
+  private static InetSocketAddress port(RatisOptions options) {
+    Peers.HostPort address = Peers.hostPort(options.self().getRaftAddress());
+    return new InetSocketAddress(options.bindHost().orElse(address.host()), address.port());
   }
 
   void reached(NodeAddress member) {
-    if (whereabouts.reached(member) && !member.getNodeId().equals(server.getId().toString())) {
-      redial.anew(RaftPeerId.valueOf(member.getNodeId()));
+    if (whereabouts.reached(member)) {
+      server.getServerRpc().handleException(RaftPeerId.valueOf(member.getNodeId()), null, true);
     }
   }
 
@@ -233,7 +224,7 @@ record RatisNode(
     progress.close();
     voteReturn.close();
     succession.close();
-    redial.close();
+
     taker.close();
     try {
       server.close();

@@ -1,6 +1,5 @@
 package io.caxton.server.ratis;
 
-import io.caxton.server.ratis.peer.Forwarding;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.util.ExitUtils;
 
@@ -14,13 +13,13 @@ final class RatisProcess {
     if (prepared) {
       return;
     }
-    // A port in use would end the process by System.exit, and any uncaught exception anywhere too.
+    // Any uncaught exception anywhere would end the process by System.exit.
     Thread.UncaughtExceptionHandler ours = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
     Thread.setDefaultUncaughtExceptionHandler(ours);
     // Without a registration Ratis exports all its metrics by JMX.
     MetricRegistries.global().addReporterRegistration(registry -> {}, registry -> {});
-    Forwarding.install();
+
     prepared = true;
   }
 }

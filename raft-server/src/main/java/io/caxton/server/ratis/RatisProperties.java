@@ -2,11 +2,11 @@ package io.caxton.server.ratis;
 
 import io.caxton.server.ratis.disk.EntryHead;
 import io.caxton.server.ratis.leader.VoteReturn;
-import io.caxton.server.ratis.peer.Peers;
+import io.caxton.server.ratis.link.Transport;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -18,14 +18,6 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisProperties {
   /** Two: a damaged newest snapshot falls back to the one before, whose log is kept too. */
   static final int SNAPSHOTS_KEPT = 2;
-
-  /**
-   * How long the leader pauses between tries for a follower that does not answer. Short, so that
-   * one that comes back hears of its leader before it stands for election; longer once it has been
-   * away for some seconds, since each try builds a connection and a request. The last count never
-   * ends: behind it Ratis would retry without a pause (DeadFollowerTest).
-   */
-  static final String RETRY_POLICY = "1ms,10, 50ms,20, 100ms,100, 250ms," + Integer.MAX_VALUE;
 
   private RatisProperties() {}
 
@@ -41,7 +33,7 @@ final class RatisProperties {
     appender(properties);
     snapshots(properties);
     requests(properties);
-    grpc(properties, options);
+    RaftConfigKeys.Rpc.setType(properties, new Transport.Kind());
     return properties;
   }
 
@@ -70,7 +62,7 @@ final class RatisProperties {
     TimeDuration pause = mayStand ? TimeDuration.ZERO : seconds(4);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min.add(pause));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max.add(pause));
-    RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(3));
+
     // A node that comes back from a partition must not push a healthy leader aside.
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     // After losing its majority a leader does not stand for this long: 10 s of default would leave
@@ -124,11 +116,6 @@ final class RatisProperties {
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
         properties, SizeInBytes.valueOf(EntryHead.ENTRY_BYTES_MAX));
     RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 0);
-    // The default sleeps 1 ms before each append, which is much of the latency at low load.
-    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-    // The default waits 5 s between tries for a follower that was away for a while: it would stand
-    // for election meanwhile, hearing nothing.
-    RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRY_POLICY);
   }
 
   private static void snapshots(RaftProperties properties) {
@@ -155,19 +142,6 @@ final class RatisProperties {
     // Ratis's reads are not used: its linearizable read may answer with an old value.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
-  }
-
-  private static void grpc(RaftProperties properties, RatisOptions options) {
-    Peers.HostPort address = Peers.hostPort(options.self().getRaftAddress());
-    // The default listens on every interface.
-    GrpcConfigKeys.Server.setHost(properties, options.bindHost().orElse(address.host()));
-    GrpcConfigKeys.Server.setPort(properties, address.port());
-    GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("16MB"));
-    GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("4MB"));
-    // Large records: many of them under way at once are slower than a few.
-    GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 8);
-    // Heartbeats must not wait behind large appends.
-    GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
   }
 
   private static TimeDuration millis(long millis) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Lets one of Ratis's warnings of a kind through in a minute: it repeats some with each try for a
- * follower that is away, ten times a second, for ever. Lines that differ in their numbers alone are
+ * node that is away, several times a second, for ever. Lines that differ in their numbers alone are
  * of one kind.
  */
 public final class RepeatedLines extends Filter<ILoggingEvent> {

@@ -13,7 +13,7 @@ final class StartFailures {
     while (cause.getCause() != null && !(cause instanceof LostDiskException)) {
       cause = cause.getCause();
     }
-    if (cause instanceof BindException || String.valueOf(cause.getMessage()).startsWith("bind(")) {
+    if (cause instanceof BindException) {
       return new IllegalStateException(
           "the Raft port "
               + options.self().getRaftAddress()

@@ -10,18 +10,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.spi.FilterReply;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.retry.RetryPolicy;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower that is away for long costs its leader neither its processor nor its disk. */
+/** What Ratis says again and again of a node that is away does not fill the disk. */
 class DeadFollowerTest {
   private final LoggerContext logging = new LoggerContext();
   private Appender<ILoggingEvent> log;
@@ -32,30 +24,6 @@ class DeadFollowerTest {
     configurator.setContext(logging);
     configurator.doConfigure(DeadFollowerTest.class.getResource("/logback.xml"));
     log = logging.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr");
-  }
-
-  @Test
-  void shouldPauseBetweenTriesHoweverLongItIsAway() throws IOException {
-    // given
-    RaftProperties properties =
-        RatisProperties.of(
-            RatisOptions.of(
-                "test",
-                TestCluster.address("n1"),
-                List.of(),
-                Path.of("unused"),
-                TestCluster.TIMEOUTS),
-            true);
-    RetryPolicy policy =
-        RetryPolicy.parse(RaftServerConfigKeys.Log.Appender.retryPolicy(properties), "policy");
-
-    for (int errors : List.of(100, 1_030, 1_031, 100_000, Integer.MAX_VALUE)) {
-      // when
-      TimeDuration pause = policy.handleAttemptFailure(() -> errors).getSleepTime();
-
-      // then
-      assertThat(pause).as("pause after %s errors", errors).isBetween(millis(50), millis(500));
-    }
   }
 
   @Test
@@ -71,12 +39,8 @@ class DeadFollowerTest {
     assertThat(passes("n1->n3: Follower failed, keep nextIndex (7)", 600_000)).isTrue();
   }
 
-  private static TimeDuration millis(long millis) {
-    return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
-  }
-
   private boolean passes(String message, long atMillis) {
-    Logger ratis = logging.getLogger("org.apache.ratis.grpc.server.GrpcLogAppender");
+    Logger ratis = logging.getLogger("org.apache.ratis.server.impl.LeaderElection");
     LoggingEvent event = new LoggingEvent("", ratis, Level.WARN, message, null, null);
     event.setTimeStamp(atMillis);
     return log.getFilterChainDecision(event) != FilterReply.DENY;

@@ -257,9 +257,9 @@ class SafetyTest {
               .setRetryPolicy(RetryPolicies.noRetry())
               .build()) {
         assertThatThrownBy(() -> client.io().send(Message.valueOf("x")))
-            .hasStackTraceContaining("PERMISSION_DENIED");
+            .hasStackTraceContaining("UNIMPLEMENTED");
         assertThatThrownBy(() -> client.admin().setConfiguration(peers))
-            .hasStackTraceContaining("PERMISSION_DENIED");
+            .hasStackTraceContaining("UNIMPLEMENTED");
       }
       node.propose(1).get(10, TimeUnit.SECONDS);
       assertThat(node.halts).isEmpty();

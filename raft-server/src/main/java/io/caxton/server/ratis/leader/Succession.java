@@ -2,7 +2,6 @@ package io.caxton.server.ratis.leader;
 
 import io.caxton.server.error.Timer;
 import io.caxton.server.ratis.peer.LeaderLine;
-import io.caxton.server.ratis.peer.Redial;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -49,22 +48,19 @@ public final class Succession implements AutoCloseable {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final LeaderLine line;
-  private final Redial redial;
+
   private final BooleanSupplier mayLead;
   private final ExecutorService worker = new Timer("raft-succession");
   private final ExecutorService questions = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicLong stood = new AtomicLong();
 
   public Succession(
-      RaftServer server,
-      RaftServer.Division division,
-      LeaderLine line,
-      Redial redial,
-      BooleanSupplier mayLead) {
+      RaftServer server, RaftServer.Division division, LeaderLine line, BooleanSupplier mayLead) {
+
     this.server = server;
     this.division = division;
     this.line = line;
-    this.redial = redial;
+
     this.mayLead = mayLead;
   }
 
@@ -105,12 +101,7 @@ public final class Succession implements AutoCloseable {
 
   /** One that is merely silent may be busy. */
   private boolean isGone(RaftPeerId leader) throws InterruptedException {
-    if (ask(List.of(leader)).getFirst().state() != Future.State.FAILED) {
-      return false;
-    }
-    // Else the connection that failed would refuse calls for seconds after its peer is back.
-    redial.anew(leader);
-    return true;
+    return ask(List.of(leader)).getFirst().state() == Future.State.FAILED;
   }
 
   private void standIfFirst(RaftPeerId leader) throws InterruptedException, IOException {

@@ -1,32 +1,36 @@
 package io.caxton.server.ratis.peer;
 
-import java.util.Optional;
-
-/** The stream on which entries or a heartbeat arrived last, and whether it broke. Thread-safe. */
+/** The connection by which entries or a heartbeat came last, and whether it broke. Thread-safe. */
 public final class LeaderLine {
   private volatile long heardNanos = System.nanoTime();
-  private volatile Optional<OwnMail<?>> newest = Optional.empty();
+  private volatile Connection newest = new Connection();
   private volatile Runnable whenBroken = () -> {};
+
+  /** One of a caller, who may be the leader. */
+  public final class Connection {
+    private volatile boolean broken;
+
+    void heard() {
+      heardNanos = System.nanoTime();
+      newest = this;
+    }
+
+    public void broke() {
+      broken = true;
+      if (equals(newest)) {
+        whenBroken.run();
+      }
+    }
+  }
 
   /** The listener runs on a thread of the Raft port, and must not wait. */
   public void whenBroken(Runnable listener) {
     whenBroken = listener;
   }
 
-  void heard(OwnMail<?> stream) {
-    heardNanos = System.nanoTime();
-    newest = Optional.of(stream);
-  }
-
-  void broke(OwnMail<?> stream) {
-    if (newest.equals(Optional.of(stream))) {
-      whenBroken.run();
-    }
-  }
-
-  /** Whether it ended without a word, and nothing has arrived since. */
+  /** Whether it has ended, and nothing has arrived since. */
   public boolean isBroken() {
-    return newest.filter(OwnMail::isBroken).isPresent();
+    return newest.broken;
   }
 
   /** Since entries or a heartbeat arrived. */

@@ -35,6 +35,9 @@ public final class SnapshotShelf implements StateMachineStorage {
   /** What Ratis may offer to followers and purge by; null before the first. */
   private volatile ShelvedManifest offered;
 
+  /** Of the offered one. Ratis asks with each append, and making it asks the file system. */
+  private volatile SnapshotInfo info;
+
   /** Ratis halts when it is told of less than this. */
   private volatile long counted = -1;
 
@@ -49,8 +52,7 @@ public final class SnapshotShelf implements StateMachineStorage {
 
   @Override
   public SnapshotInfo getLatestSnapshot() {
-    ShelvedManifest manifest = offered;
-    return manifest == null ? null : manifest.info();
+    return info;
   }
 
   Optional<ShelvedManifest> offered() {
@@ -60,6 +62,7 @@ public final class SnapshotShelf implements StateMachineStorage {
   /** The state is at this one, and Ratis counts its snapshots from it; empty: none. */
   void offer(Optional<ShelvedManifest> manifest) {
     offered = manifest.orElse(null);
+    info = manifest.map(ShelvedManifest::info).orElse(null);
     counted = manifest.map(loaded -> loaded.at().index()).orElse(-1L);
   }
 
@@ -67,6 +70,7 @@ public final class SnapshotShelf implements StateMachineStorage {
   void offerLater(ShelvedManifest manifest) {
     if (offered == null || manifest.at().compareTo(offered.at()) > 0) {
       offered = manifest;
+      info = manifest.info();
     }
   }
 
