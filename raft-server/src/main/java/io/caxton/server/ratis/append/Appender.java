@@ -31,8 +31,11 @@ import org.slf4j.LoggerFactory;
 public final class Appender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
-  /** The news of a commit waits so long for entries to travel with. */
-  private static final long COMMIT_NEWS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  /**
+   * What nobody waits for leaves at most this often: the news of a commit without entries, and
+   * entries for a follower that is {@link #spare}.
+   */
+  private static final long LAZY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** An idle link is tried so often. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -48,13 +51,20 @@ public final class Appender extends LogAppenderBase {
   private volatile Optional<Line> line = Optional.empty();
   private volatile long followerCommit = RaftLog.INVALID_LOG_INDEX;
 
-  /** Whether the sender may sleep for longer than the news of a commit may wait. */
+  /**
+   * Whether the last entries were committed before this follower had them. When another one stalls,
+   * this one's next answer is needed, and it is spare no more.
+   */
+  private volatile boolean spare;
+
+  /** Whether the sender has sent nothing for {@link #LAZY_NANOS}; else it wakes up by then. */
   private volatile boolean resting;
 
   // Of the sender.
   private final Retries retries = new Retries();
   private long callId;
   private long sentNanos;
+  private boolean behind;
 
   public Appender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower, Dialer dialer) {
@@ -98,9 +108,9 @@ public final class Appender extends LogAppenderBase {
       while (isRunning()) {
         open.window.requireWhole();
         long sinceSent = System.nanoTime() - sentNanos;
-        resting = sinceSent >= COMMIT_NEWS_NANOS;
+        resting = sinceSent >= LAZY_NANOS;
         if (!open.window.hasRoom() || !sendNext(open, sinceSent)) {
-          LockSupport.parkNanos(resting ? IDLE_NANOS : COMMIT_NEWS_NANOS - sinceSent);
+          LockSupport.parkNanos(resting ? IDLE_NANOS : LAZY_NANOS - sinceSent);
         }
       }
     } finally {
@@ -129,10 +139,11 @@ public final class Appender extends LogAppenderBase {
       return true;
     }
     if (hasAppendEntries()) {
-      return send(open, newAppendEntriesRequest(++callId, false));
+      return (resting || !spare || behind || !window.fits())
+          && send(open, newAppendEntriesRequest(++callId, false));
     }
     return window.isEmpty()
-        && (!window.fits() || sinceSent >= (lacksCommit() ? COMMIT_NEWS_NANOS : IDLE_NANOS))
+        && (!window.fits() || sinceSent >= (lacksCommit() ? LAZY_NANOS : IDLE_NANOS))
         && send(open, newAppendEntriesRequest(++callId, true));
   }
 
@@ -148,6 +159,7 @@ public final class Appender extends LogAppenderBase {
     follower.increaseNextIndex(index + request.getEntriesCount());
     follower.updateLastRpcSendTime(false);
     sentNanos = System.nanoTime();
+    behind = request.getLeaderCommit() < getRaftLog().getLastCommittedIndex() && hasAppendEntries();
     open.link.send(request);
     return true;
   }
@@ -163,8 +175,10 @@ public final class Appender extends LogAppenderBase {
             Link.as(AppendEntriesReplyProto.class, open.link.receive(Link.NO_TIME_LIMIT));
         followerCommit = reply.getFollowerCommit();
         Window.Sent request = open.window.answered(reply);
+        long committed = getRaftLog().getLastCommittedIndex();
         if (reply.getResult() == AppendResult.SUCCESS
             && getFollower().updateMatchIndex(reply.getMatchIndex())) {
+          spare = reply.getMatchIndex() <= committed;
           getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
         heard(reply, request.at());
@@ -195,7 +209,7 @@ public final class Appender extends LogAppenderBase {
         && window.hasRoom()
         && (!window.fits()
             || (resting && window.isEmpty() && lacksCommit())
-            || hasAppendEntries())) {
+            || ((resting || !spare) && hasAppendEntries()))) {
       LockSupport.unpark(sender);
     }
   }
