@@ -1,6 +1,7 @@
 package io.caxton.server.grpc;
 
 import io.caxton.server.error.StartException;
+import io.caxton.server.grpc.call.CallThreads;
 import io.caxton.server.grpc.gate.RequestBound;
 import io.caxton.v1.ServiceHealth;
 import io.grpc.BindableService;
@@ -52,7 +53,8 @@ public final class GrpcServer implements AutoCloseable {
     this.address = address;
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address, credentials)
-            .executor(executor)
+            .directExecutor()
+            .callExecutor(new CallThreads(executor))
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .flowControlWindow(FLOW_WINDOW_BYTES)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
