@@ -30,13 +30,20 @@ public final class Main {
   public static void main(String[] args) {
     // What a server accepts and says is the same on every machine.
     Locale.setDefault(Locale.ROOT);
-    System.exit(commandLine().execute(args));
+    boolean serves = args.length > 0 && args[0].equals("server");
+    System.exit((serves ? line(root()) : commandLine()).execute(args));
+  }
+
+  /** With the one command whose start is waited for. */
+  private static CommandSpec root() {
+    return CommandSpec.create()
+        .name("caxton")
+        .addSubcommand(
+            "server", settings("server", "Runs one node of a cluster until it is told to stop."));
   }
 
   public static CommandLine commandLine() {
-    CommandSpec root = CommandSpec.create().name("caxton");
-    root.addSubcommand(
-        "server", settings("server", "Runs one node of a cluster until it is told to stop."));
+    CommandSpec root = root();
     root.addSubcommand(
         "config",
         settings("config", "Prints the effective configuration, each value with its source.")
@@ -49,6 +56,10 @@ public final class Main {
     train.usageMessage().hidden(true);
     root.addSubcommand("train", train);
     root.addSubcommand("seed", new CommandLine(new SeedCommand()));
+    return line(root);
+  }
+
+  private static CommandLine line(CommandSpec root) {
     CommandLine line = new CommandLine(root);
     line.setExecutionStrategy(Main::run);
     line.setParameterExceptionHandler(Main::refuse);

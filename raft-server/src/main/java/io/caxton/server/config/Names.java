@@ -25,7 +25,7 @@ final class Names {
     for (String variable : variables) {
       if (variable.startsWith("CAXTON_")
           && !known.contains(variable)
-          && distance(variable, nearest(variable, known)) < NEAR) {
+          && known.stream().anyMatch(name -> isNear(variable, name))) {
         throw new ConfigException(
             "unknown setting \""
                 + variable
@@ -33,6 +33,10 @@ final class Names {
                 + suggestion(variable, known));
       }
     }
+  }
+
+  private static boolean isNear(String a, String b) {
+    return Math.abs(a.length() - b.length()) < NEAR && distance(a, b) < NEAR;
   }
 
   private static String suggestion(String name, List<String> known) {

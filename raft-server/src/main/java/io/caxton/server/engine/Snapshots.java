@@ -152,7 +152,7 @@ public final class Snapshots {
 
   /** Counts the record; under the state lock. */
   boolean isDue(Record record, long bodyBytes) {
-    logBytes += LogWeight.bytes(record);
+    logBytes += LogWeight.bytes(record, logBytesMax);
     bodyMemory.set(bodyBytes);
     boolean due =
         logBytes >= logBytesBound()

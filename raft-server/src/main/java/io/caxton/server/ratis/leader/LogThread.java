@@ -12,7 +12,12 @@ import org.apache.ratis.server.RaftServer;
 final class LogThread {
   private static final String WRITER = "SegmentedRaftLogWorker";
 
+  /** A look at a thread's stack is costly: only one in so many is made while nothing is flushed. */
+  private static final int LOOKS_FOR_A_STACK = 10;
+
   private final String name;
+  private long flushedBefore;
+  private int stillLooks;
 
   /** Null until it is found at its task. */
   private Thread thread;
@@ -22,12 +27,14 @@ final class LogThread {
   }
 
   /** True once it had its task at an earlier look, and has it no more. */
-  boolean hasDied() {
+  boolean hasDied(long flushedIndex) {
     if (thread == null) {
       thread = find();
       return false;
     }
-    return !isWriting(thread);
+    stillLooks = flushedIndex == flushedBefore ? stillLooks + 1 : 0;
+    flushedBefore = flushedIndex;
+    return stillLooks > 0 && stillLooks % LOOKS_FOR_A_STACK == 0 && !isWriting(thread);
   }
 
   private static boolean isWriting(Thread thread) {

@@ -77,7 +77,7 @@ public final class ProgressWatch implements AutoCloseable {
 
   private void look() {
     try {
-      if (logThread.hasDied()) {
+      if (logThread.hasDied(division.getRaftLog().getFlushIndex())) {
         halt.halt("the thread that writes the log has died of an error", null);
       }
       long now = System.nanoTime();
