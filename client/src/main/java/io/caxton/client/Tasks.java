@@ -4,6 +4,7 @@ import io.caxton.client.batch.Batcher;
 import io.caxton.client.batch.BulkChange;
 import io.caxton.client.batch.SubmitAll;
 import io.caxton.client.batch.TaskBatches;
+import io.caxton.client.batch.TaskGets;
 import io.caxton.client.call.Calls;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.store.References;
@@ -15,7 +16,6 @@ import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.CountTasksResponse;
 import io.caxton.v1.ExplainTaskRequest;
 import io.caxton.v1.ExplainTaskResponse;
-import io.caxton.v1.GetTaskRequest;
 import io.caxton.v1.GetTaskResponse;
 import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.ListTasksResponse;
@@ -44,12 +44,14 @@ public final class Tasks {
   private final String fleet;
   private final Batcher<NewTask, ?, ?, Submitted> submits;
   private final Batcher<String, ?, ?, TaskState> cancels;
+  private final TaskGets gets;
 
   Tasks(Calls calls, String fleet) {
     this.calls = calls;
     this.fleet = fleet;
     submits = new Batcher<>(calls, TaskBatches.submit(fleet));
     cancels = new Batcher<>(calls, TaskBatches.cancel(fleet));
+    gets = new TaskGets(calls, fleet);
   }
 
   /**
@@ -144,13 +146,11 @@ public final class Tasks {
 
   /**
    * The task with its payload and result. Fails with NOT_FOUND if there is none of this id, or not
-   * any more: one that has ended is forgotten after its queue's retention.
+   * any more: one that has ended is forgotten after its queue's retention. Linearizable reads are
+   * gathered with other callers'.
    */
   public CompletableFuture<GetTaskResponse> get(String taskId, ReadOptions read) {
-    return calls.read(
-        TasksGrpc.getGetTaskMethod(),
-        GetTaskRequest.newBuilder().setFleet(fleet).setTaskId(taskId).setRead(read).build(),
-        read);
+    return gets.get(taskId, read);
   }
 
   /** Why the task is where it is, who could take it, and when something happens next. */

@@ -55,6 +55,7 @@ import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NoteDrillRequest;
 import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.ReadOptions;
+import io.caxton.v1.ReadTasksRequest;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.ResolveRouteRequest;
 import io.caxton.v1.RoutesGrpc;
@@ -132,6 +133,7 @@ final class BadReads {
     get(TasksGrpc.getExplainTaskMethod(), ExplainTaskRequest.getDefaultInstance(), "task_id");
     get(AgentsGrpc.getGetAgentMethod(), GetAgentRequest.getDefaultInstance(), "agent_id");
     get(TasksGrpc.getGetTaskMethod(), GetTaskRequest.getDefaultInstance(), "task_id");
+    get(TasksGrpc.getReadTasksMethod(), ReadTasksRequest.getDefaultInstance(), "task_ids");
     get(TasksGrpc.getGetQueueMethod(), GetQueueRequest.getDefaultInstance(), "name");
     get(TasksGrpc.getGetQueueStatsMethod(), GetQueueStatsRequest.getDefaultInstance(), "name");
     get(RoutesGrpc.getGetRouteMethod(), GetRouteRequest.getDefaultInstance(), "name");

@@ -11,10 +11,12 @@ import io.caxton.v1.Completion;
 import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
+import io.caxton.v1.GetTaskRequest;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.OpenSessionRequest;
+import io.caxton.v1.ReadTasksRequest;
 import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunsGrpc;
@@ -102,11 +104,16 @@ final class TrainingLoad {
                       .build())
               .getGrantsList();
       claimed.stream().findFirst().ifPresent(this::recordEffects);
+      claimed.stream().findFirst().ifPresent(this::read);
       complete(claimed);
       tasks.countTasks(
           CountTasksRequest.newBuilder().setFilter(TaskFilter.newBuilder().setQueue(DEEP)).build());
     }
     stream.onCompleted();
+    // As after a failover.
+    SubmitTasksRequest twice = submission(DEEP, 1);
+    tasks.submitTasks(twice);
+    tasks.submitTasks(twice);
   }
 
   private Call next() {
@@ -119,11 +126,22 @@ final class TrainingLoad {
   }
 
   private void submit(String queue, int count) {
+    tasks.submitTasks(submission(queue, count));
+  }
+
+  private SubmitTasksRequest submission(String queue, int count) {
     NewTask task = NewTask.newBuilder().setQueue(queue).setPayload(PAYLOAD).build();
-    tasks.submitTasks(
-        SubmitTasksRequest.newBuilder()
-            .setCall(next())
-            .addAllTasks(Collections.nCopies(count, task))
+    return SubmitTasksRequest.newBuilder()
+        .setCall(next())
+        .addAllTasks(Collections.nCopies(count, task))
+        .build();
+  }
+
+  private void read(Grant grant) {
+    tasks.getTask(GetTaskRequest.newBuilder().setTaskId(grant.getTaskId()).build());
+    tasks.readTasks(
+        ReadTasksRequest.newBuilder()
+            .addAllTaskIds(Collections.nCopies(200, grant.getTaskId()))
             .build());
   }
 

@@ -39,6 +39,10 @@ import io.caxton.v1.ListQueuesResponse;
 import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.ListTasksResponse;
 import io.caxton.v1.Queue;
+import io.caxton.v1.ReadInfo;
+import io.caxton.v1.ReadTaskResult;
+import io.caxton.v1.ReadTasksRequest;
+import io.caxton.v1.ReadTasksResponse;
 import io.caxton.v1.StreamGrantsRequest;
 import io.caxton.v1.StreamGrantsResponse;
 import io.caxton.v1.SubmitTasksRequest;
@@ -53,6 +57,8 @@ import java.util.OptionalInt;
 
 /** Tasks and queues over gRPC. */
 final class TasksService extends TasksGrpc.TasksImplBase {
+  private static final int RESULTS_BYTES_MAX = 1 << 20;
+
   private final Writes writes;
   private final Reads reads;
   private final RecentQueues recent;
@@ -137,6 +143,31 @@ final class TasksService extends TasksGrpc.TasksImplBase {
                 .setInfo(info)
                 .setTask(task(state, request.getFleet(), request.getTaskId()))
                 .build());
+  }
+
+  @Override
+  public void readTasks(ReadTasksRequest request, StreamObserver<ReadTasksResponse> call) {
+    reads.answer(call, request, request.getRead(), (state, info) -> tasks(state, info, request));
+  }
+
+  private static ReadTasksResponse tasks(State state, ReadInfo info, ReadTasksRequest request) {
+    ReadTasksResponse.Builder response = ReadTasksResponse.newBuilder().setInfo(info);
+    int bytes = 0;
+    for (String id : request.getTaskIdsList()) {
+      ReadTaskResult.Builder outcome = ReadTaskResult.newBuilder();
+      state
+          .task(request.getFleet(), id)
+          .ifPresentOrElse(
+              outcome::setTask,
+              () -> outcome.setRefusal(RefusedException.notFound("task", id).refusal()));
+      ReadTaskResult result = outcome.build();
+      bytes += result.getSerializedSize();
+      if (bytes > RESULTS_BYTES_MAX && response.getResultsCount() > 0) {
+        break;
+      }
+      response.addResults(result);
+    }
+    return response.build();
   }
 
   @Override

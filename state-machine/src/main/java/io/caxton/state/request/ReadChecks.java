@@ -28,6 +28,7 @@ import io.caxton.v1.ListRoutesRequest;
 import io.caxton.v1.ListSagasRequest;
 import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListTasksRequest;
+import io.caxton.v1.ReadTasksRequest;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.ResolveRouteRequest;
 import io.caxton.v1.WatchRequest;
@@ -51,6 +52,10 @@ public final class ReadChecks {
       case GetTaskRequest get -> {
         PageChecks.reading(checks, get.getFleet(), get.getRead());
         CommonChecks.taskId(checks, Path.ROOT, get.getTaskId());
+      }
+      case ReadTasksRequest get -> {
+        PageChecks.reading(checks, get.getFleet(), get.getRead());
+        TaskChecks.taskIds(checks, get.getTaskIdsList());
       }
       case ExplainTaskRequest explain -> {
         PageChecks.reading(checks, explain.getFleet(), explain.getRead());

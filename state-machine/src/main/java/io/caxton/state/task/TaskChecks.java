@@ -176,12 +176,16 @@ public final class TaskChecks {
   static void check(Checks checks, CancelTasksRequest request) {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
-    checks.items(Path.ROOT, "task_ids", request.getTaskIdsCount());
-    for (int i = 0; i < request.getTaskIdsCount() && !checks.failed(); i++) {
+    taskIds(checks, request.getTaskIdsList());
+  }
+
+  public static void taskIds(Checks checks, List<String> ids) {
+    checks.items(Path.ROOT, "task_ids", ids.size());
+    for (int i = 0; i < ids.size() && !checks.failed(); i++) {
       checks.name(
           Path.ROOT,
           "task_ids[" + i + "]",
-          request.getTaskIds(i),
+          ids.get(i),
           Characters.ID,
           CommonChecks.ID_CHARACTERS_MAX);
     }
