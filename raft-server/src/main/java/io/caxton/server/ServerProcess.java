@@ -20,14 +20,19 @@ final class ServerProcess {
 
   private ServerProcess() {}
 
-  /** Runs until SIGTERM or SIGINT; ends the process when the start fails. */
-  static int run(Config config) {
+  /** What a process does once, before its first node. */
+  static void prepare() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
+    warnOfUnsetClock();
+  }
+
+  /** Runs until SIGTERM or SIGINT; ends the process when the start fails. */
+  static int run(Config config) {
+    prepare();
     Halt halt = Halt.process();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> halt.halt("the thread " + thread.getName() + " died", failure));
-    warnOfUnsetClock();
     CountDownLatch stop = new CountDownLatch(1);
     try {
       NodeServer node = NodeServer.start(config);

@@ -1,10 +1,15 @@
 package io.caxton.server;
 
 import io.caxton.server.config.Config;
+import io.caxton.server.config.PlainFlags;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.GetNodeRequest;
+import io.caxton.v1.GetNodeResponse;
+import io.caxton.v1.NodeRole;
 import io.caxton.v1.TakeSnapshotRequest;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,6 +36,9 @@ import java.util.stream.IntStream;
 final class Training {
   private static final int NODES = 3;
   private static final long MILLIS = 6_000;
+  private static final int TRIES_MAX = 5;
+  private static final long LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Path directory;
   private final List<Integer> ports;
@@ -39,6 +49,7 @@ final class Training {
   }
 
   static int run() throws IOException {
+    ServerProcess.prepare();
     Path directory = Files.createTempDirectory("caxton-training");
     try {
       new Training(directory, freePorts(NODES * 2)).live();
@@ -70,11 +81,26 @@ final class Training {
     }
     List<NodeServer> nodes = starting.stream().map(CompletableFuture::join).toList();
     try {
-      ManagedChannel channel = channelToLeader();
-      work.accept(channel);
-      channel.shutdownNow();
+      onLeader(nodes, work);
     } finally {
       nodes.forEach(NodeServer::close);
+    }
+  }
+
+  /** Again after an election: what a training leaves out is slow in every server. */
+  private static void onLeader(List<NodeServer> nodes, Consumer<ManagedChannel> work) {
+    for (int tries = 1; ; tries++) {
+      ManagedChannel channel = channelToLeader(nodes);
+      try {
+        work.accept(channel);
+        return;
+      } catch (StatusRuntimeException e) {
+        if (tries == TRIES_MAX) {
+          throw e;
+        }
+      } finally {
+        channel.shutdownNow();
+      }
     }
   }
 
@@ -88,45 +114,40 @@ final class Training {
             .collect(Collectors.joining(","));
     return Config.read(
         Optional.empty(),
-        Map.of(),
-        Map.of(
-            "node-id",
-            "n" + node,
-            "peers",
-            peers,
-            "data-dir",
-            directory.resolve("n" + node).toString(),
-            "client-address",
-            "127.0.0.1:" + ports.get(node),
-            "raft-address",
-            "127.0.0.1:" + ports.get(node + NODES),
-            // Three nodes in one cold JVM are slow: no election or time-out shall end the training.
-            "election-timeout-min-millis",
-            "600",
-            "election-timeout-max-millis",
-            "1200",
-            "write-timeout-millis",
-            "30000",
-            "bootstrap",
-            "true"));
+        Map.of("CAXTON_HOME", directory.toString()),
+        PlainFlags.of(
+                List.of(
+                    "--node-id=n" + node,
+                    "--peers=" + peers,
+                    "--data-dir=" + directory.resolve("n" + node),
+                    "--client-address=127.0.0.1:" + ports.get(node),
+                    "--raft-address=127.0.0.1:" + ports.get(node + NODES),
+                    // Three nodes in one cold JVM are slow.
+                    "--election-timeout-min-millis=600",
+                    "--election-timeout-max-millis=1200",
+                    "--write-timeout-millis=30000",
+                    "--bootstrap"))
+            .orElseThrow());
   }
 
-  private ManagedChannel channelToLeader() {
-    while (true) {
-      for (int node = 0; node < NODES; node++) {
+  private static ManagedChannel channelToLeader(List<NodeServer> nodes) {
+    long beganNanos = System.nanoTime();
+    while (System.nanoTime() - beganNanos < LEADER_NANOS_MAX) {
+      for (NodeServer node : nodes) {
         ManagedChannel channel =
-            NettyChannelBuilder.forAddress("127.0.0.1", ports.get(node)).usePlaintext().build();
-        boolean leads =
-            ClusterGrpc.newBlockingStub(channel)
-                .getNode(GetNodeRequest.getDefaultInstance())
-                .getLeaderId()
-                .equals("n" + node);
-        if (leads) {
+            NettyChannelBuilder.forTarget(node.clientAddress()).usePlaintext().build();
+        GetNodeResponse view =
+            ClusterGrpc.newBlockingStub(channel).getNode(GetNodeRequest.getDefaultInstance());
+        if (view.getRole() == NodeRole.NODE_ROLE_LEADER
+            && view.getReady()
+            && view.getFeatureLevel() == FeatureLevel.NEWEST) {
           return channel;
         }
         channel.shutdownNow();
       }
+      LockSupport.parkNanos(LOOK_NANOS);
     }
+    throw new IllegalStateException("the nodes of the training found no leader");
   }
 
   private static List<Integer> freePorts(int count) throws IOException {
