@@ -47,6 +47,12 @@ public interface Consensus extends AutoCloseable {
   /** Gives up leadership at once, for example because the quorum is gone. No-op on a follower. */
   void stepDown();
 
+  /**
+   * Somebody waits here for a commit: for a while a follower asks to hear of commits at once. Does
+   * not wait.
+   */
+  default void hurry() {}
+
   /** Hands leadership to the given node, or to any other; completes with the new leader's id. */
   CompletableFuture<String> transferLeadership(Optional<String> nodeId);
 

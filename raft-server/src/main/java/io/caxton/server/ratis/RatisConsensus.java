@@ -130,6 +130,14 @@ public final class RatisConsensus implements Consensus {
   }
 
   @Override
+  public void hurry() {
+    RatisNode started = node;
+    if (started != null) {
+      started.hurry().ask(started.division());
+    }
+  }
+
+  @Override
   public void stepDown() {
     started().transfers().stepDown();
   }

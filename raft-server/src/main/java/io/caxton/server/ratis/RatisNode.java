@@ -21,6 +21,7 @@ import io.caxton.server.ratis.leader.StatusReader;
 import io.caxton.server.ratis.leader.Succession;
 import io.caxton.server.ratis.leader.Transfers;
 import io.caxton.server.ratis.leader.VoteReturn;
+import io.caxton.server.ratis.link.Hurry;
 import io.caxton.server.ratis.link.Transport;
 import io.caxton.server.ratis.peer.Cut;
 import io.caxton.server.ratis.peer.Inbox;
@@ -64,6 +65,7 @@ record RatisNode(
     ProgressWatch progress,
     VoteReturn voteReturn,
     Succession succession,
+    Hurry hurry,
     Map<String, LongSupplier> gauges) {
   private static final long SNAPSHOT_TIMEOUT_MILLIS = 10_000;
 
@@ -125,6 +127,7 @@ record RatisNode(
           gate,
           whereabouts,
           line,
+          transport.hurry(),
           options.timeouts().electionMillisMax(),
           halt);
     } catch (IOException | RuntimeException e) {
@@ -142,6 +145,7 @@ record RatisNode(
       VoteGate gate,
       Whereabouts whereabouts,
       LeaderLine line,
+      Hurry hurry,
       int electionMillisMax,
       Halt halt)
       throws IOException {
@@ -179,6 +183,7 @@ record RatisNode(
         progress,
         new VoteReturn(server, division, submitter, gate, halt).start(),
         succession,
+        hurry,
         RatisGauges.of(division, machine, progress, succession));
   }
 

@@ -60,13 +60,18 @@ public final class Reads {
   public CompletableFuture<State> state(ReadOptions options) {
     return switch (options.getConsistency()) {
       case LINEARIZABLE -> current();
-      case AT_LEAST_POSITION ->
-          views
-              .atPosition(options.getMinPosition())
-              .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      case AT_LEAST_POSITION -> at(options.getMinPosition());
       case STALE -> CompletableFuture.completedFuture(views.newest());
       case UNRECOGNIZED -> throw new IllegalArgumentException("was not checked: " + options);
     };
+  }
+
+  private CompletableFuture<State> at(long position) {
+    CompletableFuture<State> state = views.atPosition(position);
+    if (!state.isDone()) {
+      consensus.hurry();
+    }
+    return state.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private CompletableFuture<State> current() {

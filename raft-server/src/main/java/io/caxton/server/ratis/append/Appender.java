@@ -1,6 +1,7 @@
 package io.caxton.server.ratis.append;
 
 import io.caxton.server.ratis.link.Dialer;
+import io.caxton.server.ratis.link.Hurry;
 import io.caxton.server.ratis.link.Link;
 import java.io.IOException;
 import java.util.Comparator;
@@ -37,6 +38,9 @@ public final class Appender extends LogAppenderBase {
    */
   private static final long LAZY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** In its place, for a follower that has asked to {@link Hurry}. */
+  private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
   /** An idle link is tried so often. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -50,6 +54,7 @@ public final class Appender extends LogAppenderBase {
   private volatile Thread sender;
   private volatile Optional<Line> line = Optional.empty();
   private volatile long followerCommit = RaftLog.INVALID_LOG_INDEX;
+  private volatile long hurriedNanos = System.nanoTime() - Hurry.NANOS;
 
   /**
    * Whether the last entries were committed before this follower had them. When another one stalls,
@@ -107,10 +112,12 @@ public final class Appender extends LogAppenderBase {
     try {
       while (isRunning()) {
         open.window.requireWhole();
-        long sinceSent = System.nanoTime() - sentNanos;
-        resting = sinceSent >= LAZY_NANOS;
+        long now = System.nanoTime();
+        long sinceSent = now - sentNanos;
+        long lazyNanos = now - hurriedNanos < Hurry.NANOS ? HURRIED_NANOS : LAZY_NANOS;
+        resting = sinceSent >= lazyNanos;
         if (!open.window.hasRoom() || !sendNext(open, sinceSent)) {
-          LockSupport.parkNanos(resting ? IDLE_NANOS : LAZY_NANOS - sinceSent);
+          LockSupport.parkNanos(resting ? IDLE_NANOS : lazyNanos - sinceSent);
         }
       }
     } finally {
@@ -143,7 +150,7 @@ public final class Appender extends LogAppenderBase {
           && send(open, newAppendEntriesRequest(++callId, false));
     }
     return window.isEmpty()
-        && (!window.fits() || sinceSent >= (lacksCommit() ? LAZY_NANOS : IDLE_NANOS))
+        && (!window.fits() || (resting && lacksCommit()) || sinceSent >= IDLE_NANOS)
         && send(open, newAppendEntriesRequest(++callId, true));
   }
 
@@ -212,6 +219,12 @@ public final class Appender extends LogAppenderBase {
             || ((resting || !spare) && hasAppendEntries()))) {
       LockSupport.unpark(sender);
     }
+  }
+
+  @Override
+  public void triggerHeartbeat() {
+    hurriedNanos = System.nanoTime();
+    LockSupport.unpark(sender);
   }
 
   void hangUpIfOverdue() {

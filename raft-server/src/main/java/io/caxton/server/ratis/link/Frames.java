@@ -11,6 +11,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -43,7 +45,9 @@ final class Frames {
           InstallSnapshotRequestProto.parser(),
           InstallSnapshotReplyProto.parser(),
           StartLeaderElectionRequestProto.parser(),
-          StartLeaderElectionReplyProto.parser());
+          StartLeaderElectionReplyProto.parser(),
+          ReadIndexRequestProto.parser(),
+          ReadIndexReplyProto.parser());
 
   private Frames() {}
 

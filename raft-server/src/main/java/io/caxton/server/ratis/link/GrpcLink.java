@@ -9,6 +9,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -55,6 +57,8 @@ final class GrpcLink implements Link {
       case RequestVoteRequestProto vote -> stub.requestVote(vote, new Replies<>());
       case StartLeaderElectionRequestProto stand ->
           stub.startLeaderElection(stand, new Replies<>());
+      // Such a leader always hurries.
+      case ReadIndexRequestProto hurry -> arrived.add(ReadIndexReplyProto.getDefaultInstance());
       default -> throw new IllegalArgumentException("no request: " + request.getClass());
     }
   }

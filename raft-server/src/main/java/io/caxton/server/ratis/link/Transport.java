@@ -6,7 +6,9 @@ import io.caxton.server.ratis.peer.Whereabouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -61,6 +63,11 @@ public final class Transport implements ServerFactory, RaftServerRpc {
   private final ThreadGroup threads;
   private final Appenders appenders;
   private final Dialer dialer;
+  private final Hurry hurry;
+
+  /** By follower: the newest one, which may have ended. */
+  private final Map<RaftPeerId, LogAppender> appending = new ConcurrentHashMap<>();
+
   private volatile Optional<RaftPort> port = Optional.empty();
 
   public Transport(
@@ -77,6 +84,11 @@ public final class Transport implements ServerFactory, RaftServerRpc {
     this.threads = threads;
     this.appenders = appenders;
     dialer = new Dialer(whereabouts, tls);
+    hurry = new Hurry(dialer);
+  }
+
+  public Hurry hurry() {
+    return hurry;
   }
 
   public Parameters asParameters() {
@@ -92,14 +104,19 @@ public final class Transport implements ServerFactory, RaftServerRpc {
 
   @Override
   public RaftServerRpc newRaftServerRpc(RaftServer server) {
-    inbox.deliverTo(server);
+    inbox.deliverTo(
+        server,
+        follower ->
+            Optional.ofNullable(appending.get(follower)).ifPresent(LogAppender::triggerHeartbeat));
     return this;
   }
 
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-    return appenders.of(division, leader, follower, dialer);
+    LogAppender appender = appenders.of(division, leader, follower, dialer);
+    appending.put(follower.getId(), appender);
+    return appender;
   }
 
   @Override

@@ -18,9 +18,12 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -48,6 +51,7 @@ public final class Inbox {
   private final AtomicLong complainedNanos = new AtomicLong(System.nanoTime() - COMPLAINT_NANOS);
   private final AppendOrder order = new AppendOrder();
   private volatile RaftServer server;
+  private volatile Consumer<RaftPeerId> hurry;
 
   public Inbox(
       String nodeId,
@@ -66,8 +70,13 @@ public final class Inbox {
     callers = tls.map(RatisTls::callers).orElse(Callers.ALL_ALIKE);
   }
 
-  /** Before the port opens. */
-  public void deliverTo(RaftServer ratis) {
+  /**
+   * Before the port opens.
+   *
+   * @param onHurry told of a follower that asks to hear of commits at once
+   */
+  public void deliverTo(RaftServer ratis, Consumer<RaftPeerId> onHurry) {
+    hurry = onHurry;
     server = ratis;
   }
 
@@ -111,6 +120,11 @@ public final class Inbox {
           answer.accept(server.startLeaderElection(stand));
         }
         case InstallSnapshotRequestProto chunk -> answer.accept(install(chunk));
+        case ReadIndexRequestProto waits -> {
+          requireOwn(waits.getServerRequest());
+          hurry.accept(RaftPeerId.valueOf(waits.getServerRequest().getRequestorId()));
+          answer.accept(ReadIndexReplyProto.getDefaultInstance());
+        }
         default -> throw new IOException("this is no request");
       }
     } catch (IOException | RuntimeException e) {
