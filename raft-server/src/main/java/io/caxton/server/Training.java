@@ -9,7 +9,6 @@ import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.NodeRole;
 import io.caxton.v1.TakeSnapshotRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -94,7 +93,7 @@ final class Training {
       try {
         work.accept(channel);
         return;
-      } catch (StatusRuntimeException e) {
+      } catch (RuntimeException e) {
         if (tries == TRIES_MAX) {
           throw e;
         }

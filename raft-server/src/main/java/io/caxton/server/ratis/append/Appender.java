@@ -65,6 +65,9 @@ public final class Appender extends LogAppenderBase {
   /** Whether the sender has sent nothing for {@link #LAZY_NANOS}; else it wakes up by then. */
   private volatile boolean resting;
 
+  /** Beside the thread's permit, which a lock that the sender waits for may use up. */
+  private volatile boolean woken;
+
   // Of the sender.
   private final Retries retries = new Retries();
   private long callId;
@@ -111,12 +114,13 @@ public final class Appender extends LogAppenderBase {
     thread("raft-replies-", () -> readReplies(open)).start();
     try {
       while (isRunning()) {
+        woken = false;
         open.window.requireWhole();
         long now = System.nanoTime();
         long sinceSent = now - sentNanos;
         long lazyNanos = now - hurriedNanos < Hurry.NANOS ? HURRIED_NANOS : LAZY_NANOS;
         resting = sinceSent >= lazyNanos;
-        if (!open.window.hasRoom() || !sendNext(open, sinceSent)) {
+        if (!(open.window.hasRoom() && sendNext(open, sinceSent)) && !woken) {
           LockSupport.parkNanos(resting ? IDLE_NANOS : lazyNanos - sinceSent);
         }
       }
@@ -182,17 +186,24 @@ public final class Appender extends LogAppenderBase {
             Link.as(AppendEntriesReplyProto.class, open.link.receive(Link.NO_TIME_LIMIT));
         followerCommit = reply.getFollowerCommit();
         Window.Sent request = open.window.answered(reply);
-        long committed = getRaftLog().getLastCommittedIndex();
-        if (reply.getResult() == AppendResult.SUCCESS
-            && getFollower().updateMatchIndex(reply.getMatchIndex())) {
-          spare = reply.getMatchIndex() <= committed;
-          getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        if (reply.getResult() == AppendResult.SUCCESS) {
+          matched(reply);
         }
         heard(reply, request.at());
         notifyLogAppender();
       }
     } catch (IOException | RuntimeException e) {
       hangUp(open, e instanceof IOException failure ? failure : new IOException(e));
+    }
+  }
+
+  private void matched(AppendEntriesReplyProto reply) {
+    long committed = getRaftLog().getLastCommittedIndex();
+    // What it has committed it has, also if the reply to those entries was lost.
+    long match = Math.max(reply.getMatchIndex(), Math.min(reply.getFollowerCommit(), committed));
+    if (getFollower().updateMatchIndex(match)) {
+      spare = match <= committed;
+      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
   }
 
@@ -217,14 +228,19 @@ public final class Appender extends LogAppenderBase {
         && (!window.fits()
             || (resting && window.isEmpty() && lacksCommit())
             || ((resting || !spare) && hasAppendEntries()))) {
-      LockSupport.unpark(sender);
+      wake();
     }
+  }
+
+  private void wake() {
+    woken = true;
+    LockSupport.unpark(sender);
   }
 
   @Override
   public void triggerHeartbeat() {
     hurriedNanos = System.nanoTime();
-    LockSupport.unpark(sender);
+    wake();
   }
 
   void hangUpIfOverdue() {
@@ -239,7 +255,7 @@ public final class Appender extends LogAppenderBase {
   private void hangUp(Line open, IOException why) {
     open.window.fail(why);
     open.link.close();
-    LockSupport.unpark(sender);
+    wake();
   }
 
   /** A follower waits for this before it serves its new leader: so not for a name's lookup. */

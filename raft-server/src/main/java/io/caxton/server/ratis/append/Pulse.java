@@ -48,7 +48,7 @@ final class Pulse implements Runnable {
   public void run() {
     try {
       while (appender.isRunning()) {
-        try (Link link = dialer.open(follower.getId())) {
+        try (Link link = dialer.take(follower.getId())) {
           beatOn(link);
         } catch (IOException | RuntimeException e) {
           failed(e);

@@ -1,10 +1,12 @@
 package io.caxton.server.ratis.link;
 
+import io.caxton.server.error.Fatal;
 import io.caxton.server.ratis.peer.Peers;
 import io.caxton.server.ratis.peer.RatisTls;
 import io.caxton.server.ratis.peer.Whereabouts;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +17,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 
@@ -32,11 +39,19 @@ public final class Dialer {
   /** Kept for the next call: an election has no time for a handshake over a long way. */
   private final Map<RaftPeerId, Link> idle = new ConcurrentHashMap<>();
 
-  private volatile boolean closed;
+  /** A call goes on when its caller gives up, so that its link serves the next round. */
+  private final ExecutorService calls =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-call").factory());
 
   Dialer(Whereabouts whereabouts, Optional<RatisTls> tls) {
     this.whereabouts = whereabouts;
     this.tls = tls;
+  }
+
+  /** The link of the last call, or a new one: a new leader must be heard before a time-out ends. */
+  public Link take(RaftPeerId peer) throws IOException {
+    Link kept = idle.remove(peer);
+    return kept != null ? kept : open(peer);
   }
 
   public Link open(RaftPeerId peer) throws IOException {
@@ -89,6 +104,20 @@ public final class Dialer {
   /** The request may arrive twice: a kept link shows only in use that its peer has restarted. */
   <R> R call(RaftRpcRequestProto envelope, MessageLite request, Class<R> reply) throws IOException {
     RaftPeerId peer = RaftPeerId.valueOf(envelope.getReplyId());
+    try {
+      return calls.submit(() -> call(peer, request, reply)).get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the call to " + peer + " was given up");
+    } catch (ExecutionException e) {
+      Fatal.raise(e);
+      throw new IOException(e.getCause().getMessage(), e.getCause());
+    } catch (RejectedExecutionException e) {
+      throw new IOException("this node has stopped", e);
+    }
+  }
+
+  private <R> R call(RaftPeerId peer, MessageLite request, Class<R> reply) throws IOException {
     Link kept = idle.remove(peer);
     if (kept != null) {
       try {
@@ -107,10 +136,12 @@ public final class Dialer {
     boolean kept = false;
     try {
       R reply = link.call(request, kind, CALL_TIMEOUT_MILLIS);
-      kept = idle.putIfAbsent(peer, link) == null;
+      // An older peer is not sent this request, so the link would never show that it was upgraded.
+      boolean untried = link instanceof GrpcLink && request instanceof ReadIndexRequestProto;
+      kept = !untried && idle.putIfAbsent(peer, link) == null;
       return reply;
     } finally {
-      if (!kept || closed) {
+      if (!kept || calls.isShutdown()) {
         link.close();
       }
     }
@@ -121,7 +152,7 @@ public final class Dialer {
   }
 
   void close() {
-    closed = true;
+    calls.shutdownNow();
     idle.keySet().forEach(this::forget);
   }
 }

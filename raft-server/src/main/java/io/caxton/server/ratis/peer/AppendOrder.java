@@ -13,7 +13,7 @@ final class AppendOrder {
   private static final CompletableFuture<?> NONE = CompletableFuture.completedFuture(null);
 
   /** Completes, and never fails, when all so far have their answer. */
-  private volatile CompletableFuture<?> answered = NONE;
+  private CompletableFuture<?> answered = NONE;
 
   synchronized <R> CompletableFuture<R> next(
       CheckedSupplier<CompletableFuture<R>, IOException> append) throws IOException {
@@ -24,7 +24,7 @@ final class AppendOrder {
   }
 
   /** A snapshot has replaced the log: writes that waited are never done, and never answered. */
-  void forget() {
+  synchronized void forget() {
     answered = NONE;
   }
 }
