@@ -161,7 +161,8 @@ final class GrpcDoor extends RaftServerProtocolServiceGrpc.RaftServerProtocolSer
       }
       if (reply instanceof StringValue refusal) {
         refused = true;
-        replies.onError(Status.UNAVAILABLE.withDescription(refusal.getValue()).asException());
+        replies.onError(
+            Status.FAILED_PRECONDITION.withDescription(refusal.getValue()).asException());
       } else {
         replies.onNext(kind.cast(reply));
         onCompleted();
