@@ -133,7 +133,10 @@ final class BadReads {
     get(TasksGrpc.getExplainTaskMethod(), ExplainTaskRequest.getDefaultInstance(), "task_id");
     get(AgentsGrpc.getGetAgentMethod(), GetAgentRequest.getDefaultInstance(), "agent_id");
     get(TasksGrpc.getGetTaskMethod(), GetTaskRequest.getDefaultInstance(), "task_id");
-    get(TasksGrpc.getReadTasksMethod(), ReadTasksRequest.getDefaultInstance(), "task_ids");
+    ReadTasksRequest read = ReadTasksRequest.newBuilder().addTaskIds("nobody").build();
+    invalid(TasksGrpc.getReadTasksMethod(), ReadTasksRequest.newBuilder(), "task_ids");
+    invalid(TasksGrpc.getReadTasksMethod(), read.toBuilder().addTaskIds(BAD), "task_ids[1]");
+    reading(TasksGrpc.getReadTasksMethod(), read);
     get(TasksGrpc.getGetQueueMethod(), GetQueueRequest.getDefaultInstance(), "name");
     get(TasksGrpc.getGetQueueStatsMethod(), GetQueueStatsRequest.getDefaultInstance(), "name");
     get(RoutesGrpc.getGetRouteMethod(), GetRouteRequest.getDefaultInstance(), "name");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.caxton.server.ratis.peer.Whereabouts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -37,7 +38,8 @@ class DialerTest {
 
   @BeforeEach
   void listen() throws IOException {
-    peer = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+    peer =
+        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     String address = "127.0.0.1:" + peer.socket().getLocalPort();
     whereabouts.heard(List.of(RaftPeer.newBuilder().setId(PEER).setAddress(address).build()));
   }
