@@ -8,10 +8,10 @@ final class LogWeight {
   /** A smaller task counts as so many: to replay it and to look through it costs no less. */
   private static final long TASK_BYTES_MIN = 256;
 
-  /** The same for a record, in a node that has just started. */
+  /** A smaller record counts as so many: a node that has just started replays it no faster. */
   private static final long RECORD_BYTES_MIN = 4_096;
 
-  /** But a bound that was set low is not reached with fewer records than these for their number. */
+  /** Under a low bound a record counts less, so that it holds at least so many empty ones. */
   private static final long RECORDS_MIN = 16_384;
 
   private LogWeight() {}

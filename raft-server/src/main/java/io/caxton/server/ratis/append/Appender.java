@@ -72,6 +72,7 @@ public final class Appender extends LogAppenderBase {
   private final Retries retries = new Retries();
   private long callId;
   private long sentNanos;
+  // The last request ended before the commit index: the follower is catching up.
   private boolean behind;
 
   public Appender(

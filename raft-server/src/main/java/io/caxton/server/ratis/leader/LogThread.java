@@ -12,7 +12,7 @@ import org.apache.ratis.server.RaftServer;
 final class LogThread {
   private static final String WRITER = "SegmentedRaftLogWorker";
 
-  /** A look at a thread's stack is costly: only one in so many is made while nothing is flushed. */
+  /** Reading a thread's stack is costly: it is done after so many looks that saw no flush. */
   private static final int LOOKS_FOR_A_STACK = 10;
 
   private final String name;
