@@ -24,6 +24,7 @@ import io.caxton.server.ratis.RatisOptions;
 import io.caxton.server.ratis.RatisTimeouts;
 import io.caxton.server.ratis.StoppedLog;
 import io.caxton.server.ratis.peer.RatisTls;
+import io.caxton.server.ratis.snapshot.LogHold;
 import io.caxton.server.storage.DataDirectory;
 import io.caxton.server.storage.DataDirectoryException;
 import io.caxton.server.storage.FirstStart;
@@ -255,6 +256,7 @@ final class NodeStorage implements AutoCloseable {
         voters,
         data.raft(),
         timeouts(),
+        new LogHold(2 * config.get(Settings.SNAPSHOT_LOG_BYTES)),
         data::started,
         tls);
   }

@@ -3,6 +3,7 @@ package io.caxton.server.engine;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.consensus.Proposal;
 import io.caxton.server.consensus.Replicated;
+import io.caxton.server.consensus.Replicated.SnapshotFile;
 import io.caxton.server.propose.Batch;
 import io.caxton.state.StateMachine;
 import io.caxton.state.body.BodyReader;
@@ -44,7 +45,6 @@ public final class Engine implements Replicated {
   private LogPosition stateAt = LogPosition.NONE;
   private final Condition noDoubt;
   private boolean closed;
-  private final QuietLog quietLog = new QuietLog();
 
   // Written under stateLock, read anywhere.
   private volatile int featureLevel = FeatureLevel.FIRST;
@@ -268,7 +268,7 @@ public final class Engine implements Replicated {
   public void snapshotIfQuiet() {
     if (stateLock.tryLock()) {
       try {
-        if (quietLog.wantsSnapshot(snapshots.logBytes()) && !inDoubt) {
+        if (snapshots.logRests() && !inDoubt) {
           snapshots.begin(applied, machine);
         }
       } finally {

@@ -33,15 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-  /** A node that never catches up must not replay more and more at each start. */
-  private static final int CATCH_UP_FACTOR = 8;
-
-  /** The log behind a large snapshot: at least this part of the bound. */
-  private static final int LOG_SHARE_MIN = 4;
-
-  /** A byte of log takes this many times as long to replay as one of a snapshot to load. */
-  private static final int SNAPSHOT_DISCOUNT = 4;
-
   private static final int KEPT = 2;
 
   /** Bodies that no snapshot has are on the heap: also a start must not gather many of them. */
@@ -63,7 +54,7 @@ public final class Snapshots {
   private final ReentrantLock stateLock;
 
   // Guarded by the engine's state lock.
-  private long logBytes;
+  private final UnsavedLog log;
 
   private volatile boolean underWay;
   private final AtomicBoolean merging = new AtomicBoolean();
@@ -103,6 +94,7 @@ public final class Snapshots {
     this.merger = merger;
     this.pacer = pacer;
     this.logBytesMax = logBytesMax;
+    this.log = new UnsavedLog(logBytesMax, System::nanoTime);
     this.bodyMemory = bodyMemory;
     this.onDurable = onDurable;
     this.stateLock = stateLock;
@@ -152,10 +144,10 @@ public final class Snapshots {
 
   /** Counts the record; under the state lock. */
   boolean isDue(Record record, long bodyBytes) {
-    logBytes += LogWeight.bytes(record, logBytesMax);
+    log.add(record);
     bodyMemory.set(bodyBytes);
     boolean due =
-        logBytes >= logBytesBound()
+        (caughtUp ? log.isLong(snapshotBytes) : log.isVeryLong())
             || bodyBytes / BODY_FACTOR >= logBytesMax
             || bodyMemory.wantsSnapshot();
     return due && !underWay;
@@ -193,16 +185,6 @@ public final class Snapshots {
     store.forgetMerged();
   }
 
-  /**
-   * A start reads the snapshot and replays the log behind it: the more is in the one, the less may
-   * be in the other.
-   */
-  private long logBytesBound() {
-    return caughtUp
-        ? Math.max(logBytesMax / LOG_SHARE_MIN, logBytesMax - snapshotBytes / SNAPSHOT_DISCOUNT)
-        : logBytesMax * CATCH_UP_FACTOR;
-  }
-
   /** The start is over: from now on snapshots keep the log short. */
   void caughtUp() {
     caughtUp = true;
@@ -218,7 +200,7 @@ public final class Snapshots {
       return;
     }
     underWay = true;
-    logBytes = 0;
+    log.clear();
     SnapshotView view = machine.freezeForSnapshot();
     writer.execute(() -> write(at, view, machine));
   }
@@ -323,9 +305,9 @@ public final class Snapshots {
     return HeldSnapshot.at(store, position);
   }
 
-  /** Under the state lock. */
-  long logBytes() {
-    return logBytes;
+  /** See {@link UnsavedLog#rests}; under the state lock. */
+  boolean logRests() {
+    return log.rests();
   }
 
   /** Of its rows. */

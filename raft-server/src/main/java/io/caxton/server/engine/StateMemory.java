@@ -6,6 +6,7 @@ import java.lang.management.MemoryType;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,10 +34,17 @@ public final class StateMemory {
 
   private static final int YOUNG_PART = 6;
 
+  /** Of the bound, for workers and settings, however far new work has overshot it. */
+  private static final int HELP_PART = 64;
+
+  /** What such a command takes beside its own bytes. */
+  private static final int HELP_ROW_BYTES = 1_024;
+
   private final long roomBytes;
   private final LongSupplier stateBytes;
   private final BodyMemory bodies;
   private final Map<String, Long> othersMax = new ConcurrentHashMap<>();
+  private final AtomicLong helpBytes = new AtomicLong();
   private volatile long bytes;
 
   /**
@@ -70,6 +78,9 @@ public final class StateMemory {
     boolean wasFull = isFull();
     bytes = stateBytes.getAsLong();
     bodies.leave(Math.max(roomBytes - bytes, roomBytes / (2 * RESERVE_PART)));
+    if (!isFull()) {
+      helpBytes.set(0);
+    }
     if (isFull() && !wasFull) {
       LOG.warn("no room for new work: {}", describe());
     } else if (wasFull && !isFull()) {
@@ -103,10 +114,15 @@ public final class StateMemory {
     return bytes > smallestMax();
   }
 
-  /** Not even for the little things that help to get rid of the old: workers, settings. */
-  public boolean isOverfull() {
+  /**
+   * Whether there is room for one of the little things that help to get rid of the old: a worker, a
+   * setting. They have half the reserve, and a little more of their own: new work that was under
+   * way when the bound was reached may have taken all of it.
+   */
+  public boolean admitsHelp(int commandBytes) {
     long max = smallestMax();
-    return bytes > max + max / (2 * RESERVE_PART);
+    return bytes <= max + max / (2 * RESERVE_PART)
+        || helpBytes.getAndAdd((long) commandBytes + HELP_ROW_BYTES) < max / HELP_PART;
   }
 
   private long smallestMax() {

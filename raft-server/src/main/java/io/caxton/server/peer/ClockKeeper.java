@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Leader only: keeps the stamped wall near the time that a majority of the nodes' clocks shows.
@@ -57,10 +58,13 @@ public final class ClockKeeper {
     if (agreed.isPresent()) {
       long offset = agreed.getAsLong() - clock.wallMillis();
       if (Math.abs(offset) > STEP_MILLIS_MIN) {
-        LOG.warn(
-            "a majority of the clocks agree: the wall steps by {} ms, to {}",
-            offset,
-            Instant.ofEpochMilli(agreed.getAsLong()));
+        // A new leader goes on from the last write, however long ago that was.
+        boolean expected = offset > 0 && !settled(status.term());
+        LOG.atLevel(expected ? Level.INFO : Level.WARN)
+            .log(
+                "a majority of the clocks agree: the wall steps by {} ms, to {}",
+                offset,
+                Instant.ofEpochMilli(agreed.getAsLong()));
         clock.stepWall(agreed.getAsLong());
       }
     }

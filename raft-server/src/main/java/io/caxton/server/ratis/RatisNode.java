@@ -90,7 +90,7 @@ record RatisNode(
     SnapshotInstaller snapshots = new SnapshotInstaller(replicated, fetcher, new SnapshotShelf());
     SnapshotTaker taker = new SnapshotTaker(replicated, snapshots);
     RatisStateMachine machine =
-        new RatisStateMachine(replicated, snapshots, taker, votes, gate, options.formed(), halt);
+        new RatisStateMachine(replicated, snapshots, taker, votes, gate, options, halt);
     List<RaftPeer> first = firstPeers(options);
     Whereabouts whereabouts = new Whereabouts();
     whereabouts.heard(first);

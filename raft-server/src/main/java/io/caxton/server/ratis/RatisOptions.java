@@ -1,6 +1,7 @@
 package io.caxton.server.ratis;
 
 import io.caxton.server.ratis.peer.RatisTls;
+import io.caxton.server.ratis.snapshot.LogHold;
 import io.caxton.v1.NodeAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Optional;
  *     and on every later start of the same nodes; empty on a node that was added to a cluster that
  *     exists. Only read while the log holds no configuration
  * @param directory all of Ratis's files, and nothing else
+ * @param hold how much log is kept for a member that is behind
  * @param formed called at each start when the log's files exist and are durable, before this node
  *     votes or acknowledges anything: from then on a missing log is a lost one
  * @param tls mutual TLS of the Raft port; without it the port must not leave the machine
@@ -28,6 +30,7 @@ public record RatisOptions(
     List<NodeAddress> bootstrap,
     Path directory,
     RatisTimeouts timeouts,
+    LogHold hold,
     Formed formed,
     Optional<RatisTls> tls) {
 
@@ -43,7 +46,8 @@ public record RatisOptions(
       NodeAddress self,
       List<NodeAddress> bootstrap,
       Path directory,
-      RatisTimeouts timeouts) {
+      RatisTimeouts timeouts,
+      LogHold hold) {
     return new RatisOptions(
         clusterId,
         self,
@@ -51,6 +55,7 @@ public record RatisOptions(
         bootstrap,
         directory,
         timeouts,
+        hold,
         () -> {},
         Optional.empty());
   }

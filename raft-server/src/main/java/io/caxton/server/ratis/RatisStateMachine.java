@@ -57,7 +57,7 @@ final class RatisStateMachine extends BaseStateMachine {
   private final RoleEvents leadership;
   private final DurableVotes votes;
   private final VoteGate gate;
-  private final RatisOptions.Formed formed;
+  private final RatisOptions options;
   private final Halt halt;
   private Path current;
 
@@ -70,7 +70,7 @@ final class RatisStateMachine extends BaseStateMachine {
       SnapshotTaker taker,
       DurableVotes votes,
       VoteGate gate,
-      RatisOptions.Formed formed,
+      RatisOptions options,
       Halt halt) {
     this.replicated = replicated;
     this.snapshots = snapshots;
@@ -78,7 +78,7 @@ final class RatisStateMachine extends BaseStateMachine {
     this.leadership = new RoleEvents(replicated);
     this.votes = votes;
     this.gate = gate;
-    this.formed = formed;
+    this.options = options;
     this.halt = halt;
   }
 
@@ -133,7 +133,7 @@ final class RatisStateMachine extends BaseStateMachine {
     for (Path made : List.of(current, current.getParent(), current.getParent().getParent())) {
       DirectorySync.fsync(made);
     }
-    formed.formed();
+    options.formed().formed();
     LogFiles log = new LogFiles(current);
     getLifeCycle().startAndTransition(() -> loaded(snapshots.load(log)), IOException.class);
   }
@@ -155,7 +155,11 @@ final class RatisStateMachine extends BaseStateMachine {
   }
 
   private RaftLog log() throws IOException {
-    return getServer().join().getDivision(getGroupId()).getRaftLog();
+    return division().getRaftLog();
+  }
+
+  private RaftServer.Division division() throws IOException {
+    return getServer().join().getDivision(getGroupId());
   }
 
   /** On the apply thread, after the install. */
@@ -247,7 +251,8 @@ final class RatisStateMachine extends BaseStateMachine {
   @Override
   public long takeSnapshot() throws IOException {
     snapshots.settle();
-    long purgeable = taker.onApplyThread(applied());
+    long held = options.hold().purgeableIndex(new LogFiles(current), division().getCommitInfos());
+    long purgeable = taker.onApplyThread(applied(), held);
     if (purgeable >= 0) {
       DirectorySync.fsync(current);
     }
@@ -318,7 +323,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
   private long currentTerm() {
     try {
-      return getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
+      return division().getInfo().getCurrentTerm();
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }

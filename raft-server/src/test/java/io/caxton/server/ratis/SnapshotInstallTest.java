@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.ratis.disk.LogFiles;
 import io.caxton.server.ratis.disk.ShelvedManifest;
+import io.caxton.server.ratis.snapshot.LogHold;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,40 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotInstallTest {
   @TempDir Path directory;
+
+  @Test
+  @Tag("slow")
+  void shouldKeepTheLogForAnAbsentMemberUntilItLacksTooMuch() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3)) {
+      cluster.hold = new LogHold(40 << 20);
+      cluster.start().write(1);
+      TestCluster.Node absent = cluster.follower();
+      cluster.awaitSame(absent);
+      awaitCommitKnown(cluster);
+
+      // when it misses two snapshots and little log, then it needs none of them
+      absent.stop();
+      for (int tick : List.of(10, 20)) {
+        writeLarge(cluster, tick, 10);
+        cluster.takeSnapshots();
+      }
+      absent.start();
+      cluster.awaitSame(absent);
+      assertThat(absent.consensus.gauges().get("raft_snapshots_installed").getAsLong()).isZero();
+
+      // and when one misses much, then the log goes, and it is shipped a snapshot
+      TestCluster.Node far = fallBehind(cluster);
+      far.start();
+      cluster.awaitSame(far);
+      assertThat(far.consensus.gauges().get("raft_snapshots_installed").getAsLong()).isEqualTo(1);
+    }
+  }
+
+  /** What a follower has committed the leader learns from its next answer. */
+  private static void awaitCommitKnown(TestCluster cluster) throws Exception {
+    cluster.write(2);
+    cluster.awaitSame(cluster.nodes.toArray(TestCluster.Node[]::new));
+  }
 
   @Test
   @Tag("slow")

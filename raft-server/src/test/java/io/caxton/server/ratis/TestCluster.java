@@ -8,6 +8,7 @@ import io.caxton.server.consensus.Proposal;
 import io.caxton.server.consensus.SnapshotFetcher;
 import io.caxton.server.ratis.disk.DirectorySync;
 import io.caxton.server.ratis.peer.Peers;
+import io.caxton.server.ratis.snapshot.LogHold;
 import io.caxton.v1.Command;
 import io.caxton.v1.NoOp;
 import io.caxton.v1.NodeAddress;
@@ -38,6 +39,7 @@ public final class TestCluster implements AutoCloseable {
 
   final Path directory;
   final List<Node> nodes = new ArrayList<>();
+  LogHold hold = new LogHold(0);
 
   TestCluster(Path directory, int size) throws IOException {
     this.directory = directory;
@@ -193,7 +195,7 @@ public final class TestCluster implements AutoCloseable {
       Halt halt = (why, cause) -> halts.add(why + ": " + cause);
       RatisConsensus starting =
           new RatisConsensus(
-              () -> RatisOptions.of(clusterKey, address, bootstrap, raft(), TIMEOUTS),
+              () -> RatisOptions.of(clusterKey, address, bootstrap, raft(), TIMEOUTS, hold),
               state,
               (at, manifest) -> {
                 beforeFetch.fetch(at, manifest);

@@ -45,7 +45,7 @@ public final class Admission {
           ErrorReason.DISK_LOW, freeSpace.describe(), DISK_RETRY_MILLIS);
     }
     if (((fills || bringsWorkLater(request)) && stateMemory.isFull())
-        || (helps(request) && stateMemory.isOverfull())) {
+        || (helps(request) && !stateMemory.admitsHelp(request.getSerializedSize()))) {
       throw RefusedException.retryLater(
           ErrorReason.MEMORY_LOW, stateMemory.describe(), STATE_RETRY_MILLIS);
     }

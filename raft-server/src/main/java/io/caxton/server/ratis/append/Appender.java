@@ -1,14 +1,12 @@
 package io.caxton.server.ratis.append;
 
 import io.caxton.server.ratis.link.Dialer;
-import io.caxton.server.ratis.link.Hurry;
 import io.caxton.server.ratis.link.Link;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -32,18 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class Appender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
-  /**
-   * What nobody waits for leaves at most this often: the news of a commit without entries, and
-   * entries for a follower that is {@link #spare}.
-   */
-  private static final long LAZY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /** In its place, for a follower that has asked to {@link Hurry}. */
-  private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-  /** An idle link is tried so often. */
-  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   /** In place of the time until the next heartbeat: how long a request may take to be built. */
   private static final long BUILD_MILLIS = 1_000;
 
@@ -51,19 +37,10 @@ public final class Appender extends LogAppenderBase {
 
   private final Dialer dialer;
   private final Thread pulse;
+  private final Pace pace = new Pace(System.nanoTime());
   private volatile Thread sender;
   private volatile Optional<Line> line = Optional.empty();
   private volatile long followerCommit = RaftLog.INVALID_LOG_INDEX;
-  private volatile long hurriedNanos = System.nanoTime() - Hurry.NANOS;
-
-  /**
-   * Whether the last entries were committed before this follower had them. When another one stalls,
-   * this one's next answer is needed, and it is spare no more.
-   */
-  private volatile boolean spare;
-
-  /** Whether the sender has sent nothing for {@link #LAZY_NANOS}; else it wakes up by then. */
-  private volatile boolean resting;
 
   /** Beside the thread's permit, which a lock that the sender waits for may use up. */
   private volatile boolean woken;
@@ -71,9 +48,6 @@ public final class Appender extends LogAppenderBase {
   // Of the sender.
   private final Retries retries = new Retries();
   private long callId;
-  private long sentNanos;
-  // The last request ended before the commit index: the follower is catching up.
-  private boolean behind;
 
   public Appender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower, Dialer dialer) {
@@ -117,12 +91,9 @@ public final class Appender extends LogAppenderBase {
       while (isRunning()) {
         woken = false;
         open.window.requireWhole();
-        long now = System.nanoTime();
-        long sinceSent = now - sentNanos;
-        long lazyNanos = now - hurriedNanos < Hurry.NANOS ? HURRIED_NANOS : LAZY_NANOS;
-        resting = sinceSent >= lazyNanos;
-        if (!(open.window.hasRoom() && sendNext(open, sinceSent)) && !woken) {
-          LockSupport.parkNanos(resting ? IDLE_NANOS : lazyNanos - sinceSent);
+        long sleepNanos = pace.look(System.nanoTime());
+        if (!(open.window.hasRoom() && sendNext(open)) && !woken) {
+          LockSupport.parkNanos(sleepNanos);
         }
       }
     } finally {
@@ -132,7 +103,7 @@ public final class Appender extends LogAppenderBase {
   }
 
   /** False if there is nothing to do now. */
-  private boolean sendNext(Line open, long sinceSent) throws IOException, InterruptedException {
+  private boolean sendNext(Line open) throws IOException, InterruptedException {
     Window window = open.window;
     if (window.fits()) {
       retries.succeeded();
@@ -151,11 +122,13 @@ public final class Appender extends LogAppenderBase {
       return true;
     }
     if (hasAppendEntries()) {
-      return (resting || !spare || behind || !window.fits())
+      return (pace.maySendEntries() || !window.fits())
           && send(open, newAppendEntriesRequest(++callId, false));
     }
     return window.isEmpty()
-        && (!window.fits() || (resting && lacksCommit()) || sinceSent >= IDLE_NANOS)
+        && (!window.fits()
+            || (pace.maySendCommit() && lacksCommit())
+            || pace.isIdle(System.nanoTime()))
         && send(open, newAppendEntriesRequest(++callId, true));
   }
 
@@ -170,8 +143,9 @@ public final class Appender extends LogAppenderBase {
         new Window.Sent(callId, index, request.getSerializedSize(), Timestamp.currentTime()));
     follower.increaseNextIndex(index + request.getEntriesCount());
     follower.updateLastRpcSendTime(false);
-    sentNanos = System.nanoTime();
-    behind = request.getLeaderCommit() < getRaftLog().getLastCommittedIndex() && hasAppendEntries();
+    pace.sent(
+        System.nanoTime(),
+        request.getLeaderCommit() < getRaftLog().getLastCommittedIndex() && hasAppendEntries());
     open.link.send(request);
     return true;
   }
@@ -203,7 +177,7 @@ public final class Appender extends LogAppenderBase {
     // What it has committed it has, also if the reply to those entries was lost.
     long match = Math.max(reply.getMatchIndex(), Math.min(reply.getFollowerCommit(), committed));
     if (getFollower().updateMatchIndex(match)) {
-      spare = match <= committed;
+      pace.matched(match, committed);
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
   }
@@ -227,8 +201,8 @@ public final class Appender extends LogAppenderBase {
     if (window != null
         && window.hasRoom()
         && (!window.fits()
-            || (resting && window.isEmpty() && lacksCommit())
-            || ((resting || !spare) && hasAppendEntries()))) {
+            || (pace.maySendCommit() && window.isEmpty() && lacksCommit())
+            || (pace.wantsEntries() && hasAppendEntries()))) {
       wake();
     }
   }
@@ -240,7 +214,7 @@ public final class Appender extends LogAppenderBase {
 
   @Override
   public void triggerHeartbeat() {
-    hurriedNanos = System.nanoTime();
+    pace.hurry(System.nanoTime());
     wake();
   }
 

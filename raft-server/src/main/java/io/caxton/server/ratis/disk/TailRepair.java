@@ -2,6 +2,7 @@ package io.caxton.server.ratis.disk;
 
 import io.caxton.server.consensus.LogPosition;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,20 +38,32 @@ public final class TailRepair {
   public static Outcome repair(LogFiles log, LogPosition snapshot, IoAction inDoubt)
       throws IOException {
     Outcome outcome = Outcome.WHOLE;
+    byte[] buffer = {};
     for (LogFiles.Segment segment : log.segments()) {
       if (segment.isOpen()) {
         Outcome one = repair(segment, snapshot, inDoubt);
         outcome = one.compareTo(outcome) > 0 ? one : outcome;
       } else {
-        requireWhole(segment);
+        buffer = read(segment.file(), buffer);
+        requireWhole(segment, new SegmentBytes(buffer));
       }
     }
     return outcome;
   }
 
-  private static void requireWhole(LogFiles.Segment closed) throws IOException {
-    SegmentScan scan =
-        SegmentScan.of(new SegmentBytes(Files.readAllBytes(closed.file())), closed.start());
+  /** Into the buffer if it fits, with zeros behind: fresh memory is what a start waits for. */
+  private static byte[] read(Path file, byte[] buffer) throws IOException {
+    int length = Math.toIntExact(Files.size(file));
+    byte[] into = length <= buffer.length ? buffer : new byte[length];
+    try (InputStream in = Files.newInputStream(file)) {
+      Arrays.fill(into, in.readNBytes(into, 0, length), into.length, (byte) 0);
+    }
+    return into;
+  }
+
+  private static void requireWhole(LogFiles.Segment closed, SegmentBytes bytes)
+      throws LostDiskException {
+    SegmentScan scan = SegmentScan.of(bytes, closed.start());
     long end = closed.end().getAsLong();
     if (scan.nextIndex() != end + 1 || scan.damage().isPresent()) {
       throw new LostDiskException(

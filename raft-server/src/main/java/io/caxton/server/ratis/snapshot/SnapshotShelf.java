@@ -117,10 +117,12 @@ public final class SnapshotShelf implements StateMachineStorage {
    * The log may go up to here: the older of the two newest manifests, so that a damaged newest
    * snapshot can fall back to the one before; -1 if there are not two, or Ratis knows of more:
    * after a start it goes by the newest one alone. On the apply thread.
+   *
+   * @param indexMax not further than this
    */
-  long purgeableIndex() throws IOException {
+  long purgeableIndex(long indexMax) throws IOException {
     List<ShelvedManifest> manifests = manifests();
-    long purgeable = manifests.size() < 2 ? -1 : manifests.get(1).at().index();
+    long purgeable = manifests.size() < 2 ? -1 : Math.min(indexMax, manifests.get(1).at().index());
     if (purgeable < counted) {
       return -1;
     }

@@ -79,8 +79,10 @@ public final class SnapshotTaker {
     }
   }
 
-  /** Called by Ratis; answers up to where the log may be purged, or -1. */
-  public long onApplyThread(LogPosition applied) throws IOException {
+  /**
+   * Called by Ratis; answers up to where the log may be purged, {@code indexMax} at most, or -1.
+   */
+  public long onApplyThread(LogPosition applied, long indexMax) throws IOException {
     if (beginWanted) {
       beginWanted = false;
       replicated.beginSnapshot();
@@ -93,7 +95,7 @@ public final class SnapshotTaker {
     if (!waiters.isEmpty()) {
       execute(this::completeWaiters);
     }
-    return snapshots.shelf().purgeableIndex();
+    return snapshots.shelf().purgeableIndex(indexMax);
   }
 
   /** In order with the work on snapshots, on its thread. */

@@ -131,13 +131,29 @@ class AdmissionTest {
     for (Command request : HELPING) {
       assertThatCode(() -> admission.check(request, Priority.ORDINARY)).doesNotThrowAnyException();
     }
+  }
 
-    stateBytes *= 2;
+  @Test
+  void shouldTakeSomeWorkersHoweverFarNewWorkHasOvershotTheBound() throws IOException {
+    Admission admission = new Admission(disk(0), state, memory);
+    stateBytes = 2 * state.bytesMax();
     state.look();
+
+    for (Command request : HELPING) {
+      assertThatCode(() -> admission.check(request, Priority.ORDINARY)).doesNotThrowAnyException();
+    }
+    assertThat(state.admitsHelp((int) (state.bytesMax() / 64))).isTrue();
+
     for (Command request : HELPING) {
       assertRefused(admission, request, Priority.ORDINARY, ErrorReason.MEMORY_LOW);
     }
     assertThatCode(() -> admission.check(WITHOUT, Priority.FINISHING)).doesNotThrowAnyException();
+
+    stateBytes = 0;
+    state.look();
+    stateBytes = 2 * state.bytesMax();
+    state.look();
+    assertThat(state.admitsHelp(0)).isTrue();
   }
 
   @Test

@@ -1,0 +1,95 @@
+package io.caxton.server.engine;
+
+import io.caxton.v1.Command;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.Record;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The log behind the newest snapshot, which a start would have to replay. It is weighed twice: by
+ * its bytes, and by the work of applying it, in units of one submitted task. Not thread-safe.
+ */
+final class UnsavedLog {
+  /** A node that never catches up must not replay more and more at each start. */
+  private static final int CATCH_UP_FACTOR = 8;
+
+  /** The log behind a large snapshot: at least this part of the bound. */
+  private static final int LOG_SHARE_MIN = 4;
+
+  /** A byte of log takes this many times as long to replay as one of a snapshot to load. */
+  private static final int SNAPSHOT_DISCOUNT = 4;
+
+  /** In quarters of a task, as all work here: about a second for a node that has just started. */
+  private static final long WORK_MAX = 4 << 16;
+
+  private static final long RECORD_WORK = 64;
+  private static final long TASK_WORK = 4;
+
+  /** Less than it is: a caller's id is looked for in the file of every snapshot since. */
+  private static final long NAMED_TASK_WORK = 1;
+
+  /** A higher bound of bytes raises that of work with it. */
+  private static final long BYTES_FOR_WORK = 256;
+
+  /** What came in less time is replayed soon enough, by a machine that fast. */
+  private static final long WORK_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
+  /** When the writes have come to rest, this part of a bound is worth a snapshot. */
+  private static final int RESTING_PART = 4;
+
+  private static final long RESTING_BYTES = 16 << 20;
+
+  /** From one look to the next; renewals and ticks stay below. */
+  private static final long RESTING_GROWTH_BYTES_MAX = 16 << 10;
+
+  private final long bytesMax;
+  private final long workMax;
+  private final LongSupplier nanoTime;
+  private long bytes;
+  private long work;
+  private long beganNanos;
+  private long lookedBytes;
+
+  UnsavedLog(long bytesMax, LongSupplier nanoTime) {
+    this.bytesMax = bytesMax;
+    this.nanoTime = nanoTime;
+    workMax = Math.max(WORK_MAX, bytesMax / BYTES_FOR_WORK);
+    beganNanos = nanoTime.getAsLong();
+  }
+
+  void add(Record record) {
+    bytes += record.getSerializedSize();
+    work += RECORD_WORK;
+    for (Command command : record.getCommandsList()) {
+      for (NewTask task : command.getSubmitTasks().getTasksList()) {
+        work += task.getId().isEmpty() ? TASK_WORK : NAMED_TASK_WORK;
+      }
+    }
+  }
+
+  /** A snapshot was begun. */
+  void clear() {
+    bytes = 0;
+    work = 0;
+    beganNanos = nanoTime.getAsLong();
+  }
+
+  /** A start loads the snapshot, too: the more is in the one, the less may be in the other. */
+  boolean isLong(long snapshotBytes) {
+    return bytes >= Math.max(bytesMax / LOG_SHARE_MIN, bytesMax - snapshotBytes / SNAPSHOT_DISCOUNT)
+        || (work >= workMax && nanoTime.getAsLong() - beganNanos >= WORK_NANOS_MIN);
+  }
+
+  /** For a node that still replays its log: a snapshot meanwhile makes the start longer. */
+  boolean isVeryLong() {
+    return bytes >= bytesMax * CATCH_UP_FACTOR || work >= workMax * LOG_SHARE_MIN * CATCH_UP_FACTOR;
+  }
+
+  /** One look, every second or so: whether it is fairly long and has stopped growing. */
+  boolean rests() {
+    boolean still = Math.abs(bytes - lookedBytes) <= RESTING_GROWTH_BYTES_MAX;
+    lookedBytes = bytes;
+    return still && (bytes >= RESTING_BYTES || work >= WORK_MAX / RESTING_PART);
+  }
+}

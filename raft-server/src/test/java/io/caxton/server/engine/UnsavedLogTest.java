@@ -1,0 +1,87 @@
+package io.caxton.server.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.caxton.v1.Command;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.Record;
+import io.caxton.v1.SubmitTasksRequest;
+import java.util.Collections;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class UnsavedLogTest {
+  private static final long DEFAULT_BYTES = 64 << 20;
+  private static final Record SMALL = Record.newBuilder().setTick(1).build();
+  private static final Record TASKS = submitting(1_008, NewTask.newBuilder());
+  private static final Record MEGABYTE =
+      submitting(1, NewTask.newBuilder().setPayload(ByteString.copyFrom(new byte[1 << 20])));
+
+  private long nanos;
+
+  @Test
+  void shouldBeLongByItsWorkLongBeforeItsBytes() {
+    assertThat(recordsUntilLong(DEFAULT_BYTES, SMALL, 0)).isEqualTo(4_096);
+    assertThat(recordsUntilLong(DEFAULT_BYTES, TASKS, 0)).isEqualTo(64);
+    assertThat(recordsUntilLong(DEFAULT_BYTES, submitting(960, NewTask.newBuilder().setId("a")), 0))
+        .isEqualTo(256);
+  }
+
+  @Test
+  void shouldAllowMoreWorkUnderAHigherBoundAndNoLessUnderALowerOne() {
+    assertThat(recordsUntilLong(4 * DEFAULT_BYTES, SMALL, 0)).isEqualTo(16_384);
+    assertThat(recordsUntilLong(1 << 20, SMALL, 0)).isEqualTo(4_096);
+  }
+
+  @Test
+  void shouldBeLongByFewerBytesBehindALargeSnapshot() {
+    assertThat(recordsUntilLong(DEFAULT_BYTES, MEGABYTE, 0)).isEqualTo(64);
+    assertThat(recordsUntilLong(DEFAULT_BYTES, MEGABYTE, 128 << 20)).isEqualTo(32);
+    assertThat(recordsUntilLong(DEFAULT_BYTES, MEGABYTE, 1 << 30)).isEqualTo(16);
+  }
+
+  @Test
+  void shouldNotBeLongByItsWorkTwiceInASecond() {
+    UnsavedLog log = new UnsavedLog(DEFAULT_BYTES, () -> nanos);
+    nanos += TimeUnit.MINUTES.toNanos(1);
+    log.clear();
+    Collections.nCopies(100, TASKS).forEach(log::add);
+
+    assertThat(log.isLong(0)).isFalse();
+    nanos += TimeUnit.SECONDS.toNanos(1);
+    assertThat(log.isLong(0)).isTrue();
+    assertThat(log.isVeryLong()).isFalse();
+  }
+
+  @Test
+  void shouldRestOnlyWhenItIsFairlyLongAndGrowsNoMore() {
+    UnsavedLog log = new UnsavedLog(DEFAULT_BYTES, () -> nanos);
+    log.add(SMALL);
+    assertThat(log.rests()).isFalse();
+
+    Collections.nCopies(16, TASKS).forEach(log::add);
+    assertThat(log.rests()).isFalse();
+    log.add(SMALL);
+    assertThat(log.rests()).isTrue();
+
+    log.clear();
+    assertThat(log.rests()).isFalse();
+  }
+
+  private int recordsUntilLong(long bytesMax, Record record, long snapshotBytes) {
+    UnsavedLog log = new UnsavedLog(bytesMax, () -> nanos);
+    nanos += TimeUnit.SECONDS.toNanos(1);
+    int records = 0;
+    for (; !log.isLong(snapshotBytes); records++) {
+      log.add(record);
+    }
+    return records;
+  }
+
+  private static Record submitting(int count, NewTask.Builder task) {
+    SubmitTasksRequest.Builder submit =
+        SubmitTasksRequest.newBuilder().addAllTasks(Collections.nCopies(count, task.build()));
+    return Record.newBuilder().addCommands(Command.newBuilder().setSubmitTasks(submit)).build();
+  }
+}
