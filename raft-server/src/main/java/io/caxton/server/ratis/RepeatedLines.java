@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * Lets one of Ratis's warnings of a kind through in a minute: it repeats some with each try for a
  * node that is away, several times a second, for ever. Lines that differ in their numbers alone are
- * of one kind.
+ * of one kind. What it says with each snapshot is dropped.
  */
 public final class RepeatedLines extends Filter<ILoggingEvent> {
   private static final long PERIOD_MILLIS = 60_000;
@@ -23,13 +23,20 @@ public final class RepeatedLines extends Filter<ILoggingEvent> {
   /** Not those in names, such as a node's. */
   private static final Pattern NUMBERS = Pattern.compile("(?<![A-Za-z])[0-9]+");
 
+  private static final Pattern OF_A_SNAPSHOT =
+      Pattern.compile("takeSnapshotAsync|getLatestSnapshot");
+
   private final Map<String, Long> passedMillis = new HashMap<>();
 
   @Override
   public synchronized FilterReply decide(ILoggingEvent event) {
-    if (!event.getLoggerName().startsWith("org.apache.ratis.")
-        || !event.getLevel().isGreaterOrEqual(Level.WARN)) {
+    if (!event.getLoggerName().startsWith("org.apache.ratis.")) {
       return FilterReply.NEUTRAL;
+    }
+    if (!event.getLevel().isGreaterOrEqual(Level.WARN)) {
+      return OF_A_SNAPSHOT.matcher(event.getFormattedMessage()).find()
+          ? FilterReply.DENY
+          : FilterReply.NEUTRAL;
     }
     if (passedMillis.size() >= KINDS_MAX) {
       passedMillis.clear();

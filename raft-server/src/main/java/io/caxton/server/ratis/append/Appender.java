@@ -146,7 +146,10 @@ public final class Appender extends LogAppenderBase {
     pace.sent(
         System.nanoTime(),
         request.getLeaderCommit() < getRaftLog().getLastCommittedIndex() && hasAppendEntries());
-    open.link.send(request);
+    boolean replays =
+        pace.mayReplayAlone(System.nanoTime()) && !getServer().getInfo().isLeaderReady();
+    open.link.send(
+        replays ? request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build() : request);
     return true;
   }
 

@@ -17,6 +17,10 @@ final class Pace {
   /** An idle link is tried so often. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** Not for ever: a leader may need the state of another node to get ready. */
+  private static final long REPLAY_ALONE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final long electedNanos;
   private volatile long hurriedNanos;
 
   /**
@@ -33,6 +37,7 @@ final class Pace {
   private boolean catchingUp;
 
   Pace(long nowNanos) {
+    electedNanos = nowNanos;
     hurriedNanos = nowNanos - Hurry.NANOS;
     sentNanos = nowNanos - IDLE_NANOS;
   }
@@ -74,6 +79,14 @@ final class Pace {
 
   boolean maySendCommit() {
     return rested;
+  }
+
+  /**
+   * Whether a leader that is not ready may keep its commits to itself. After a start of all nodes
+   * clients wait for its replay alone, and nodes may share a machine.
+   */
+  boolean mayReplayAlone(long nowNanos) {
+    return nowNanos - electedNanos < REPLAY_ALONE_NANOS;
   }
 
   boolean isIdle(long nowNanos) {
