@@ -6,6 +6,7 @@ import io.caxton.server.config.Settings;
 import io.caxton.server.consensus.Halt;
 import io.caxton.server.error.StartException;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -25,6 +26,11 @@ final class ServerProcess {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     warnOfUnsetClock();
+    // Ratis waits for it at the end of its start, a fifth of a second if it is made only then.
+    Thread.ofPlatform()
+        .name("caxton-jmx")
+        .daemon()
+        .start(ManagementFactory::getPlatformMBeanServer);
   }
 
   /** Runs until SIGTERM or SIGINT; ends the process when the start fails. */

@@ -23,7 +23,7 @@ final class UnsavedLog {
   /** In quarters of a task, as all work here: about a second for a node that has just started. */
   private static final long WORK_MAX = 4 << 16;
 
-  private static final long RECORD_WORK = 64;
+  private static final long RECORD_WORK = 128;
   private static final long TASK_WORK = 4;
 
   /** Less than it is: a caller's id is looked for in the file of every snapshot since. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class UnsavedLogTest {
   private static final long DEFAULT_BYTES = 64 << 20;
   private static final Record SMALL = Record.newBuilder().setTick(1).build();
-  private static final Record TASKS = submitting(1_008, NewTask.newBuilder());
+  private static final Record TASKS = submitting(992, NewTask.newBuilder());
   private static final Record MEGABYTE =
       submitting(1, NewTask.newBuilder().setPayload(ByteString.copyFrom(new byte[1 << 20])));
 
@@ -22,16 +22,16 @@ class UnsavedLogTest {
 
   @Test
   void shouldBeLongByItsWorkLongBeforeItsBytes() {
-    assertThat(recordsUntilLong(DEFAULT_BYTES, SMALL, 0)).isEqualTo(4_096);
+    assertThat(recordsUntilLong(DEFAULT_BYTES, SMALL, 0)).isEqualTo(2_048);
     assertThat(recordsUntilLong(DEFAULT_BYTES, TASKS, 0)).isEqualTo(64);
-    assertThat(recordsUntilLong(DEFAULT_BYTES, submitting(960, NewTask.newBuilder().setId("a")), 0))
+    assertThat(recordsUntilLong(DEFAULT_BYTES, submitting(896, NewTask.newBuilder().setId("a")), 0))
         .isEqualTo(256);
   }
 
   @Test
   void shouldAllowMoreWorkUnderAHigherBoundAndNoLessUnderALowerOne() {
-    assertThat(recordsUntilLong(4 * DEFAULT_BYTES, SMALL, 0)).isEqualTo(16_384);
-    assertThat(recordsUntilLong(1 << 20, SMALL, 0)).isEqualTo(4_096);
+    assertThat(recordsUntilLong(4 * DEFAULT_BYTES, SMALL, 0)).isEqualTo(8_192);
+    assertThat(recordsUntilLong(1 << 20, SMALL, 0)).isEqualTo(2_048);
   }
 
   @Test
