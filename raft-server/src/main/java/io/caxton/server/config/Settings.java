@@ -175,8 +175,8 @@ public final class Settings {
           67_108_864,
           65_536,
           4_294_967_296L,
-          "A snapshot is begun after this many bytes of log at the latest. Too small: constant writing."
-              + " Too big: long restarts, much disk.");
+          "A snapshot is begun after this many bytes of log at the latest. Too small: constant"
+              + " writing. Too big: long restarts, much disk.");
 
   public static final Setting<Long> SNAPSHOT_BYTES_PER_SECOND =
       Setting.number(

@@ -253,6 +253,7 @@ public final class Snapshots {
         machine.snapshotFailed(view);
       }
       bodyMemory.set(machine.unsavedBytes());
+      log.written();
     } finally {
       stateLock.unlock();
     }

@@ -35,6 +35,9 @@ final class UnsavedLog {
   /** What came in less time is replayed soon enough, by a machine that fast. */
   private static final long WORK_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
+  /** Between two snapshots: a backup waits for such a gap. */
+  private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   /** When the writes have come to rest, this part of a bound is worth a snapshot. */
   private static final int RESTING_PART = 4;
 
@@ -48,14 +51,14 @@ final class UnsavedLog {
   private final LongSupplier nanoTime;
   private long bytes;
   private long work;
-  private long beganNanos;
+  private long notBeforeNanos;
   private long lookedBytes;
 
   UnsavedLog(long bytesMax, LongSupplier nanoTime) {
     this.bytesMax = bytesMax;
     this.nanoTime = nanoTime;
     workMax = Math.max(WORK_MAX, bytesMax / BYTES_FOR_WORK);
-    beganNanos = nanoTime.getAsLong();
+    notBeforeNanos = nanoTime.getAsLong();
   }
 
   void add(Record record) {
@@ -72,13 +75,19 @@ final class UnsavedLog {
   void clear() {
     bytes = 0;
     work = 0;
-    beganNanos = nanoTime.getAsLong();
+    notBeforeNanos = nanoTime.getAsLong() + WORK_NANOS_MIN;
+  }
+
+  /** That snapshot has ended. */
+  void written() {
+    long now = nanoTime.getAsLong();
+    notBeforeNanos = now + Math.max(GAP_NANOS, notBeforeNanos - now);
   }
 
   /** A start loads the snapshot, too: the more is in the one, the less may be in the other. */
   boolean isLong(long snapshotBytes) {
     return bytes >= Math.max(bytesMax / LOG_SHARE_MIN, bytesMax - snapshotBytes / SNAPSHOT_DISCOUNT)
-        || (work >= workMax && nanoTime.getAsLong() - beganNanos >= WORK_NANOS_MIN);
+        || (work >= workMax && nanoTime.getAsLong() - notBeforeNanos >= 0);
   }
 
   /** For a node that still replays its log: a snapshot meanwhile makes the start longer. */

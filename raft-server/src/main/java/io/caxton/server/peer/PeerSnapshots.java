@@ -21,6 +21,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -38,9 +40,11 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
   private static final String NEWEST_MANIFEST = "newest-manifest";
 
   private static final long SNAPSHOT_SECONDS = 600;
+  private static final long LENT_SECONDS = 60;
 
   private final String nodeId;
   private final SnapshotStore store;
+  private final LentSnapshots lent;
   private final PeerChannels channels;
   private final Supplier<String> clusterKey;
   private final Supplier<ConsensusStatus> status;
@@ -55,6 +59,8 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
       BooleanSupplier closing) {
     this.nodeId = nodeId;
     this.store = store;
+    this.lent =
+        new LentSnapshots(store, CompletableFuture.delayedExecutor(LENT_SECONDS, TimeUnit.SECONDS));
     this.channels = channels;
     this.clusterKey = clusterKey;
     this.status = status;
@@ -63,11 +69,9 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
 
   @Override
   public FileChannel open(String fileName) throws IOException {
-    Path file =
-        fileName.equals(NEWEST_MANIFEST)
-            ? store.newest().map(store::file).orElseThrow(() -> new NoSuchFileException(fileName))
-            : store.runFile(fileName).orElseThrow(() -> new NoSuchFileException(fileName));
-    return FileChannel.open(file, StandardOpenOption.READ);
+    Optional<Path> file = fileName.equals(NEWEST_MANIFEST) ? lent.lendNewest() : lent.run(fileName);
+    return FileChannel.open(
+        file.orElseThrow(() -> new NoSuchFileException(fileName)), StandardOpenOption.READ);
   }
 
   @Override

@@ -52,6 +52,12 @@ class UnsavedLogTest {
     nanos += TimeUnit.SECONDS.toNanos(1);
     assertThat(log.isLong(0)).isTrue();
     assertThat(log.isVeryLong()).isFalse();
+
+    // nor right after a snapshot that took longer
+    log.written();
+    assertThat(log.isLong(0)).isFalse();
+    nanos += TimeUnit.MILLISECONDS.toNanos(100);
+    assertThat(log.isLong(0)).isTrue();
   }
 
   @Test

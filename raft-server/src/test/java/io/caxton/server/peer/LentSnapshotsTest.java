@@ -1,0 +1,47 @@
+package io.caxton.server.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.caxton.state.StateMachine;
+import io.caxton.state.limit.Limits;
+import io.caxton.state.snapshot.SnapshotStore;
+import io.caxton.state.snapshot.run.Pacer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LentSnapshotsTest {
+  @TempDir Path folder;
+
+  private final Queue<Runnable> later = new ArrayDeque<>();
+  private long index;
+
+  @Test
+  void shouldKeepASnapshotForAsLongAsFilesAreAskedFor() throws Exception {
+    SnapshotStore store = SnapshotStore.open(folder);
+    LentSnapshots lent = new LentSnapshots(store, later::add);
+    assertThat(lent.lendNewest()).isEmpty();
+    replace(store);
+    Path manifest = lent.lendNewest().orElseThrow();
+
+    for (int minute = 0; minute < 3; minute++) {
+      lent.run("any");
+      later.remove().run();
+      replace(store);
+      assertThat(manifest).exists();
+    }
+
+    later.remove().run();
+    replace(store);
+    assertThat(manifest).doesNotExist();
+    assertThat(later).isEmpty();
+  }
+
+  private void replace(SnapshotStore store) throws Exception {
+    StateMachine state = new StateMachine(Limits.BUILT_IN);
+    store.write(state.freezeForSnapshot().source(), 1, ++index, Pacer.UNLIMITED);
+    store.retain(1);
+  }
+}
