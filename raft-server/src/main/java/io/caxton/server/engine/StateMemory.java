@@ -44,6 +44,8 @@ public final class StateMemory {
   private final LongSupplier stateBytes;
   private final BodyMemory bodies;
   private final Map<String, Long> othersMax = new ConcurrentHashMap<>();
+  // Since the state got overfull: its size then, and what helping commands may have brought.
+  private final AtomicLong overshotBytes = new AtomicLong();
   private final AtomicLong helpBytes = new AtomicLong();
   private volatile long bytes;
 
@@ -79,6 +81,7 @@ public final class StateMemory {
     bytes = stateBytes.getAsLong();
     bodies.leave(Math.max(roomBytes - bytes, roomBytes / (2 * RESERVE_PART)));
     if (!isFull()) {
+      overshotBytes.set(0);
       helpBytes.set(0);
     }
     if (isFull() && !wasFull) {
@@ -121,7 +124,12 @@ public final class StateMemory {
    */
   public boolean admitsHelp(int commandBytes) {
     long max = smallestMax();
-    return bytes <= max + max / (2 * RESERVE_PART)
+    if (bytes <= max + max / (2 * RESERVE_PART)) {
+      return true;
+    }
+    overshotBytes.compareAndSet(0, bytes);
+    // Growth alone may still be that of new work; commands alone may bring nothing.
+    return bytes - overshotBytes.get() < max / HELP_PART
         || helpBytes.getAndAdd((long) commandBytes + HELP_ROW_BYTES) < max / HELP_PART;
   }
 

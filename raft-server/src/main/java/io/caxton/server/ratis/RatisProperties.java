@@ -105,8 +105,8 @@ final class RatisProperties {
     // Heap: what followers in step need is in the open segment, which is always cached.
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
-    // A dead follower must not pin the log; what a short outage needs is kept by answering with the
-    // older of two snapshots (see SnapshotShelf), which bounds it by bytes and not by entries.
+    // A dead follower must not pin the log; what a short outage needs is kept by our answer to a
+    // snapshot (see SnapshotShelf and LogHold), which bounds it by bytes and not by entries.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 0);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);

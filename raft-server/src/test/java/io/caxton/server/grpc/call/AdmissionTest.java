@@ -142,6 +142,13 @@ class AdmissionTest {
     for (Command request : HELPING) {
       assertThatCode(() -> admission.check(request, Priority.ORDINARY)).doesNotThrowAnyException();
     }
+    // however many come, as long as the state does not grow
+    for (int i = 0; i < 100_000; i++) {
+      assertThat(state.admitsHelp(100)).isTrue();
+    }
+    // and some more if it does
+    stateBytes += state.bytesMax() / 64;
+    state.look();
     assertThat(state.admitsHelp((int) (state.bytesMax() / 64))).isTrue();
 
     for (Command request : HELPING) {
