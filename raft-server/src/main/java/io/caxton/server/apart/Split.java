@@ -33,7 +33,11 @@ final class Split {
   boolean look(ConsensusStatus status) {
     long now = nanoTime.getAsLong();
     boolean leads = status.role() == NodeRole.NODE_ROLE_LEADER;
-    boolean led = leads ? status.leaderReady() : status.leaderId().isPresent();
+    // One that still replays its log has a majority, too. One that steps down tells of no silence.
+    boolean led =
+        leads
+            ? status.leaderReady() || status.quorumSilenceMillis() > 0
+            : status.leaderId().isPresent();
     if (led || heardNanos.isEmpty()) {
       long silenceMillis =
           !led ? 0 : leads ? status.quorumSilenceMillis() : status.leaderSilenceMillis();
@@ -45,7 +49,7 @@ final class Split {
     } else if (sinceWallMillis == 0) {
       sinceWallMillis = wallClock.getAsLong() - silentMillis;
     }
-    return led && sinceWallMillis == 0;
+    return (leads ? status.leaderReady() : led) && sinceWallMillis == 0;
   }
 
   boolean isApart() {

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The log behind the newest snapshot, which a start would have to replay. It is weighed twice: by
- * its bytes, and by the work of applying it, in units of one submitted task. Not thread-safe.
+ * The log behind the newest snapshot, which a start would have to replay. It is long by its bytes,
+ * its records or its new tasks, whichever takes longest to apply. Not thread-safe.
  */
 final class UnsavedLog {
   /** A node that never catches up must not replay more and more at each start. */
@@ -20,17 +20,17 @@ final class UnsavedLog {
   /** A byte of log takes this many times as long to replay as one of a snapshot to load. */
   private static final int SNAPSHOT_DISCOUNT = 4;
 
-  /** In quarters of a task, as all work here: about a second for a node that has just started. */
-  private static final long WORK_MAX = 4 << 16;
+  /** About a second for a node that has just started; so are the tasks. */
+  private static final long RECORDS_MAX = 2_048;
 
-  private static final long RECORD_WORK = 128;
-  private static final long TASK_WORK = 4;
+  /** Somewhat more than a file of tasks needs not to be written again by the next snapshot. */
+  private static final long TASKS_MAX = 70_000;
 
-  /** Less than it is: a caller's id is looked for in the file of every snapshot since. */
-  private static final long NAMED_TASK_WORK = 1;
+  /** So many count as one: a caller's id is looked for in the file of every snapshot since. */
+  private static final int NAMED_TASKS_FOR_ONE = 4;
 
-  /** A higher bound of bytes raises that of work with it. */
-  private static final long BYTES_FOR_WORK = 256;
+  /** A bound of bytes above this raises those of records and tasks with it. */
+  private static final double USUAL_BYTES_MAX = 64 << 20;
 
   /** What came in less time is replayed soon enough, by a machine that fast. */
   private static final long WORK_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
@@ -46,35 +46,52 @@ final class UnsavedLog {
   /** From one look to the next; renewals and ticks stay below. */
   private static final long RESTING_GROWTH_BYTES_MAX = 16 << 10;
 
+  private static final long RESTING_GROWTH_RECORDS_MAX = 4;
+
   private final long bytesMax;
-  private final long workMax;
+  private final double workMax;
   private final LongSupplier nanoTime;
   private long bytes;
-  private long work;
+  private long records;
+  private long tasks;
+  private long namedTasks;
   private long notBeforeNanos;
   private long lookedBytes;
+  private long lookedRecords;
 
   UnsavedLog(long bytesMax, LongSupplier nanoTime) {
     this.bytesMax = bytesMax;
     this.nanoTime = nanoTime;
-    workMax = Math.max(WORK_MAX, bytesMax / BYTES_FOR_WORK);
+    workMax = Math.max(1, (double) bytesMax / USUAL_BYTES_MAX);
     notBeforeNanos = nanoTime.getAsLong();
   }
 
   void add(Record record) {
     bytes += record.getSerializedSize();
-    work += RECORD_WORK;
+    records++;
     for (Command command : record.getCommandsList()) {
       for (NewTask task : command.getSubmitTasks().getTasksList()) {
-        work += task.getId().isEmpty() ? TASK_WORK : NAMED_TASK_WORK;
+        if (task.getId().isEmpty()) {
+          tasks++;
+        } else {
+          namedTasks++;
+        }
       }
     }
+  }
+
+  /** 1 where records or tasks reach their usual bound. */
+  private double work() {
+    long weighed = tasks + namedTasks / NAMED_TASKS_FOR_ONE;
+    return Math.max((double) records / RECORDS_MAX, (double) weighed / TASKS_MAX);
   }
 
   /** A snapshot was begun. */
   void clear() {
     bytes = 0;
-    work = 0;
+    records = 0;
+    tasks = 0;
+    namedTasks = 0;
     notBeforeNanos = nanoTime.getAsLong() + WORK_NANOS_MIN;
   }
 
@@ -87,18 +104,21 @@ final class UnsavedLog {
   /** A start loads the snapshot, too: the more is in the one, the less may be in the other. */
   boolean isLong(long snapshotBytes) {
     return bytes >= Math.max(bytesMax / LOG_SHARE_MIN, bytesMax - snapshotBytes / SNAPSHOT_DISCOUNT)
-        || (work >= workMax && nanoTime.getAsLong() - notBeforeNanos >= 0);
+        || (work() >= workMax && nanoTime.getAsLong() - notBeforeNanos >= 0);
   }
 
   /** For a node that still replays its log: a snapshot meanwhile makes the start longer. */
   boolean isVeryLong() {
-    return bytes >= bytesMax * CATCH_UP_FACTOR || work >= workMax * LOG_SHARE_MIN * CATCH_UP_FACTOR;
+    return bytes >= bytesMax * CATCH_UP_FACTOR
+        || work() >= workMax * LOG_SHARE_MIN * CATCH_UP_FACTOR;
   }
 
   /** One look, every second or so: whether it is fairly long and has stopped growing. */
   boolean rests() {
     boolean still = Math.abs(bytes - lookedBytes) <= RESTING_GROWTH_BYTES_MAX;
+    boolean few = Math.abs(records - lookedRecords) <= RESTING_GROWTH_RECORDS_MAX;
     lookedBytes = bytes;
-    return still && (bytes >= RESTING_BYTES || work >= WORK_MAX / RESTING_PART);
+    lookedRecords = records;
+    return still && (bytes >= RESTING_BYTES || (few && work() * RESTING_PART >= 1));
   }
 }

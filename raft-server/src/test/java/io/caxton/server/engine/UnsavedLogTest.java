@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class UnsavedLogTest {
   private static final long DEFAULT_BYTES = 64 << 20;
   private static final Record SMALL = Record.newBuilder().setTick(1).build();
-  private static final Record TASKS = submitting(992, NewTask.newBuilder());
+  private static final Record TASKS = submitting(1_000, NewTask.newBuilder());
   private static final Record MEGABYTE =
       submitting(1, NewTask.newBuilder().setPayload(ByteString.copyFrom(new byte[1 << 20])));
 
@@ -23,9 +23,10 @@ class UnsavedLogTest {
   @Test
   void shouldBeLongByItsWorkLongBeforeItsBytes() {
     assertThat(recordsUntilLong(DEFAULT_BYTES, SMALL, 0)).isEqualTo(2_048);
-    assertThat(recordsUntilLong(DEFAULT_BYTES, TASKS, 0)).isEqualTo(64);
-    assertThat(recordsUntilLong(DEFAULT_BYTES, submitting(896, NewTask.newBuilder().setId("a")), 0))
-        .isEqualTo(256);
+    assertThat(recordsUntilLong(DEFAULT_BYTES, TASKS, 0)).isEqualTo(70);
+    assertThat(
+            recordsUntilLong(DEFAULT_BYTES, submitting(1_000, NewTask.newBuilder().setId("a")), 0))
+        .isEqualTo(280);
   }
 
   @Test
@@ -66,13 +67,19 @@ class UnsavedLogTest {
     log.add(SMALL);
     assertThat(log.rests()).isFalse();
 
-    Collections.nCopies(16, TASKS).forEach(log::add);
+    Collections.nCopies(18, TASKS).forEach(log::add);
     assertThat(log.rests()).isFalse();
     log.add(SMALL);
     assertThat(log.rests()).isTrue();
 
     log.clear();
     assertThat(log.rests()).isFalse();
+
+    // A trickle of small records is no rest.
+    for (int second = 0; second < 30; second++) {
+      Collections.nCopies(50, SMALL).forEach(log::add);
+      assertThat(log.rests()).isFalse();
+    }
   }
 
   private int recordsUntilLong(long bytesMax, Record record, long snapshotBytes) {
