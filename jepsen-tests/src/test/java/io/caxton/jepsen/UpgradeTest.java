@@ -33,8 +33,6 @@ class UpgradeTest {
     // given a cluster of the released build
     cluster = clusters.of(3);
     cluster.nodes().forEach(node -> node.runOn(RELEASED));
-    // So low that no log is kept for a node that is away.
-    cluster.set("snapshot-log-bytes", 1 << 20);
     CaxtonClient client = clusters.closing(cluster.start().client());
     ask = new Ask(client);
     submit();
@@ -46,12 +44,8 @@ class UpgradeTest {
     comesBySnapshot(first, TODAY);
 
     // and gives one, as the leader, to a released one that was killed
-    TestNode leader = cluster.awaitLeader();
-    TestNode second =
-        cluster.nodes().stream()
-            .filter(node -> node != first && node != leader)
-            .findFirst()
-            .orElseThrow();
+    cluster.transferLeadershipTo(first);
+    TestNode second = cluster.anyFollower();
     second.kill();
     comesBySnapshot(second, RELEASED);
 
