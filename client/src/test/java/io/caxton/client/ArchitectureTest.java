@@ -46,7 +46,7 @@ class ArchitectureTest {
     "io.caxton.client.cli..", "io.caxton.client.cluster..", "io.caxton.client.console.."
   };
 
-  private final JavaClasses client =
+  private static final JavaClasses CLIENT =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.caxton.client");
@@ -58,7 +58,7 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.caxton.server..", "io.caxton.state..", "io.caxton.jepsen..", "org.apache.ratis..")
-        .check(client);
+        .check(CLIENT);
   }
 
   /**
@@ -89,12 +89,12 @@ class ArchitectureTest {
         .should()
         .beFreeOfCycles()
         .ignoreDependency(alwaysTrue(), WORDS)
-        .check(client);
+        .check(CLIENT);
     noClasses()
         .that(WORDS)
         .should()
         .dependOnClassesThat(resideInAPackage("io.caxton.client..").and(not(WORDS)))
-        .check(client);
+        .check(CLIENT);
   }
 
   /** Programs are compiled against what they see here: nothing of the parts below may show. */
@@ -117,7 +117,7 @@ class ArchitectureTest {
         .notHaveRawReturnType(internal)
         .andShould()
         .notHaveRawParameterTypes(anyElementThat(internal))
-        .check(client);
+        .check(CLIENT);
   }
 
   @Test
@@ -128,7 +128,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.grpc\\.Status.*")
-        .check(client);
+        .check(CLIENT);
   }
 
   @Test
@@ -139,7 +139,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.grpc.netty..")
-        .check(client);
+        .check(CLIENT);
   }
 
   @Test
@@ -158,7 +158,7 @@ class ArchitectureTest {
             "io.caxton.client.failure..",
             "io.caxton.client.node..",
             "io.caxton.client.stream..")
-        .check(client);
+        .check(CLIENT);
   }
 
   @Test
@@ -172,6 +172,6 @@ class ArchitectureTest {
         .orShould()
         .dependOnClassesThat()
         .resideInAnyPackage("picocli..", "com.google.gson..", "me.tongfei..")
-        .check(client);
+        .check(CLIENT);
   }
 }

@@ -4,11 +4,14 @@ import io.caxton.server.config.Config;
 import io.caxton.server.config.ConfigException;
 import io.caxton.server.config.Settings;
 import io.caxton.server.consensus.Halt;
+import io.caxton.server.error.Deadlocks;
 import io.caxton.server.error.StartException;
+import io.caxton.server.error.Timer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -18,6 +21,7 @@ final class ServerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
   private static final int EXIT_START_REFUSED = 3;
   private static final int EXIT_FAILED = 70;
+  private static final long DEADLOCK_LOOK_SECONDS = 10;
 
   private ServerProcess() {}
 
@@ -39,6 +43,7 @@ final class ServerProcess {
     Halt halt = Halt.process();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> halt.halt("the thread " + thread.getName() + " died", failure));
+    haltInDeadlock(halt);
     CountDownLatch stop = new CountDownLatch(1);
     try {
       NodeServer node = NodeServer.start(config);
@@ -70,6 +75,22 @@ final class ServerProcess {
           });
       throw e;
     }
+  }
+
+  private static void haltInDeadlock(Halt halt) {
+    Deadlocks deadlocks = new Deadlocks();
+    new Timer("caxton-deadlocks")
+        .scheduleWithFixedDelay(
+            () -> deadlocks.look().ifPresent(stacks -> haltFor(stacks, halt)),
+            DEADLOCK_LOOK_SECONDS,
+            DEADLOCK_LOOK_SECONDS,
+            TimeUnit.SECONDS);
+  }
+
+  /** The stacks do not go through the logger, whose locks may be among them. */
+  private static void haltFor(String stacks, Halt halt) {
+    System.err.println(stacks);
+    halt.halt("the threads above wait for each other", null);
   }
 
   /** Leases and time-outs go by another clock; a machine may well set this one later. */

@@ -29,7 +29,7 @@ class ArchitectureTest {
         }
       };
 
-  private final JavaClasses server =
+  private static final JavaClasses SERVER =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.caxton.server");
@@ -42,7 +42,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.apache.ratis..")
-        .check(server);
+        .check(SERVER);
   }
 
   @Test
@@ -53,7 +53,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.caxton.server.ratis..", "io.caxton.state..")
-        .check(server);
+        .check(SERVER);
   }
 
   @Test
@@ -62,7 +62,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.caxton.client..", "io.caxton.jepsen..")
-        .check(server);
+        .check(SERVER);
   }
 
   @Test
@@ -75,18 +75,18 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.grpc\\.Status.*")
-        .check(server);
+        .check(SERVER);
   }
 
   @Test
   void shouldHaveNoCircleOfPackages() {
-    slices().assignedFrom(PACKAGES).should().beFreeOfCycles().check(server);
+    slices().assignedFrom(PACKAGES).should().beFreeOfCycles().check(SERVER);
   }
 
   @Test
   void shouldHaveNoPackageThatNobodyOverlooks() {
     Map<String, Long> sizes =
-        server.stream()
+        SERVER.stream()
             .filter(JavaClass::isTopLevelClass)
             .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
     assertThat(sizes)

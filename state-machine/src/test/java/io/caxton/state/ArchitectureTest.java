@@ -22,7 +22,7 @@ class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> SNAPSHOTS =
       resideInAPackage("io.caxton.state.snapshot..");
 
-  private final JavaClasses core =
+  private static final JavaClasses CORE =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("io.caxton.state");
@@ -38,7 +38,7 @@ class ArchitectureTest {
                 "io.caxton.server..",
                 "io.caxton.client..",
                 "io.caxton.jepsen.."))
-        .check(core);
+        .check(CORE);
   }
 
   @Test
@@ -47,7 +47,7 @@ class ArchitectureTest {
         .that(DescribedPredicate.not(SNAPSHOTS))
         .should()
         .dependOnClassesThat(resideInAPackage("org.mapdb.."))
-        .check(core);
+        .check(CORE);
   }
 
   @Test
@@ -66,14 +66,14 @@ class ArchitectureTest {
                 .or(resideInAPackage("java.util.random"))
                 .or(resideInAPackage("java.io").and(DescribedPredicate.not(exception())))
                 .or(resideInAPackage("java.nio.file..")))
-        .check(core);
+        .check(CORE);
     noClasses()
         .that(DescribedPredicate.not(SNAPSHOTS))
         .should()
         .callMethod(System.class, "currentTimeMillis")
         .orShould()
         .callMethod(System.class, "nanoTime")
-        .check(core);
+        .check(CORE);
   }
 
   /** Words of refusals are stored: they must not depend on where a node was installed. */
@@ -88,12 +88,12 @@ class ArchitectureTest {
         .callMethod(String.class, "toLowerCase")
         .orShould()
         .callMethod(String.class, "toUpperCase")
-        .check(core);
+        .check(CORE);
   }
 
   @Test
   void shouldHaveNoCircleBetweenPackages() {
-    slices().matching("io.caxton.state.(*)..").should().beFreeOfCycles().check(core);
+    slices().matching("io.caxton.state.(*)..").should().beFreeOfCycles().check(CORE);
   }
 
   /** The root package wires all others together: none of them may reach back. */
@@ -105,13 +105,13 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.caxton.state")
-        .check(core);
+        .check(CORE);
   }
 
   @Test
   void shouldHaveNoPackageOfMoreThanThirtyClasses() {
     assertThat(
-            core.stream()
+            CORE.stream()
                 .filter(
                     type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
                 .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))

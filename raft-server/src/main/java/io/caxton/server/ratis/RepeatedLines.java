@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
  * Lets one of Ratis's warnings of a kind through in a minute: it repeats some with each try for a
  * node that is away, several times a second, for ever. Lines that differ in their numbers alone are
  * of one kind. What it says with each snapshot is dropped.
+ *
+ * <p>No lock is held while a line is put together: its arguments take locks of Ratis, under which
+ * other threads log.
  */
 public final class RepeatedLines extends Filter<ILoggingEvent> {
   private static final long PERIOD_MILLIS = 60_000;
@@ -29,7 +32,7 @@ public final class RepeatedLines extends Filter<ILoggingEvent> {
   private final Map<String, Long> passedMillis = new HashMap<>();
 
   @Override
-  public synchronized FilterReply decide(ILoggingEvent event) {
+  public FilterReply decide(ILoggingEvent event) {
     if (!event.getLoggerName().startsWith("org.apache.ratis.")) {
       return FilterReply.NEUTRAL;
     }
@@ -38,16 +41,19 @@ public final class RepeatedLines extends Filter<ILoggingEvent> {
           ? FilterReply.DENY
           : FilterReply.NEUTRAL;
     }
+    return passes(kind(event), event.getTimeStamp()) ? FilterReply.NEUTRAL : FilterReply.DENY;
+  }
+
+  private synchronized boolean passes(String kind, long nowMillis) {
     if (passedMillis.size() >= KINDS_MAX) {
       passedMillis.clear();
     }
-    String kind = kind(event);
     Long last = passedMillis.get(kind);
-    if (last != null && event.getTimeStamp() - last < PERIOD_MILLIS) {
-      return FilterReply.DENY;
+    if (last != null && nowMillis - last < PERIOD_MILLIS) {
+      return false;
     }
-    passedMillis.put(kind, event.getTimeStamp());
-    return FilterReply.NEUTRAL;
+    passedMillis.put(kind, nowMillis);
+    return true;
   }
 
   private static String kind(ILoggingEvent event) {
