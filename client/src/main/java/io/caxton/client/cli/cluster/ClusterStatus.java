@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 final class ClusterStatus extends ClientCommand {
   @Override
   public int run(CaxtonClient client) throws IOException {
-    List<NodeStatus> statuses = withOtherMembers(client, join(client.cluster().status()));
+    List<NodeStatus> statuses = withOtherMembers(client, ask(client));
     Optional<LocalCluster> local =
         connection.remote() ? Optional.empty() : LocalCluster.open(connection.dir());
     Optional<GetNodeResponse> leader =
@@ -67,6 +67,16 @@ final class ClusterStatus extends ClientCommand {
                     ? upgrade(statuses)
                     : "No leader serves: a majority of the nodes must run and reach each other."));
     return leader.isPresent() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+  }
+
+  /**
+   * Twice if nobody answers: on a busy machine this program's own start takes the time they have.
+   */
+  private static List<NodeStatus> ask(CaxtonClient client) {
+    List<NodeStatus> first = join(client.cluster().status());
+    return first.stream().anyMatch(status -> status.view().isPresent())
+        ? first
+        : join(client.cluster().status());
   }
 
   /** Those that answer name the members that nobody asked yet. */
@@ -143,7 +153,7 @@ final class ClusterStatus extends ClientCommand {
     boolean runs = node.isPresent() && node.get().process().isPresent();
     table.row(
         node.map(LocalNode::id).orElse("?"),
-        runs ? "(does not answer)" : "(not running)",
+        runs || node.isEmpty() ? "(does not answer)" : "(not running)",
         "no",
         "",
         "",
