@@ -19,7 +19,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 /** One server as a process: signals, exit codes, last words. */
 final class ServerProcess {
   private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
-  private static final int EXIT_START_REFUSED = 3;
+  private static final int EXIT_START_AGAIN = 3;
   private static final int EXIT_FAILED = 70;
   private static final long DEADLOCK_LOOK_SECONDS = 10;
 
@@ -43,7 +43,7 @@ final class ServerProcess {
     Halt halt = Halt.process();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> halt.halt("the thread " + thread.getName() + " died", failure));
-    haltInDeadlock(halt);
+    endInDeadlock();
     CountDownLatch stop = new CountDownLatch(1);
     try {
       NodeServer node = NodeServer.start(config);
@@ -57,7 +57,7 @@ final class ServerProcess {
       return 0;
     } catch (StartException | ConfigException e) {
       endAfter(
-          EXIT_START_REFUSED,
+          EXIT_START_AGAIN,
           () -> {
             LOG.error("not started: {}", e.getMessage());
             System.err.println("caxton: " + e.getMessage());
@@ -77,20 +77,21 @@ final class ServerProcess {
     }
   }
 
-  private static void haltInDeadlock(Halt halt) {
+  private static void endInDeadlock() {
     Deadlocks deadlocks = new Deadlocks();
     new Timer("caxton-deadlocks")
         .scheduleWithFixedDelay(
-            () -> deadlocks.look().ifPresent(stacks -> haltFor(stacks, halt)),
+            () -> deadlocks.look().ifPresent(ServerProcess::endFor),
             DEADLOCK_LOOK_SECONDS,
             DEADLOCK_LOOK_SECONDS,
             TimeUnit.SECONDS);
   }
 
-  /** The stacks do not go through the logger, whose locks may be among them. */
-  private static void haltFor(String stacks, Halt halt) {
-    System.err.println(stacks);
-    halt.halt("the threads above wait for each other", null);
+  /** Not through the logger, whose locks may be among them. */
+  private static void endFor(String stacks) {
+    endAfter(
+        EXIT_START_AGAIN,
+        () -> System.err.println(stacks + "\ncaxton: the threads above wait for each other"));
   }
 
   /** Leases and time-outs go by another clock; a machine may well set this one later. */
