@@ -31,7 +31,8 @@ class UpgradeTest {
   @Test
   void shouldTakeSnapshotsOfTheOtherBuildUntilTheLevelIsRaised() {
     // given a cluster of the released build
-    cluster = clusters.of(3);
+    // No log is kept for a node that is away: one segment is more than twice this.
+    cluster = clusters.of(3).set("snapshot-log-bytes", 1 << 20);
     cluster.nodes().forEach(node -> node.runOn(RELEASED));
     CaxtonClient client = clusters.closing(cluster.start().client());
     ask = new Ask(client);
@@ -44,10 +45,10 @@ class UpgradeTest {
     comesBySnapshot(first, TODAY);
 
     // and gives one, as the leader, to a released one that was killed
-    cluster.transferLeadershipTo(first);
-    TestNode second = cluster.anyFollower();
+    TestNode second = neither(first, cluster.awaitLeader());
     second.kill();
     comesBySnapshot(second, RELEASED);
+    assertThat(cluster.awaitLeader()).isEqualTo(first);
 
     // and goes back to the released build on its own data, then all are upgraded
     restart(first, RELEASED);
@@ -72,11 +73,7 @@ class UpgradeTest {
     submit();
     TestNode leader = cluster.awaitLeader();
     // A new term closes the segment, which can be purged then.
-    cluster.transferLeadershipTo(
-        cluster.nodes().stream()
-            .filter(node -> node != away && node != leader)
-            .findFirst()
-            .orElseThrow());
+    cluster.transferLeadershipTo(neither(away, leader));
     // It is kept from the older of two snapshots on, as far as that was known at the newest.
     for (int i = 0; i < 3; i++) {
       submit();
@@ -87,6 +84,13 @@ class UpgradeTest {
         .atMost(Clusters.PATIENCE)
         .until(() -> view(away).getSnapshotsInstalled() > 0);
     agree();
+  }
+
+  private TestNode neither(TestNode one, TestNode other) {
+    return cluster.nodes().stream()
+        .filter(node -> node != one && node != other)
+        .findFirst()
+        .orElseThrow();
   }
 
   private void restart(TestNode node, Optional<ReleasedBuild> build) {
