@@ -5,6 +5,7 @@ import io.caxton.v1.PackedDirectory;
 import io.caxton.v1.PackedGroup;
 import io.caxton.v1.PackedSection;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +48,9 @@ public final class PackSection {
     try {
       PackedDirectory directory = PackedDirectory.parseFrom(bytes);
       long[] words = new long[directory.getFilterBlocks() * KeyFilter.BLOCK_LONGS];
-      for (int i = 0; i < words.length; i++) {
-        words[i] = file.longAt(directory.getFilterAt() + (long) i * Long.BYTES);
-      }
+      ByteBuffer.wrap(file.copy(directory.getFilterAt(), words.length * Long.BYTES))
+          .asLongBuffer()
+          .get(words);
       return new PackSection(file, section, directory, new KeyFilter(words));
     } catch (InvalidProtocolBufferException e) {
       throw new IOException("the directory of " + file.run().getName() + " cannot be read", e);
