@@ -263,8 +263,10 @@ class PacksTest {
 
     // then
     assertThat(told).hasPositiveValue();
+    assertThat(store.missingAsKnown(manifest)).isEmpty();
     assertThat(store.missing(manifest)).containsExactly(manifest.getPacks(0).getRun());
     assertThat(store.newestWhole().newest()).isEmpty();
+    assertThat(store.missingAsKnown(manifest)).containsExactly(manifest.getPacks(0).getRun());
   }
 
   @Test

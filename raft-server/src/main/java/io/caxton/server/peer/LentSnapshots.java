@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
  * it may take minutes. They go when nobody has asked for a file for a while. Thread-safe.
  */
 final class LentSnapshots {
-  /** One for each node that may fetch at a time; they hold on to disk. */
-  private static final int LENT_MAX = 4;
+  /** Two for each node that may fetch at a time; they hold on to disk. */
+  private static final int LENT_MAX = 8;
 
   private final SnapshotStore store;
   private final Executor later;
@@ -37,7 +37,11 @@ final class LentSnapshots {
     return newest.map(held -> store.file(held.manifest()));
   }
 
+  /** Its snapshot stays: the first runs of a shipped manifest tell which one that is. */
   synchronized Optional<Path> run(String name) {
+    if (lent.stream().noneMatch(held -> held.names(name))) {
+      HeldSnapshot.naming(store, name).ifPresent(this::keep);
+    }
     asked = true;
     return store.runFile(name);
   }

@@ -20,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the runs of a snapshot from the other nodes, the leader first, and offers this node's own
- * to them. A snapshot that was replaced meanwhile is no loss: the newest one of that node is taken.
+ * Fetches the runs of a snapshot from the other nodes, and offers this node's own to them. A
+ * snapshot that was replaced meanwhile is no loss: the newest one of that node is taken.
  */
 public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSnapshots.class);
@@ -49,6 +51,9 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
   private final Supplier<String> clusterKey;
   private final Supplier<ConsensusStatus> status;
   private final BooleanSupplier closing;
+
+  /** Who gave the last run. Each node writes other files, so from this one least is to fetch. */
+  private volatile String lastSource = "";
 
   public PeerSnapshots(
       String nodeId,
@@ -76,12 +81,15 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
 
   @Override
   public void fetch(LogPosition at, Path manifestFile) throws IOException {
+    // A manifest that arrived during a long fetch may be older than what that has brought.
+    if (store.newest().filter(own -> own.getIndex() >= at.index()).isPresent()) {
+      return;
+    }
     SnapshotManifest shipped = ManifestFile.read(manifestFile);
     IOException failure = new IOException("no other node is known");
-    // The leader first: it shipped the manifest, but may have become this node.
-    for (NodeAddress peer : status.get().othersThan(nodeId)) {
+    for (NodeAddress peer : sources()) {
       try {
-        fetch(shipped, peer);
+        fetch(shipped, store.missingAsKnown(shipped), peer);
         return;
       } catch (IOException e) {
         failure = e;
@@ -89,7 +97,7 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
       try {
         SnapshotManifest newest = newestOf(peer);
         if (newest.getIndex() > at.index()) {
-          fetch(newest, peer);
+          fetch(newest, store.missingAsKnown(newest), peer);
           return;
         }
       } catch (IOException e) {
@@ -97,6 +105,17 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
       }
     }
     throw failure;
+  }
+
+  /**
+   * The last one first, then the leader: it shipped the manifest, but may have become this node.
+   */
+  private List<NodeAddress> sources() {
+    String last = lastSource;
+    lastSource = "";
+    return status.get().othersThan(nodeId).stream()
+        .sorted(Comparator.comparing(peer -> !peer.getNodeId().equals(last)))
+        .toList();
   }
 
   /** Has another node write a snapshot now, and fetches it. */
@@ -110,7 +129,7 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
             .takeSnapshot(TakeSnapshotRequest.getDefaultInstance());
         SnapshotManifest newest = newestOf(peer);
         if (newest.getIndex() >= atLeast.index()) {
-          fetch(newest, peer);
+          fetch(newest, store.missing(newest), peer);
           return;
         }
         failure =
@@ -124,13 +143,15 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
     throw failure;
   }
 
-  private void fetch(SnapshotManifest manifest, NodeAddress peer) throws IOException {
-    for (SnapshotRun run : store.missing(manifest)) {
+  private void fetch(SnapshotManifest manifest, List<SnapshotRun> missing, NodeAddress peer)
+      throws IOException {
+    for (SnapshotRun run : missing) {
       Path temporary = store.temporaryFor(run);
       LOG.info(
           "fetching {} ({} bytes) from {}", run.getName(), run.getLengthBytes(), peer.getNodeId());
       read(run.getName(), peer, temporary);
       store.accept(run, temporary);
+      lastSource = peer.getNodeId();
     }
     store.install(manifest);
     LOG.info("installed a snapshot at index {} from {}", manifest.getIndex(), peer.getNodeId());

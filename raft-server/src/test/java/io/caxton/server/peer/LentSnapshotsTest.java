@@ -39,6 +39,20 @@ class LentSnapshotsTest {
     assertThat(later).isEmpty();
   }
 
+  @Test
+  void shouldKeepTheSnapshotOfARunThatIsAskedFor() throws Exception {
+    SnapshotStore store = SnapshotStore.open(folder);
+    LentSnapshots lent = new LentSnapshots(store, later::add);
+    replace(store);
+    Path run = lent.run(store.newest().orElseThrow().getRuns(0).getName()).orElseThrow();
+    Path manifest = store.file(store.newest().orElseThrow());
+
+    replace(store);
+
+    assertThat(manifest).exists();
+    assertThat(run).exists();
+  }
+
   private void replace(SnapshotStore store) throws Exception {
     StateMachine state = new StateMachine(Limits.BUILT_IN);
     store.write(state.freezeForSnapshot().source(), 1, ++index, Pacer.UNLIMITED);

@@ -8,6 +8,8 @@ import io.caxton.server.ratis.disk.LogFiles;
 import io.caxton.server.ratis.disk.ShelvedManifest;
 import io.caxton.server.ratis.snapshot.LogHold;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -274,15 +276,7 @@ class SnapshotInstallTest {
         AutoCloseable release = fetched::countDown) {
       // given a node that has all of the log and waits for the snapshot before it
       TestCluster.Node absent = fallBehind(cluster);
-      absent.beforeFetch =
-          (at, manifest) -> {
-            try {
-              fetched.await();
-            } catch (InterruptedException e) {
-              throw new IOException(e);
-            }
-          };
-      absent.start();
+      startFetchingUntil(absent, fetched);
       cluster.write(999);
       awaitAllInLog(cluster.leader());
 
@@ -302,6 +296,54 @@ class SnapshotInstallTest {
       cluster.awaitSame(absent);
       assertThat(absent.halts).isEmpty();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotKeepOnTheHeapWhatComesWhileItFetches() throws Exception {
+    CountDownLatch fetched = new CountDownLatch(1);
+    try (TestCluster cluster = new TestCluster(directory, 3).start();
+        AutoCloseable release = fetched::countDown) {
+      TestCluster.Node absent = fallBehind(cluster);
+      startFetchingUntil(absent, fetched);
+      writeLarge(cluster, 200, 60);
+      awaitAllInLog(cluster.leader());
+      long heapBytes = liveHeapBytes();
+      long logBytes = logBytes(absent);
+
+      writeLarge(cluster, 260, 240);
+      awaitAllInLog(cluster.leader());
+
+      long cameBytes = logBytes(absent) - logBytes;
+      assertThat(cameBytes).isGreaterThan(100 << 20);
+      assertThat(liveHeapBytes() - heapBytes).isLessThan(cameBytes / 2);
+      release.close();
+      cluster.awaitSame(absent);
+    }
+  }
+
+  private static void startFetchingUntil(TestCluster.Node node, CountDownLatch fetched)
+      throws Exception {
+    node.beforeFetch =
+        (at, manifest) -> {
+          try {
+            fetched.await();
+          } catch (InterruptedException e) {
+            throw new IOException(e);
+          }
+        };
+    node.start();
+  }
+
+  private static long liveHeapBytes() {
+    MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+    memory.gc();
+    return memory.getHeapMemoryUsage().getUsed();
+  }
+
+  private static long logBytes(TestCluster.Node node) throws IOException {
+    return new LogFiles(node.current())
+        .segments().stream().mapToLong(segment -> segment.file().toFile().length()).sum();
   }
 
   @Test

@@ -24,6 +24,9 @@ final class Catalogue {
   /** Manifest file names; a name is in this map or in the one above. */
   private final NavigableMap<String, Damage> damaged = new TreeMap<>();
 
+  /** The runs of {@link #manifests}: thousands, each of which every snapshot asks for. */
+  private final Set<String> named = new HashSet<>();
+
   private final Map<String, Integer> pins = new HashMap<>();
 
   /** Runs that no manifest names yet: being written, or being fetched. */
@@ -38,12 +41,14 @@ final class Catalogue {
     String name = ManifestFile.name(manifest);
     damaged.remove(name);
     manifests.put(name, manifest);
+    nameAnew();
     manifest.getBodyRunsList().forEach(run -> held.remove(run.getName()));
   }
 
   synchronized void damaged(String name, Damage damage) {
     manifests.remove(name);
     damaged.put(name, damage);
+    nameAnew();
   }
 
   synchronized boolean contains(SnapshotManifest manifest) {
@@ -120,6 +125,7 @@ final class Catalogue {
     }
     forgotten.forEach(manifests::remove);
     forgotten.forEach(damaged::remove);
+    nameAnew();
     return forgotten;
   }
 
@@ -129,8 +135,12 @@ final class Catalogue {
   }
 
   synchronized boolean names(String run) {
-    return manifests.values().stream()
-        .anyMatch(m -> runs(m).anyMatch(r -> r.getName().equals(run)));
+    return named.contains(run);
+  }
+
+  private void nameAnew() {
+    named.clear();
+    manifests.values().stream().flatMap(Catalogue::runs).forEach(run -> named.add(run.getName()));
   }
 
   /** Of every kind. */

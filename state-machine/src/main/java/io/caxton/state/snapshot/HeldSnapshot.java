@@ -26,9 +26,27 @@ public final class HeldSnapshot implements AutoCloseable {
     return store
         .newest()
         .filter(newest -> newest.getHeader().getPosition() == position)
-        .flatMap(
-            newest ->
-                store.pin(newest).map(pin -> new HeldSnapshot(newest, store.file(newest), pin)));
+        .flatMap(newest -> hold(store, newest));
+  }
+
+  /** The oldest one that has this run: it was written for that one. */
+  public static Optional<HeldSnapshot> naming(SnapshotStore store, String run) {
+    return store.newestFirst().reversed().stream()
+        .filter(manifest -> names(manifest, run))
+        .findFirst()
+        .flatMap(manifest -> hold(store, manifest));
+  }
+
+  private static Optional<HeldSnapshot> hold(SnapshotStore store, SnapshotManifest manifest) {
+    return store.pin(manifest).map(pin -> new HeldSnapshot(manifest, store.file(manifest), pin));
+  }
+
+  public boolean names(String run) {
+    return names(manifest, run);
+  }
+
+  private static boolean names(SnapshotManifest manifest, String run) {
+    return Catalogue.runs(manifest).anyMatch(one -> one.getName().equals(run));
   }
 
   public SnapshotManifest manifest() {

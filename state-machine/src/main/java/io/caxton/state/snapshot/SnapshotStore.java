@@ -12,13 +12,11 @@ import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.snapshot.run.RunLayout;
 import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.SnapshotManifest;
-import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,12 +36,14 @@ public final class SnapshotStore {
   private final SnapshotFiles files;
   private final Catalogue catalogue;
   private final RunLayout layout;
+  private final MissingRuns missing;
   private final Object publishing = new Object();
 
   private SnapshotStore(SnapshotFiles files, RunLayout layout) {
     this.files = files;
     this.catalogue = files.catalogue();
     this.layout = layout;
+    this.missing = new MissingRuns(files);
   }
 
   /**
@@ -174,11 +174,8 @@ public final class SnapshotStore {
   }
 
   private void verifyUnloaded(SnapshotManifest manifest) throws IOException {
-    for (SnapshotRun run : manifest.getBodyRunsList()) {
+    for (SnapshotRun run : MissingRuns.unloaded(manifest)) {
       RunScanner.verify(files.of(run), run);
-    }
-    for (SnapshotPack pack : manifest.getPacksList()) {
-      RunScanner.verify(files.of(pack.getRun()), pack.getRun());
     }
   }
 
@@ -253,17 +250,12 @@ public final class SnapshotStore {
    * snapshot.
    */
   public List<SnapshotRun> missing(SnapshotManifest manifest) throws IOException {
-    List<SnapshotRun> runs = Catalogue.runs(manifest).toList();
-    files.await(runs);
-    List<SnapshotRun> missing = new ArrayList<>();
-    for (SnapshotRun run : runs) {
-      try {
-        RunScanner.verify(files.of(run), run);
-      } catch (NoSuchFileException | DamagedFileException e) {
-        missing.add(run);
-      }
-    }
-    return missing;
+    return missing.byEveryByte(manifest);
+  }
+
+  /** As {@link #missing}, without reading again what is in use or was read for an earlier try. */
+  public List<SnapshotRun> missingAsKnown(SnapshotManifest manifest) throws IOException {
+    return missing.byWhatIsKnown(manifest);
   }
 
   /** Where to put what is fetched of a run; what is there already may be continued. */
@@ -285,6 +277,7 @@ public final class SnapshotStore {
       throw e;
     }
     files.disk().publish(temporary, files.of(run));
+    missing.accepted(run);
   }
 
   /**
@@ -303,7 +296,12 @@ public final class SnapshotStore {
       }
       files.publish(manifest);
       files.await(List.of());
+      missing.installed();
     }
+  }
+
+  List<SnapshotManifest> newestFirst() {
+    return catalogue.newestFirst();
   }
 
   /** Keeps the snapshot's files until closed; empty if it is not here any more. */

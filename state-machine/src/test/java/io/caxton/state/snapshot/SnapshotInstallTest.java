@@ -68,6 +68,23 @@ class SnapshotInstallTest {
   }
 
   @Test
+  void shouldReadWhatItFetchedOnlyOnceUntilTheInstall() throws Exception {
+    // given a damage that only reading finds
+    SnapshotManifest base = leaderWrites(1, 300);
+    follower.missingAsKnown(base);
+    fetch(base.getRuns(0));
+    Path run = root.resolve("follower").resolve(base.getRuns(0).getName());
+    byte[] bytes = Files.readAllBytes(run);
+    bytes[3000] ^= 1;
+    Files.write(run, bytes);
+
+    // then
+    assertThat(follower.missingAsKnown(base)).isEmpty();
+    follower.install(base);
+    assertThat(follower.missingAsKnown(base)).isEqualTo(base.getRunsList());
+  }
+
+  @Test
   void shouldFetchAgainWhatIsDamagedHere() throws Exception {
     // given
     SnapshotManifest base = leaderWrites(1, 300);

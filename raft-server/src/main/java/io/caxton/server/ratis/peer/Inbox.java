@@ -50,6 +50,7 @@ public final class Inbox {
   private final Callers callers;
   private final AtomicLong complainedNanos = new AtomicLong(System.nanoTime() - COMPLAINT_NANOS);
   private final AppendOrder order = new AppendOrder();
+  private final HeldEntries held = new HeldEntries();
   private volatile RaftServer server;
   private volatile Consumer<RaftPeerId> hurry;
 
@@ -145,6 +146,9 @@ public final class Inbox {
             : order.next(() -> server.appendEntriesAsync(request));
     reply.whenComplete(
         Fatal.guard((done, thrown) -> answer.accept(thrown == null ? done : refusal(thrown))));
+    if (request.getEntriesCount() > 0 && !reply.isCompletedExceptionally()) {
+      held.release(server, request);
+    }
   }
 
   private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {

@@ -1,0 +1,50 @@
+package io.caxton.server.ratis.peer;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
+
+/**
+ * Beside its cache, Ratis holds each entry that a follower appends until it is applied: one that
+ * fetches a large snapshot meanwhile would run out of memory. It reads from the log what it does
+ * not hold, but has no public way to let go.
+ */
+final class HeldEntries {
+  /** More than a follower that keeps up is behind; each has 4 MB at most. */
+  private static final int ENTRIES_MAX = 16;
+
+  private final Method contexts = method("RaftServerImpl", "getTransactionManager");
+  private final Method remove = method("TransactionManager", "remove", TermIndex.class);
+
+  /** Lets go of the entries just appended, as far as they are not applied soon. */
+  void release(RaftServer server, AppendEntriesRequestProto appended) throws IOException {
+    RaftServer.Division division =
+        server.getDivision(ProtoUtils.toRaftGroupId(appended.getServerRequest().getRaftGroupId()));
+    long heldIndexMax = division.getInfo().getLastAppliedIndex() + ENTRIES_MAX;
+    try {
+      for (LogEntryProto entry : appended.getEntriesList()) {
+        if (entry.getIndex() > heldIndexMax) {
+          remove.invoke(contexts.invoke(division), TermIndex.valueOf(entry));
+        }
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis does not let go of an entry", e);
+    }
+  }
+
+  private static Method method(String owner, String name, Class<?>... parameters) {
+    try {
+      Method method =
+          Class.forName("org.apache.ratis.server.impl." + owner)
+              .getDeclaredMethod(name, parameters);
+      method.setAccessible(true);
+      return method;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis lacks " + owner + "." + name, e);
+    }
+  }
+}
