@@ -42,13 +42,12 @@ class UpgradeTest {
     TestNode first = cluster.anyFollower();
     first.terminate();
     assertThat(first.awaitEnd(Clusters.PATIENCE)).isPresent();
-    comesBySnapshot(first, TODAY);
+    comesBySnapshot(first, TODAY, cluster.awaitLeader());
 
     // and gives one, as the leader, to a released one that was killed
     TestNode second = neither(first, cluster.awaitLeader());
     second.kill();
-    comesBySnapshot(second, RELEASED);
-    assertThat(cluster.awaitLeader()).isEqualTo(first);
+    comesBySnapshot(second, RELEASED, first);
 
     // and goes back to the released build on its own data, then all are upgraded
     restart(first, RELEASED);
@@ -69,11 +68,11 @@ class UpgradeTest {
   }
 
   /** It is down, and the others throw away the log that it misses. */
-  private void comesBySnapshot(TestNode away, Optional<ReleasedBuild> build) {
+  private void comesBySnapshot(TestNode away, Optional<ReleasedBuild> build, TestNode giver) {
     submit();
-    TestNode leader = cluster.awaitLeader();
     // A new term closes the segment, which can be purged then.
-    cluster.transferLeadershipTo(neither(away, leader));
+    cluster.transferLeadershipTo(neither(away, giver));
+    cluster.transferLeadershipTo(giver);
     // It is kept from the older of two snapshots on, as far as that was known at the newest.
     for (int i = 0; i < 3; i++) {
       submit();

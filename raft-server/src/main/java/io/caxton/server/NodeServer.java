@@ -184,7 +184,7 @@ final class NodeServer implements AutoCloseable {
             apart,
             stateMemory,
             bodyMemory,
-            peerSnapshots,
+            peerSnapshots.unless(engine::inDoubt),
             new PeerBodies(selfId, storage::clusterKey, channels, this::status),
             new PeerViews(channels),
             description::get,

@@ -2,10 +2,7 @@ package io.caxton.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.caxton.state.StateMachine;
-import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
-import io.caxton.state.snapshot.run.Pacer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -54,8 +51,7 @@ class LentSnapshotsTest {
   }
 
   private void replace(SnapshotStore store) throws Exception {
-    StateMachine state = new StateMachine(Limits.BUILT_IN);
-    store.write(state.freezeForSnapshot().source(), 1, ++index, Pacer.UNLIMITED);
+    SmallSnapshots.write(store, ++index);
     store.retain(1);
   }
 }

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.consensus.LogPosition;
-import io.caxton.state.StateMachine;
-import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
-import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NodeGrpc;
 import io.caxton.v1.NodeRole;
@@ -72,6 +69,20 @@ class PeerSnapshotsTest {
   }
 
   @Test
+  void shouldTakeNothingOfANodeThatDoubtsItsState() throws Exception {
+    Node first = new Node("n1");
+    Node second = new Node("n2");
+    Node away = new Node("n3");
+    first.ships(5, away);
+    first.write(11);
+    first.inDoubt = true;
+
+    second.ships(10, away);
+
+    assertThat(away.store.newest()).isEqualTo(second.store.newest());
+  }
+
+  @Test
   void shouldAskNobodyForASnapshotThatIsOlderThanItsOwn() throws Exception {
     Node first = new Node("n1");
     Node away = new Node("n3");
@@ -103,6 +114,7 @@ class PeerSnapshotsTest {
     private final String id;
     private final SnapshotStore store;
     private final PeerSnapshots snapshots;
+    private volatile boolean inDoubt;
 
     Node(String id) throws IOException {
       this.id = id;
@@ -124,8 +136,7 @@ class PeerSnapshotsTest {
     }
 
     SnapshotManifest write(long index) throws Exception {
-      StateMachine state = new StateMachine(Limits.BUILT_IN);
-      return store.write(state.freezeForSnapshot().source(), 1, index, Pacer.UNLIMITED);
+      return SmallSnapshots.write(store, index);
     }
 
     void ships(long index, Node follower) throws Exception {
@@ -136,7 +147,8 @@ class PeerSnapshotsTest {
     @Override
     public void readSnapshotFile(
         ReadSnapshotFileRequest request, StreamObserver<ReadSnapshotFileResponse> call) {
-      try (InputStream file = Channels.newInputStream(snapshots.open(request.getFileName()))) {
+      try (InputStream file =
+          Channels.newInputStream(snapshots.unless(() -> inDoubt).open(request.getFileName()))) {
         call.onNext(
             ReadSnapshotFileResponse.newBuilder().setData(ByteString.readFrom(file)).build());
         call.onCompleted();

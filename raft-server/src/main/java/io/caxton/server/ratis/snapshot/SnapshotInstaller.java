@@ -4,6 +4,7 @@ import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.consensus.Replicated;
 import io.caxton.server.consensus.Replicated.SnapshotFile;
 import io.caxton.server.consensus.SnapshotFetcher;
+import io.caxton.server.error.StartException;
 import io.caxton.server.ratis.disk.LogFiles;
 import io.caxton.server.ratis.disk.ShelvedManifest;
 import java.io.IOException;
@@ -191,7 +192,8 @@ public final class SnapshotInstaller {
         return Optional.of(restored);
       }
       LOG.warn("fetched the snapshot at {}, but {} was restored", wanted.at(), restored);
-    } catch (IOException | IllegalStateException e) {
+    } catch (IOException | IllegalStateException | StartException e) {
+      // The last: a damaged file that all snapshots here share. The next try fetches it.
       LOG.warn("could not fetch the snapshot: {}", e.toString());
     }
     return Optional.empty();
