@@ -29,6 +29,12 @@ class PaceTest {
   }
 
   @Test
+  void shouldLetANewLeaderKeepItsCommitsForThreeSecondsAtMost() {
+    assertThat(pace.mayReplayAlone(2_999 * MILLI)).isTrue();
+    assertThat(pace.mayReplayAlone(3_000 * MILLI)).isFalse();
+  }
+
+  @Test
   void shouldNotLetOneRestThatCatchesUp() {
     pace.sent(0, true);
     pace.matched(7, 1_000);
