@@ -78,7 +78,7 @@ final class ServerProcess {
   }
 
   private static void endInDeadlock() {
-    Deadlocks deadlocks = new Deadlocks();
+    Deadlocks deadlocks = new Deadlocks("org.apache.ratis.");
     new Timer("caxton-deadlocks")
         .scheduleWithFixedDelay(
             () -> deadlocks.look().ifPresent(ServerProcess::endFor),

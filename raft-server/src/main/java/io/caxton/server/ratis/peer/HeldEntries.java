@@ -1,12 +1,10 @@
 package io.caxton.server.ratis.peer;
 
-import java.io.IOException;
 import java.lang.reflect.Method;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Beside its cache, Ratis holds each entry that a follower appends until it is applied: one that
@@ -21,12 +19,10 @@ final class HeldEntries {
   private final Method remove = method("TransactionManager", "remove", TermIndex.class);
 
   /** Lets go of the entries just appended, as far as they are not applied soon. */
-  void release(RaftServer server, AppendEntriesRequestProto appended) throws IOException {
-    RaftServer.Division division =
-        server.getDivision(ProtoUtils.toRaftGroupId(appended.getServerRequest().getRaftGroupId()));
+  void release(List<LogEntryProto> appended, RaftServer.Division division) {
     long heldIndexMax = division.getInfo().getLastAppliedIndex() + ENTRIES_MAX;
     try {
-      for (LogEntryProto entry : appended.getEntriesList()) {
+      for (LogEntryProto entry : appended) {
         if (entry.getIndex() > heldIndexMax) {
           remove.invoke(contexts.invoke(division), TermIndex.valueOf(entry));
         }

@@ -29,6 +29,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.StringValue;
 import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,12 +144,20 @@ public final class Inbox {
     CompletableFuture<AppendEntriesReplyProto> reply =
         request.getEntriesCount() == 0
             ? server.appendEntriesAsync(request)
-            : order.next(() -> server.appendEntriesAsync(request));
+            : appendEntries(request);
     reply.whenComplete(
         Fatal.guard((done, thrown) -> answer.accept(thrown == null ? done : refusal(thrown))));
-    if (request.getEntriesCount() > 0 && !reply.isCompletedExceptionally()) {
-      held.release(server, request);
-    }
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> appendEntries(
+      AppendEntriesRequestProto request) throws IOException {
+    RaftServer.Division division =
+        server.getDivision(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+    ListenerTimer.endBefore(request.getEntriesList(), division);
+    CompletableFuture<AppendEntriesReplyProto> reply =
+        order.next(() -> server.appendEntriesAsync(request));
+    held.release(request.getEntriesList(), division);
+    return reply;
   }
 
   private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
