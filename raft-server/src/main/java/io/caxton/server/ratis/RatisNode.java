@@ -127,7 +127,7 @@ record RatisNode(
           gate,
           whereabouts,
           line,
-          transport.hurry(),
+          transport,
           options.timeouts().electionMillisMax(),
           halt);
     } catch (IOException | RuntimeException e) {
@@ -145,7 +145,7 @@ record RatisNode(
       VoteGate gate,
       Whereabouts whereabouts,
       LeaderLine line,
-      Hurry hurry,
+      Transport transport,
       int electionMillisMax,
       Halt halt)
       throws IOException {
@@ -177,13 +177,13 @@ record RatisNode(
         taker,
         submitter,
         new StatusReader(division, gate, whereabouts, line),
-        new Membership(server, division, submitter),
+        new Membership(server, division, submitter, transport::followers),
         whereabouts,
         transfers,
         progress,
         new VoteReturn(server, division, submitter, gate, halt).start(),
         succession,
-        hurry,
+        transport.hurry(),
         RatisGauges.of(division, machine, progress, succession));
   }
 

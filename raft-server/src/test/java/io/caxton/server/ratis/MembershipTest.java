@@ -8,6 +8,7 @@ import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NodeRole;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,46 @@ class MembershipTest {
       assertThat(added.state.ticks()).endsWith(22L);
       assertThat(added.halts).isEmpty();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldGoOnSendingToANewMemberWhenTheNextOneCannotBeReached() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3).start()) {
+      TestCluster.Node added = addVoter(cluster, "n4");
+
+      NodeAddress nobody = cluster.add("n5").address;
+      assertThatThrownBy(
+              () -> cluster.leader().consensus.addListener(nobody).get(40, TimeUnit.SECONDS))
+          .hasMessageContaining("NOPROGRESS");
+
+      cluster.write(2);
+      cluster.awaitSame(added);
+    }
+  }
+
+  @Test
+  void shouldAddANodeWhileTheOneAddedBeforeIsDead() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3).start()) {
+      addVoter(cluster, "n4").stop();
+      await()
+          .atMost(TestCluster.PATIENCE)
+          .until(() -> cluster.leader().consensus.followers().get("n4").silenceMillis() > 1_000);
+
+      TestCluster.Node replacement = addVoter(cluster, "n5");
+
+      cluster.write(2);
+      cluster.awaitSame(replacement);
+    }
+  }
+
+  private static TestCluster.Node addVoter(TestCluster cluster, String nodeId) throws Exception {
+    TestCluster.Node added = cluster.add(nodeId);
+    added.start();
+    cluster.leader().consensus.addListener(added.address).get(20, TimeUnit.SECONDS);
+    cluster.awaitSame(added);
+    cluster.leader().consensus.promote(nodeId).get(20, TimeUnit.SECONDS);
+    return added;
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.caxton.server.ratis.leader;
 
 import io.caxton.server.consensus.OutcomeUnknownException;
 import io.caxton.server.ratis.peer.Peers;
+import io.caxton.server.ratis.peer.RatisMethod;
 import io.caxton.server.ratis.peer.Whereabouts;
 import io.caxton.server.ratis.submit.Failures;
 import io.caxton.server.ratis.submit.Submitter;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -24,6 +26,7 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 
 /**
  * Changes the members, one node at a time and only from the configuration that was looked at: a
@@ -38,11 +41,18 @@ public final class Membership {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final Submitter submitter;
+  private final Supplier<List<FollowerInfo>> followers;
+  private final RatisMethod catchUp = new RatisMethod("FollowerInfoImpl", "catchUp");
 
-  public Membership(RaftServer server, RaftServer.Division division, Submitter submitter) {
+  public Membership(
+      RaftServer server,
+      RaftServer.Division division,
+      Submitter submitter,
+      Supplier<List<FollowerInfo>> followers) {
     this.server = server;
     this.division = division;
     this.submitter = submitter;
+    this.followers = followers;
   }
 
   public CompletableFuture<Void> addListener(NodeAddress node) {
@@ -131,6 +141,7 @@ public final class Membership {
 
   private CompletableFuture<Void> change(
       RaftConfiguration now, List<RaftPeer> voters, List<RaftPeer> listeners) {
+    countAsCaughtUp(now);
     SetConfigurationRequest.Arguments arguments =
         SetConfigurationRequest.Arguments.newBuilder()
             .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
@@ -152,6 +163,18 @@ public final class Membership {
           .handle(Membership::answer);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /**
+   * To Ratis a node that this leader added as a listener stays one that is being added: the next
+   * addition would wait for it, and stop sending to it if that fails.
+   */
+  private void countAsCaughtUp(RaftConfiguration members) {
+    for (FollowerInfo follower : followers.get()) {
+      if (members.getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null) {
+        catchUp.call(follower);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.caxton.server.ratis.peer.Whereabouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,6 +90,11 @@ public final class Transport implements ServerFactory, RaftServerRpc {
 
   public Hurry hurry() {
     return hurry;
+  }
+
+  /** As this node saw them when it led last. */
+  public List<FollowerInfo> followers() {
+    return appending.values().stream().map(LogAppender::getFollower).toList();
   }
 
   public Parameters asParameters() {

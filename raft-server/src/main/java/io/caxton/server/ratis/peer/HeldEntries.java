@@ -1,6 +1,5 @@
 package io.caxton.server.ratis.peer;
 
-import java.lang.reflect.Method;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -15,32 +14,17 @@ final class HeldEntries {
   /** More than a follower that keeps up is behind; each has 4 MB at most. */
   private static final int ENTRIES_MAX = 16;
 
-  private final Method contexts = method("RaftServerImpl", "getTransactionManager");
-  private final Method remove = method("TransactionManager", "remove", TermIndex.class);
+  private final RatisMethod contexts = new RatisMethod("RaftServerImpl", "getTransactionManager");
+  private final RatisMethod remove =
+      new RatisMethod("TransactionManager", "remove", TermIndex.class);
 
   /** Lets go of the entries just appended, as far as they are not applied soon. */
   void release(List<LogEntryProto> appended, RaftServer.Division division) {
     long heldIndexMax = division.getInfo().getLastAppliedIndex() + ENTRIES_MAX;
-    try {
-      for (LogEntryProto entry : appended) {
-        if (entry.getIndex() > heldIndexMax) {
-          remove.invoke(contexts.invoke(division), TermIndex.valueOf(entry));
-        }
+    for (LogEntryProto entry : appended) {
+      if (entry.getIndex() > heldIndexMax) {
+        remove.call(contexts.call(division), TermIndex.valueOf(entry));
       }
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Ratis does not let go of an entry", e);
-    }
-  }
-
-  private static Method method(String owner, String name, Class<?>... parameters) {
-    try {
-      Method method =
-          Class.forName("org.apache.ratis.server.impl." + owner)
-              .getDeclaredMethod(name, parameters);
-      method.setAccessible(true);
-      return method;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Ratis lacks " + owner + "." + name, e);
     }
   }
 }
