@@ -1,20 +1,18 @@
 package io.caxton.server.ratis;
 
+import static io.caxton.server.ratis.Lagging.awaitAllInLog;
+import static io.caxton.server.ratis.Lagging.fallBehind;
+import static io.caxton.server.ratis.Lagging.writeLarge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.caxton.server.consensus.LogPosition;
-import io.caxton.server.ratis.disk.LogFiles;
 import io.caxton.server.ratis.disk.ShelvedManifest;
 import io.caxton.server.ratis.snapshot.LogHold;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -269,84 +267,6 @@ class SnapshotInstallTest {
   }
 
   @Test
-  @Tag("slow")
-  void shouldNotLeadBeforeItHasItsState() throws Exception {
-    CountDownLatch fetched = new CountDownLatch(1);
-    try (TestCluster cluster = new TestCluster(directory, 3).start();
-        AutoCloseable release = fetched::countDown) {
-      // given a node that has all of the log and waits for the snapshot before it
-      TestCluster.Node absent = fallBehind(cluster);
-      startFetchingUntil(absent, fetched);
-      cluster.write(999);
-      awaitAllInLog(cluster.leader());
-
-      // when it is elected
-      cluster
-          .leader()
-          .consensus
-          .transferLeadership(Optional.of(absent.id))
-          .get(30, TimeUnit.SECONDS);
-
-      // then another one leads soon
-      cluster.write(1000);
-      assertThat(cluster.leader()).isNotSameAs(absent);
-
-      // and it has its state in the end
-      release.close();
-      cluster.awaitSame(absent);
-      assertThat(absent.halts).isEmpty();
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  void shouldNotKeepOnTheHeapWhatComesWhileItFetches() throws Exception {
-    CountDownLatch fetched = new CountDownLatch(1);
-    try (TestCluster cluster = new TestCluster(directory, 3).start();
-        AutoCloseable release = fetched::countDown) {
-      TestCluster.Node absent = fallBehind(cluster);
-      startFetchingUntil(absent, fetched);
-      writeLarge(cluster, 200, 60);
-      awaitAllInLog(cluster.leader());
-      long heapBytes = liveHeapBytes();
-      long logBytes = logBytes(absent);
-
-      writeLarge(cluster, 260, 240);
-      awaitAllInLog(cluster.leader());
-
-      long cameBytes = logBytes(absent) - logBytes;
-      assertThat(cameBytes).isGreaterThan(100 << 20);
-      assertThat(liveHeapBytes() - heapBytes).isLessThan(cameBytes / 2);
-      release.close();
-      cluster.awaitSame(absent);
-    }
-  }
-
-  private static void startFetchingUntil(TestCluster.Node node, CountDownLatch fetched)
-      throws Exception {
-    node.beforeFetch =
-        (at, manifest) -> {
-          try {
-            fetched.await();
-          } catch (InterruptedException e) {
-            throw new IOException(e);
-          }
-        };
-    node.start();
-  }
-
-  private static long liveHeapBytes() {
-    MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-    memory.gc();
-    return memory.getHeapMemoryUsage().getUsed();
-  }
-
-  private static long logBytes(TestCluster.Node node) throws IOException {
-    return new LogFiles(node.current())
-        .segments().stream().mapToLong(segment -> segment.file().toFile().length()).sum();
-  }
-
-  @Test
   void shouldPutBackTheDirectoryThatACrashLeftRenamed() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1).start()) {
       // given the moment between Ratis's two renames
@@ -366,43 +286,6 @@ class SnapshotInstallTest {
       assertThat(manifests(node)).containsExactly(ShelvedManifest.name(taken));
       assertThat(node.group().resolve("sm.tmp20260101")).doesNotExist();
     }
-  }
-
-  /** A stopped follower that needs what is in no other node's log any more. */
-  private static TestCluster.Node fallBehind(TestCluster cluster) throws Exception {
-    cluster.write(1);
-    TestCluster.Node absent = cluster.follower();
-    cluster.awaitSame(absent);
-    absent.stop();
-    long behind = absent.state.position.index();
-    writeLarge(cluster, 2, 60);
-    cluster.takeSnapshots();
-    writeLarge(cluster, 62, 60);
-    cluster.takeSnapshots();
-    for (TestCluster.Node node : cluster.nodes) {
-      if (node != absent) {
-        await().atMost(TestCluster.PATIENCE).until(() -> firstEntry(node) > behind + 1);
-      }
-    }
-    return absent;
-  }
-
-  /** Enough to fill segments, so that there is something to purge. */
-  private static void writeLarge(TestCluster cluster, long from, int count) throws Exception {
-    for (long tick = from; tick < from + count; tick++) {
-      cluster.writeLarge(tick);
-    }
-  }
-
-  private static void awaitAllInLog(TestCluster.Node leader) {
-    await()
-        .atMost(TestCluster.PATIENCE)
-        .until(
-            () -> leader.consensus.gauges().get("raft_follower_lag_entries_max").getAsLong() == 0);
-  }
-
-  private static long firstEntry(TestCluster.Node node) throws IOException {
-    return new LogFiles(node.current()).segments().getFirst().start();
   }
 
   private static List<String> manifests(TestCluster.Node node) throws IOException {
