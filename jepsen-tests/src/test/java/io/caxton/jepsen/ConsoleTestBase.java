@@ -95,10 +95,19 @@ abstract class ConsoleTestBase {
     browser.awaitTrue("preview of " + name, "document.querySelector('dialog .main:enabled')");
     assertThat(browser.eval("document.querySelector('dialog form > div').textContent"))
         .isNotBlank();
-    browser.eval("document.querySelector('dialog .main').click()");
-    browser.awaitTrue(
-        name + ": " + outcome,
-        "document.querySelector('#told').textContent.includes(" + quoted(outcome) + ")");
+    // What is told goes away by itself, so it is noted as it comes.
+    browser.eval(
+        """
+        window.heard = '';
+        window.ear?.disconnect();
+        window.ear = new MutationObserver(() => {
+          heard ||= document.querySelector('#told p, dialog .refusal')?.textContent ?? '';
+        });
+        ear.observe(document.body, {childList: true, subtree: true});
+        document.querySelector('dialog .main').click()\
+        """);
+    browser.awaitTrue("the outcome of " + name, "heard");
+    assertThat(browser.eval("heard")).as(name).contains(outcome);
   }
 
   void killLeader() {

@@ -83,7 +83,9 @@ export function askAnew() {
 async function send(address, request, key) {
   const headers = {'Content-Type': 'application/json'};
   if (key) headers['Idempotency-Key'] = key;
-  const response = await fetch('v1/' + address, {method: 'POST', headers, body: JSON.stringify(request)});
+  const post = () => fetch('v1/' + address, {method: 'POST', headers, body: JSON.stringify(request)});
+  // A browser drops its connections whenever the machine's network changes.
+  const response = await (key ? post().catch(post) : post());
   if (response.ok) return response;
   throw new Refused(await response.json());
 }

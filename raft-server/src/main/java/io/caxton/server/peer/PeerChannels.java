@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -34,8 +35,13 @@ public final class PeerChannels implements AutoCloseable {
     this.nanoTime = nanoTime;
   }
 
+  /** Not one that waits to dial again: gRPC's pauses grow to two minutes while a peer is away. */
   public synchronized ManagedChannel to(String address) {
-    return lines.computeIfAbsent(address, this::dial).channel();
+    if (lines.computeIfAbsent(address, this::dial).channel().getState(false)
+        == ConnectivityState.TRANSIENT_FAILURE) {
+      redial(address);
+    }
+    return lines.get(address).channel();
   }
 
   /**

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.view.State;
 import io.caxton.v1.Call;
 import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.ErrorReason;
@@ -146,16 +147,27 @@ public final class Changes {
   /** Another node may open one at the same time: both then find the one that came first. */
   private long sessionOf(String key) throws InterruptedException {
     OpenSessionResponse opened = open(KeyedSessions.name(key), KEY_TIMEOUT_MILLIS);
-    views
-        .atPosition(opened.getApplied().getPosition())
-        .orTimeout(VIEW_MILLIS_MAX, TimeUnit.MILLISECONDS)
-        .join();
+    awaitHere(opened.getApplied().getPosition());
     long session = keyed.find(key).orElse(opened.getSessionId());
     OptionalLong oldest = keyed.above(KEYS_MAX);
     if (oldest.isPresent()) {
       close(oldest.getAsLong());
     }
     return session;
+  }
+
+  /** A node that lags may not know of an earlier try with the key. */
+  private void awaitHere(long position) {
+    State here =
+        views
+            .atPosition(position)
+            .completeOnTimeout(null, VIEW_MILLIS_MAX, TimeUnit.MILLISECONDS)
+            .join();
+    if (here == null) {
+      throw RefusedException.of(
+          ErrorReason.OUTCOME_UNKNOWN,
+          "this node lags behind the leader: send it again with the same Idempotency-Key");
+    }
   }
 
   private OpenSessionResponse open(String name, int timeoutMillis) throws InterruptedException {

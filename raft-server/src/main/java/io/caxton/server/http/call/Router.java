@@ -6,10 +6,12 @@ import io.caxton.state.Commands;
 import io.caxton.v1.Call;
 import io.caxton.v1.Detail;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.UpdateValuesRequest;
 import io.grpc.Channel;
 import java.util.EnumSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -59,7 +61,7 @@ public final class Router {
    */
   public Message ask(Endpoint endpoint, Message request, Optional<SSLSession> caller)
       throws InterruptedException {
-    long begun = System.nanoTime();
+    OptionalLong refusedNanos = OptionalLong.empty();
     Optional<RefusedException> unknown = Optional.empty();
     while (true) {
       try {
@@ -68,7 +70,9 @@ public final class Router {
         if (e.refusal().getReason() == ErrorReason.OUTCOME_UNKNOWN) {
           unknown = Optional.of(e);
         }
-        if (!helpsToRepeat(endpoint, request, e) || System.nanoTime() - begun > PATIENCE_NANOS) {
+        refusedNanos = OptionalLong.of(refusedNanos.orElseGet(System::nanoTime));
+        if (!helpsToRepeat(endpoint, request, e)
+            || System.nanoTime() - refusedNanos.getAsLong() > PATIENCE_NANOS) {
           throw UNTRIED.contains(e.refusal().getReason()) ? unknown.orElse(e) : e;
         }
         Thread.sleep(pauseMillis(e));
@@ -86,9 +90,22 @@ public final class Router {
         throw e;
       }
       try (Answers answers = there(endpoint, request, there.get())) {
-        return only(answers);
+        return mayBeRepeated(endpoint, request) ? whileItLeads(there, answers) : only(answers);
       }
     }
+  }
+
+  /** A leader that is frozen or cut off closes no connection. */
+  private Message whileItLeads(Optional<String> asked, Answers answers)
+      throws InterruptedException {
+    do {
+      Optional<Message> answer = answers.next(PAUSE_MILLIS_MAX);
+      if (answer.isPresent()) {
+        answers.next(ANSWER_MILLIS_MAX);
+        return answer.get();
+      }
+    } while (!answers.ended() && leader.get().equals(asked));
+    throw RefusedException.of(ErrorReason.OUTCOME_UNKNOWN, "the leader changed before it answered");
   }
 
   private static Message only(Answers answers) throws InterruptedException {
@@ -156,9 +173,16 @@ public final class Router {
       case NOT_LEADER, NO_QUORUM -> true;
       // To an operator it says that something else has to be done first.
       case NOT_READY -> !endpoint.isForOperators();
-      case OUTCOME_UNKNOWN -> endpoint.onlyReads() || isNumbered(endpoint, request);
+      case OUTCOME_UNKNOWN -> mayBeRepeated(endpoint, request);
       default -> false;
     };
+  }
+
+  /** A session too many does no harm: it expires. */
+  private static boolean mayBeRepeated(Endpoint endpoint, Message request) {
+    return endpoint.onlyReads()
+        || request instanceof OpenSessionRequest
+        || isNumbered(endpoint, request);
   }
 
   private static boolean isNumbered(Endpoint endpoint, Message request) {
