@@ -19,6 +19,7 @@ import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotPack;
+import io.caxton.v1.SnapshotRun;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
@@ -27,7 +28,9 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +119,28 @@ class PacksTest {
     assertThat(replica.machine.freeze().digest()).isEqualTo(digest);
     finish(worker, TASKS / 2, 2 * TASKS);
     assertThat(replica.grants(worker, 1)).isEmpty();
+  }
+
+  @Test
+  void shouldWriteATrickleOfTasksAFewTimesOnlyIntoFewFiles() throws Exception {
+    // given
+    Agent worker = replica.register("worker");
+    Set<SnapshotRun> written = new HashSet<>();
+
+    // when
+    for (int from = 0; from < 1_000; from += 10) {
+      submit(from, from + 10);
+      List<SnapshotPack> packs = snapshot().getPacksList();
+      packs.forEach(pack -> written.add(pack.getRun()));
+      assertThat(packs).filteredOn(pack -> pack.getRun().getEntries() < 250).hasSizeLessThan(8);
+    }
+
+    // then
+    assertThat(written.stream().mapToLong(SnapshotRun::getEntries).sum()).isLessThan(4_000);
+    long digest = replica.machine.freeze().digest();
+    restart();
+    assertThat(replica.machine.freeze().digest()).isEqualTo(digest);
+    finish(worker, 0, 1_000);
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -94,7 +95,7 @@ public final class Snapshots {
     this.merger = merger;
     this.pacer = pacer;
     this.logBytesMax = logBytesMax;
-    this.log = new UnsavedLog(logBytesMax, System::nanoTime);
+    this.log = new UnsavedLog(logBytesMax, System::nanoTime, new Random());
     this.bodyMemory = bodyMemory;
     this.onDurable = onDurable;
     this.stateLock = stateLock;

@@ -5,6 +5,7 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.Record;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * The log behind the newest snapshot, which a start would have to replay. It is long by its bytes,
@@ -20,8 +21,14 @@ final class UnsavedLog {
   /** A byte of log takes this many times as long to replay as one of a snapshot to load. */
   private static final int SNAPSHOT_DISCOUNT = 4;
 
-  /** About a second for a node that has just started; so are the tasks. */
-  private static final long RECORDS_MAX = 2_048;
+  /** About half a second for a node that has just started; the tasks take twice that. */
+  private static final long RECORDS_MAX = 900;
+
+  /**
+   * Both bounds are stretched by chance, up to this: nodes that write their snapshots at the same
+   * time leave no majority undisturbed.
+   */
+  private static final double STRETCH_MAX = 1.25;
 
   /** Somewhat more than a file of tasks needs not to be written again by the next snapshot. */
   private static final long TASKS_MAX = 70_000;
@@ -51,6 +58,8 @@ final class UnsavedLog {
   private final long bytesMax;
   private final double workMax;
   private final LongSupplier nanoTime;
+  private final RandomGenerator random;
+  private double stretch;
   private long bytes;
   private long records;
   private long tasks;
@@ -59,7 +68,9 @@ final class UnsavedLog {
   private long lookedBytes;
   private long lookedRecords;
 
-  UnsavedLog(long bytesMax, LongSupplier nanoTime) {
+  UnsavedLog(long bytesMax, LongSupplier nanoTime, RandomGenerator random) {
+    this.random = random;
+    stretch = random.nextDouble(1, STRETCH_MAX);
     this.bytesMax = bytesMax;
     this.nanoTime = nanoTime;
     workMax = Math.max(1, (double) bytesMax / USUAL_BYTES_MAX);
@@ -83,11 +94,12 @@ final class UnsavedLog {
   /** 1 where records or tasks reach their usual bound. */
   private double work() {
     long weighed = tasks + namedTasks / NAMED_TASKS_FOR_ONE;
-    return Math.max((double) records / RECORDS_MAX, (double) weighed / TASKS_MAX);
+    return Math.max((double) records / RECORDS_MAX, (double) weighed / TASKS_MAX) / stretch;
   }
 
   /** A snapshot was begun. */
   void clear() {
+    stretch = random.nextDouble(1, STRETCH_MAX);
     bytes = 0;
     records = 0;
     tasks = 0;

@@ -8,7 +8,11 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.Record;
 import io.caxton.v1.SubmitTasksRequest;
 import java.util.Collections;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UnsavedLogTest {
@@ -18,11 +22,13 @@ class UnsavedLogTest {
   private static final Record MEGABYTE =
       submitting(1, NewTask.newBuilder().setPayload(ByteString.copyFrom(new byte[1 << 20])));
 
+  private static final RandomGenerator NO_STRETCH = () -> 0;
+
   private long nanos;
 
   @Test
   void shouldBeLongByItsWorkLongBeforeItsBytes() {
-    assertThat(recordsUntilLong(DEFAULT_BYTES, SMALL, 0)).isEqualTo(2_048);
+    assertThat(recordsUntilLong(DEFAULT_BYTES, SMALL, 0)).isEqualTo(900);
     assertThat(recordsUntilLong(DEFAULT_BYTES, TASKS, 0)).isEqualTo(70);
     assertThat(
             recordsUntilLong(DEFAULT_BYTES, submitting(1_000, NewTask.newBuilder().setId("a")), 0))
@@ -30,9 +36,21 @@ class UnsavedLogTest {
   }
 
   @Test
+  void shouldBeLongAtOtherTimesOnOtherNodes() {
+    List<Integer> records =
+        IntStream.range(0, 3)
+            .mapToObj(
+                node -> new UnsavedLog(DEFAULT_BYTES, () -> nanos, new Random(node * 1_000_003L)))
+            .map(log -> recordsUntilLong(log, SMALL, 0))
+            .toList();
+
+    assertThat(records).doesNotHaveDuplicates().allMatch(count -> count >= 900 && count <= 1_125);
+  }
+
+  @Test
   void shouldAllowMoreWorkUnderAHigherBoundAndNoLessUnderALowerOne() {
-    assertThat(recordsUntilLong(4 * DEFAULT_BYTES, SMALL, 0)).isEqualTo(8_192);
-    assertThat(recordsUntilLong(1 << 20, SMALL, 0)).isEqualTo(2_048);
+    assertThat(recordsUntilLong(4 * DEFAULT_BYTES, SMALL, 0)).isEqualTo(3_600);
+    assertThat(recordsUntilLong(1 << 20, SMALL, 0)).isEqualTo(900);
   }
 
   @Test
@@ -44,7 +62,7 @@ class UnsavedLogTest {
 
   @Test
   void shouldNotBeLongByItsWorkTwiceInASecond() {
-    UnsavedLog log = new UnsavedLog(DEFAULT_BYTES, () -> nanos);
+    UnsavedLog log = new UnsavedLog(DEFAULT_BYTES, () -> nanos, NO_STRETCH);
     nanos += TimeUnit.MINUTES.toNanos(1);
     log.clear();
     Collections.nCopies(100, TASKS).forEach(log::add);
@@ -63,7 +81,7 @@ class UnsavedLogTest {
 
   @Test
   void shouldRestOnlyWhenItIsFairlyLongAndGrowsNoMore() {
-    UnsavedLog log = new UnsavedLog(DEFAULT_BYTES, () -> nanos);
+    UnsavedLog log = new UnsavedLog(DEFAULT_BYTES, () -> nanos, NO_STRETCH);
     log.add(SMALL);
     assertThat(log.rests()).isFalse();
 
@@ -83,7 +101,11 @@ class UnsavedLogTest {
   }
 
   private int recordsUntilLong(long bytesMax, Record record, long snapshotBytes) {
-    UnsavedLog log = new UnsavedLog(bytesMax, () -> nanos);
+    return recordsUntilLong(
+        new UnsavedLog(bytesMax, () -> nanos, NO_STRETCH), record, snapshotBytes);
+  }
+
+  private int recordsUntilLong(UnsavedLog log, Record record, long snapshotBytes) {
     nanos += TimeUnit.SECONDS.toNanos(1);
     int records = 0;
     for (; !log.isLong(snapshotBytes); records++) {

@@ -98,7 +98,11 @@ public final class BodyStore implements BodyReader {
   /** Of the heap; apply thread. */
   public long memoryBytes() {
     Layers now = layers;
-    return now.active().bytes() + now.frozen().stream().mapToLong(Segment::bytes).sum();
+    long bytes = now.active().bytes();
+    for (Segment frozen : now.frozen()) {
+      bytes += frozen.bytes();
+    }
+    return bytes;
   }
 
   @Override

@@ -10,8 +10,10 @@ import java.util.function.Supplier;
  * #freeze} gives a view for any.
  */
 public final class DiskSegment implements PackPart.Segment {
-  /** It costs little to write it again with what comes next. */
   private static final long SMALL_FILE_BYTES = 16 << 20;
+
+  /** A file so many times smaller than that costs next to nothing to write again. */
+  private static final int TINY_FOR_ONE_SMALL = 16;
 
   /** Of the rows of a section so much must be there: one part of these. */
   private static final int PARTS_FOR_ONE_ALIVE = 4;
@@ -104,14 +106,26 @@ public final class DiskSegment implements PackPart.Segment {
   }
 
   /**
-   * Many of its rows have gone, or its file is small: what is left should move into the next one.
+   * Whether its file should be joined with others.
    *
    * @param fileRowsMin in a file that is not small
    */
+  public boolean isSmall(int fileRowsMin) {
+    SnapshotRun run = section.file().run();
+    return run.getLengthBytes() < SMALL_FILE_BYTES && run.getEntries() < fileRowsMin;
+  }
+
+  /**
+   * Whether what is left should move into the very next file: many of its rows have gone, its file
+   * is tiny, or it would keep a small one that is mostly of other fleets.
+   */
   public boolean isToMove(int fileRowsMin) {
     SnapshotRun run = section.file().run();
-    return (run.getLengthBytes() < SMALL_FILE_BYTES && run.getEntries() < fileRowsMin)
-        || live < section.rows() / PARTS_FOR_ONE_ALIVE;
+    boolean tiny =
+        run.getLengthBytes() < SMALL_FILE_BYTES / TINY_FOR_ONE_SMALL
+            && run.getEntries() < fileRowsMin / TINY_FOR_ONE_SMALL;
+    return tiny
+        || live < (isSmall(fileRowsMin) ? run.getEntries() : section.rows()) / PARTS_FOR_ONE_ALIVE;
   }
 
   public PackedSection toSection() {

@@ -16,6 +16,9 @@ final class DiskRows {
   /** The numbers of segments on disk have this bit, and none in memory has. */
   private static final int ON_DISK = 1 << 30;
 
+  /** Were each joined with the next at once, a trickle of rows would be written dozens of times. */
+  private static final int SMALL_FILES_MAX = 6;
+
   private final int fileRowsMin;
   // By rising number.
   private final List<DiskSegment> segments = new ArrayList<>();
@@ -26,7 +29,7 @@ final class DiskRows {
   private String lastAbsent;
 
   /**
-   * @param fileRowsMin what is in a smaller file moves into the next one
+   * @param fileRowsMin smaller files are joined
    */
   DiskRows(int fileRowsMin) {
     this.fileRowsMin = fileRowsMin;
@@ -64,10 +67,12 @@ final class DiskRows {
     return segment;
   }
 
-  /** Small and sparse ones go into the next file. */
+  /** Sparse ones go into the next file, and the small ones once they are many. */
   void freeze(PackParts moving, FrozenPacks packs) {
+    boolean join =
+        segments.stream().filter(segment -> segment.isSmall(fileRowsMin)).count() > SMALL_FILES_MAX;
     for (DiskSegment segment : segments) {
-      if (segment.isToMove(fileRowsMin)) {
+      if (segment.isToMove(fileRowsMin) || (join && segment.isSmall(fileRowsMin))) {
         moving.add(segment, segment.freeze());
       } else {
         packs.keep(segment.section().file().run(), segment.toSection());

@@ -39,8 +39,8 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
   /** Returns the row before, or null. */
   public V put(K key, V row) {
     touched = true;
-    changed.add(key, rows.size() + elsewhere);
     V before = rows.put(key, row);
+    changed.put(key, before == null, rows.size() + elsewhere);
     bytes += row.getSerializedSize() - (before == null ? 0 : before.getSerializedSize());
     return before;
   }
@@ -51,7 +51,7 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
     if (before != null) {
       touched = true;
       bytes -= before.getSerializedSize();
-      changed.add(key, rows.size() + elsewhere);
+      changed.removed(key, rows.size() + elsewhere);
     }
     return before;
   }

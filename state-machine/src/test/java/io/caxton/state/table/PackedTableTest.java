@@ -66,14 +66,18 @@ class PackedTableTest {
       packed(table, row, table.loadPacked(ids, 2, ids.length - 2, bytes, 0, bytes.length));
       model.put(row.getId(), row);
     }
+    Set<String> saved = new HashSet<>(model.keySet());
     for (int step = 1; step <= 6_000; step++) {
       String key = "k" + random.nextInt(keys);
       Task row = row(key, step, random.nextInt(payloadMax));
       switch (random.nextInt(100)) {
         case 0 -> views.add(new View(table.freeze(), new HashMap<>(model)));
         case 1 -> {
+          changed.removeIf(one -> !saved.contains(one) && !model.containsKey(one));
           assertThat(table.takeChanges().keys()).containsAll(changed);
           changed.clear();
+          saved.clear();
+          saved.addAll(model.keySet());
         }
         default -> {
           Task before = model.get(key);

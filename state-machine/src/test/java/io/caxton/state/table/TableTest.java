@@ -29,6 +29,7 @@ class TableTest {
     Random random = new Random(seed);
     Table<String, Route> table = new Table<>();
     Map<String, Route> model = new HashMap<>();
+    Map<String, Route> saved = new HashMap<>();
     Set<String> changed = new HashSet<>();
     List<View> views = new ArrayList<>();
     for (int step = 1; step <= 4_000; step++) {
@@ -38,11 +39,17 @@ class TableTest {
         case 1 -> {
           ChangedKeys<String> taken = table.takeChanges();
           assertThat(taken.tooMany()).isFalse();
-          assertThat(taken.keys()).isEqualTo(changed);
+          assertThat(changed).containsAll(taken.keys());
+          assertThat(changed)
+              .filteredOn(one -> !taken.keys().contains(one))
+              .noneMatch(saved::containsKey)
+              .noneMatch(model::containsKey);
           if (random.nextBoolean()) {
             table.returnChanges(taken);
           } else {
             changed.clear();
+            saved.clear();
+            saved.putAll(model);
           }
         }
         case 2, 3, 4, 5, 6, 7 -> {
@@ -92,6 +99,19 @@ class TableTest {
     table.remove("c");
     assertThat(table.takeChanges().keys()).containsExactly("b");
     assertThat(table.takeChanges().keys()).isEmpty();
+  }
+
+  @Test
+  void shouldForgetARowThatCameAndWent() {
+    Table<String, Route> table = new Table<>();
+    table.load("old", row(1));
+    for (String key : List.of("old", "new", "old", "new")) {
+      table.put(key, row(2));
+      table.put(key, row(3));
+      table.remove(key);
+    }
+
+    assertThat(table.takeChanges().keys()).containsExactly("old");
   }
 
   @Test
