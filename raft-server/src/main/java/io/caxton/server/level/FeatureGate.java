@@ -24,8 +24,7 @@ public final class FeatureGate {
   private static final int LEVEL_OF_THE_UNKNOWN = Integer.MAX_VALUE;
 
   /** The fields of a message type that need a look, in order of their numbers. */
-  private record Shape(
-      List<FieldDescriptor> messages, List<FieldDescriptor> enums, List<Later> later) {}
+  private record Shape(List<FieldDescriptor> messages, List<Later> enums, List<Later> later) {}
 
   private record Later(FieldDescriptor field, int since) {}
 
@@ -62,8 +61,9 @@ public final class FeatureGate {
         return new Finding(path + later.field().getName(), "a field", later.since());
       }
     }
-    for (FieldDescriptor field : shape.enums()) {
-      Finding finding = lookAtValues(message, field, path, level);
+    for (Later values : shape.enums()) {
+      Finding finding =
+          values.since() > level ? lookAtValues(message, values.field(), path, level) : null;
       if (finding != null) {
         return finding;
       }
@@ -110,8 +110,12 @@ public final class FeatureGate {
   }
 
   private static Finding lookAt(EnumValueDescriptor value, String path, int level) {
-    int since = value.getOptions().getExtension(Levels.valueSinceLevel);
+    int since = since(value);
     return since > level ? new Finding(path, "the value " + value.getName(), since) : null;
+  }
+
+  private static int since(EnumValueDescriptor value) {
+    return value.getOptions().getExtension(Levels.valueSinceLevel);
   }
 
   private static boolean isSet(Message message, FieldDescriptor field) {
@@ -124,13 +128,15 @@ public final class FeatureGate {
 
   private static Shape shape(Descriptor type) {
     List<FieldDescriptor> messages = new ArrayList<>();
-    List<FieldDescriptor> enums = new ArrayList<>();
+    List<Later> enums = new ArrayList<>();
     List<Later> later = new ArrayList<>();
     for (FieldDescriptor field : type.getFields()) {
       if (field.getJavaType() == JavaType.MESSAGE) {
         messages.add(field);
       } else if (field.getJavaType() == JavaType.ENUM) {
-        enums.add(field);
+        int newest =
+            field.getEnumType().getValues().stream().mapToInt(FeatureGate::since).max().orElse(0);
+        enums.add(new Later(field, newest));
       }
       int since = field.getOptions().getExtension(Levels.fieldSinceLevel);
       if (since > FeatureLevel.FIRST) {

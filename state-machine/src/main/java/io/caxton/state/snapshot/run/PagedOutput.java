@@ -13,12 +13,15 @@ import java.util.zip.CRC32C;
 public final class PagedOutput implements PackOutput, Closeable {
   private static final int PAGE_BYTES = 32 << 10;
 
+  /** Pages are written so many at a time: the kernel then keeps them in larger pieces. */
+  private static final int BUFFER_BYTES = 16 * PAGE_BYTES;
+
   /** One large sync at the end would hold up those of the log. */
   private static final int UNSYNCED_BYTES_MAX = 4 << 20;
 
   private final Disk.Output out;
   private final Pacer pacer;
-  private final ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
+  private final ByteBuffer pages = ByteBuffer.allocate(BUFFER_BYTES);
   private final List<Integer> checksums = new ArrayList<>();
   private long unsyncedBytes;
 
@@ -29,27 +32,27 @@ public final class PagedOutput implements PackOutput, Closeable {
 
   @Override
   public long at() {
-    return (long) checksums.size() * PAGE_BYTES + page.position();
+    return (long) checksums.size() * PAGE_BYTES + pages.position();
   }
 
   @Override
   public void write(byte[] array, int from, int length) throws IOException, InterruptedException {
     for (int done = 0; done < length; ) {
-      int bytes = Math.min(length - done, page.remaining());
-      page.put(array, from + done, bytes);
+      int bytes = Math.min(length - done, pages.remaining());
+      pages.put(array, from + done, bytes);
       done += bytes;
-      if (!page.hasRemaining()) {
-        endPage();
+      if (!pages.hasRemaining()) {
+        writePages();
       }
     }
   }
 
   @Override
   public void writeInt(int value) throws IOException, InterruptedException {
-    if (page.remaining() >= Integer.BYTES) {
-      page.putInt(value);
-      if (!page.hasRemaining()) {
-        endPage();
+    if (pages.remaining() >= Integer.BYTES) {
+      pages.putInt(value);
+      if (!pages.hasRemaining()) {
+        writePages();
       }
     } else {
       write(ByteBuffer.allocate(Integer.BYTES).putInt(value).array(), 0, Integer.BYTES);
@@ -58,30 +61,26 @@ public final class PagedOutput implements PackOutput, Closeable {
 
   @Override
   public void writeLong(long value) throws IOException, InterruptedException {
-    page.putLong(value);
-    if (!page.hasRemaining()) {
-      endPage();
+    pages.putLong(value);
+    if (!pages.hasRemaining()) {
+      writePages();
     }
   }
 
   @Override
   public void align() throws IOException, InterruptedException {
-    while (page.position() % Long.BYTES != 0) {
-      page.put((byte) 0);
+    while (pages.position() % Long.BYTES != 0) {
+      pages.put((byte) 0);
     }
-    if (!page.hasRemaining()) {
-      endPage();
+    if (!pages.hasRemaining()) {
+      writePages();
     }
   }
 
   /** Makes the file durable; what is missing in the answer are its name and its entries. */
   public SnapshotRun.Builder finish() throws IOException, InterruptedException {
-    if (page.position() > 0) {
-      while (page.hasRemaining()) {
-        page.put((byte) 0);
-      }
-      endPage();
-    }
+    pages.put(new byte[Math.floorMod(-pages.position(), PAGE_BYTES)]);
+    writePages();
     RunFooter footer =
         new RunFooter(PAGE_BYTES, checksums.stream().mapToInt(Integer::intValue).toArray());
     out.write(footer.encode(), footer.runBytes());
@@ -91,18 +90,21 @@ public final class PagedOutput implements PackOutput, Closeable {
         .setChecksum(footer.root());
   }
 
-  private void endPage() throws IOException, InterruptedException {
-    page.clear();
-    CRC32C crc = new CRC32C();
-    crc.update(page.duplicate());
-    out.write(page.duplicate(), (long) checksums.size() * PAGE_BYTES);
-    checksums.add((int) crc.getValue());
-    unsyncedBytes += PAGE_BYTES;
+  private void writePages() throws IOException, InterruptedException {
+    int bytes = pages.position();
+    out.write(pages.flip().duplicate(), (long) checksums.size() * PAGE_BYTES);
+    for (int from = 0; from < bytes; from += PAGE_BYTES) {
+      CRC32C crc = new CRC32C();
+      crc.update(pages.array(), from, PAGE_BYTES);
+      checksums.add((int) crc.getValue());
+    }
+    pages.clear();
+    unsyncedBytes += bytes;
     if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
       out.sync();
       unsyncedBytes = 0;
     }
-    pacer.spent(PAGE_BYTES);
+    pacer.spent(bytes);
   }
 
   @Override
