@@ -84,8 +84,10 @@ async function send(address, request, key) {
   const headers = {'Content-Type': 'application/json'};
   if (key) headers['Idempotency-Key'] = key;
   const post = () => fetch('v1/' + address, {method: 'POST', headers, body: JSON.stringify(request)});
-  // A browser drops its connections whenever the machine's network changes.
-  const response = await (key ? post().catch(post) : post());
+  // A browser drops its connections whenever the machine's network changes. A refusal of the second
+  // try says nothing about the first.
+  const again = lost => post().then(second => second.ok ? second : Promise.reject(lost));
+  const response = await (key ? post().catch(again) : post());
   if (response.ok) return response;
   throw new Refused(await response.json());
 }

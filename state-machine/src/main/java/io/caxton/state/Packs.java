@@ -19,6 +19,7 @@ final class Packs {
       return FrozenPacks.none();
     }
     FrozenPacks packs = new FrozenPacks(FleetTable.TASKS.name(), TaskOrder::new);
+    replica.fleets().all().forEach(fleet -> fleet.tasks().countInFiles(packs));
     for (Fleet fleet : replica.fleets().all()) {
       fleet.tasks().freezePacked(fleet.name(), packs);
     }

@@ -17,9 +17,11 @@ import io.caxton.v1.Command;
 import io.caxton.v1.CountTasksResponse.StateCount;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.PurgeQueueRequest;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
+import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
@@ -28,6 +30,7 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -141,6 +144,36 @@ class PacksTest {
     restart();
     assertThat(replica.machine.freeze().digest()).isEqualTo(digest);
     finish(worker, 0, 1_000);
+  }
+
+  @Test
+  void shouldKeepAFileOfManyFleetsUntilMostOfItHasGone() throws Exception {
+    // given
+    List<String> fleets = List.of("a", "b", "c", "d", "e", "f");
+    for (String fleet : fleets) {
+      SubmitTasksRequest.Builder submit =
+          SubmitTasksRequest.newBuilder().setFleet(fleet).setCall(replica.call());
+      submit.addAllTasks(Collections.nCopies(50, NewTask.newBuilder().setQueue("q").build()));
+      replica.apply(Command.newBuilder().setSubmitTasks(submit));
+    }
+    SnapshotRun shared = snapshot().getPacks(0).getRun();
+    assertThat(snapshot().getPacksList()).extracting(SnapshotPack::getRun).containsExactly(shared);
+
+    // when
+    for (String fleet : fleets.subList(1, fleets.size())) {
+      replica.apply(
+          Command.newBuilder()
+              .setPurgeQueue(
+                  PurgeQueueRequest.newBuilder()
+                      .setFleet(fleet)
+                      .setQueue("q")
+                      .setCall(replica.call())));
+    }
+
+    // then
+    assertThat(snapshot().getPacksList())
+        .singleElement()
+        .matches(pack -> pack.getRun().getEntries() == shared.getEntries() / 6);
   }
 
   @Test

@@ -116,16 +116,17 @@ public final class DiskSegment implements PackPart.Segment {
   }
 
   /**
-   * Whether what is left should move into the very next file: many of its rows have gone, its file
-   * is tiny, or it would keep a small one that is mostly of other fleets.
+   * Whether what is left should move into the very next file: its file is tiny, or many of its own
+   * rows or of the file's have gone.
    */
-  public boolean isToMove(int fileRowsMin) {
+  public boolean isToMove(int fileRowsMin, FrozenPacks counted) {
     SnapshotRun run = section.file().run();
     boolean tiny =
         run.getLengthBytes() < SMALL_FILE_BYTES / TINY_FOR_ONE_SMALL
             && run.getEntries() < fileRowsMin / TINY_FOR_ONE_SMALL;
     return tiny
-        || live < (isSmall(fileRowsMin) ? run.getEntries() : section.rows()) / PARTS_FOR_ONE_ALIVE;
+        || live < section.rows() / PARTS_FOR_ONE_ALIVE
+        || counted.live(run) < run.getEntries() / PARTS_FOR_ONE_ALIVE;
   }
 
   public PackedSection toSection() {

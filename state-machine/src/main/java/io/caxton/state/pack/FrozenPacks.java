@@ -4,6 +4,7 @@ import io.caxton.v1.PackedSection;
 import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ public final class FrozenPacks {
   private final Supplier<RowOrder> order;
   private final Map<SnapshotRun, SnapshotPack.Builder> kept = new LinkedHashMap<>();
   private final List<PackPart> parts = new ArrayList<>();
+  private final Map<SnapshotRun, Long> live = new HashMap<>();
 
   /**
    * @param table whose rows they are
@@ -36,6 +38,15 @@ public final class FrozenPacks {
   /** Whether packed rows are here and not in the tables. */
   public boolean areApart() {
     return order != null;
+  }
+
+  /** So many rows of the file are still there, in one of its sections. */
+  public void count(SnapshotRun run, int rows) {
+    live.merge(run, (long) rows, Long::sum);
+  }
+
+  long live(SnapshotRun run) {
+    return live.get(run);
   }
 
   public void keep(SnapshotRun run, PackedSection section) {

@@ -67,12 +67,16 @@ final class DiskRows {
     return segment;
   }
 
+  void count(FrozenPacks packs) {
+    segments.forEach(segment -> packs.count(segment.section().file().run(), segment.live()));
+  }
+
   /** Sparse ones go into the next file, and the small ones once they are many. */
   void freeze(PackParts moving, FrozenPacks packs) {
     boolean join =
         segments.stream().filter(segment -> segment.isSmall(fileRowsMin)).count() > SMALL_FILES_MAX;
     for (DiskSegment segment : segments) {
-      if (segment.isToMove(fileRowsMin) || (join && segment.isSmall(fileRowsMin))) {
+      if (segment.isToMove(fileRowsMin, packs) || (join && segment.isSmall(fileRowsMin))) {
         moving.add(segment, segment.freeze());
       } else {
         packs.keep(segment.section().file().run(), segment.toSection());

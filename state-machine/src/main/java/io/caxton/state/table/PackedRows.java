@@ -100,6 +100,10 @@ final class PackedRows {
     return onDisk.load(section, gone);
   }
 
+  void countInFiles(FrozenPacks packs) {
+    onDisk.count(packs);
+  }
+
   /** Tells a snapshot where the rows are, and closes the segments in memory. */
   void freeze(String fleet, FrozenPacks packs) {
     newest = NONE;

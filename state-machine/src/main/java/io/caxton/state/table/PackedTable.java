@@ -205,6 +205,11 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
     packed.freeze(fleet, packs);
   }
 
+  /** Of all tables, before any is frozen: a file holds rows of many. */
+  public void countInFiles(FrozenPacks packs) {
+    packed.countInFiles(packs);
+  }
+
   /** Of those that are not packed, as they are serialized. */
   public long messageBytes() {
     return messages.heapBytes(0);

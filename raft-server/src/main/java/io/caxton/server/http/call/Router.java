@@ -61,11 +61,13 @@ public final class Router {
    */
   public Message ask(Endpoint endpoint, Message request, Optional<SSLSession> caller)
       throws InterruptedException {
+    long begunNanos = System.nanoTime();
+    Message next = request;
     OptionalLong refusedNanos = OptionalLong.empty();
     Optional<RefusedException> unknown = Optional.empty();
     while (true) {
       try {
-        return askOnce(endpoint, request, caller);
+        return askOnce(endpoint, next, caller);
       } catch (RefusedException e) {
         if (e.refusal().getReason() == ErrorReason.OUTCOME_UNKNOWN) {
           unknown = Optional.of(e);
@@ -76,6 +78,8 @@ public final class Router {
           throw UNTRIED.contains(e.refusal().getReason()) ? unknown.orElse(e) : e;
         }
         Thread.sleep(pauseMillis(e));
+        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+        next = WaitLeft.of(request, waitedMillis, unknown.isPresent() && !endpoint.onlyReads());
       }
     }
   }

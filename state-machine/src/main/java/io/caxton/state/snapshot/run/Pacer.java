@@ -6,7 +6,7 @@ public interface Pacer {
   Pacer UNLIMITED = bytes -> {};
 
   /**
-   * Called on the writer's thread after each piece of work, about a page: {@code bytes} were
+   * Called on the writer's thread after each piece of work, a few pages at most: {@code bytes} were
    * written or sorted since the call before. Sleeping here is the throttle; an interrupt abandons
    * the snapshot.
    */
