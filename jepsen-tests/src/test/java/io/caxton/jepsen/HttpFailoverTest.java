@@ -31,7 +31,8 @@ class HttpFailoverTest {
   @Test
   void shouldTakeEachChangeOnceWhileItsLeaderDiesComesBackAndFreezes() {
     TestCluster cluster = clusters.of(3).start();
-    HttpClient http = clusters.closing(HttpClient.newHttpClient());
+    HttpClient http = HttpClient.newHttpClient();
+    clusters.closing(http::shutdownNow);
     clusters.closing(() -> calling = false);
     TestNode first = cluster.awaitLeader();
     TestNode home = cluster.anyFollower();
@@ -68,6 +69,7 @@ class HttpFailoverTest {
           while (calling) {
             HttpRequest request =
                 HttpRequest.newBuilder(submit)
+                    .timeout(Clusters.PATIENCE)
                     .header("Idempotency-Key", "change " + sent.incrementAndGet())
                     .POST(HttpRequest.BodyPublishers.ofString(TASK))
                     .build();

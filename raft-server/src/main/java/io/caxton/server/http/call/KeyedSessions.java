@@ -2,6 +2,7 @@ package io.caxton.server.http.call;
 
 import io.caxton.state.view.State;
 import io.caxton.v1.Session;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -54,11 +55,16 @@ final class KeyedSessions {
     return OptionalLong.of(oldest);
   }
 
-  /** Ids rise, so only those above the last one are new. */
+  /**
+   * Ids rise, so only those above the last one are new. They rise by leaps, with the time of day.
+   */
   private void lookAtNew(State state) {
     long last = state.header().getLastSessionId();
-    if (lookedAt == 0) {
-      new TreeMap<>(state.sessions()).values().forEach(this::add);
+    if (last - lookedAt > state.sessions().size()) {
+      state.sessions().values().stream()
+          .filter(session -> session.getId() > lookedAt)
+          .sorted(Comparator.comparingLong(Session::getId))
+          .forEach(this::add);
     } else {
       for (long id = lookedAt + 1; id <= last; id++) {
         Optional.ofNullable(state.sessions().get(id)).ifPresent(this::add);

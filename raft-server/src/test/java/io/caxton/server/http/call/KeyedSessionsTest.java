@@ -3,16 +3,23 @@ package io.caxton.server.http.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.StateMachine;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.Command;
 import io.caxton.v1.OpenSessionRequest;
+import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.Record;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class KeyedSessionsTest {
   private final StateMachine machine = new StateMachine(Limits.BUILT_IN);
   private final KeyedSessions sessions = new KeyedSessions(machine::freeze);
+
+  private long wallMillis = 1_800_000_000_000L;
 
   private long open(String name) {
     apply(
@@ -31,7 +38,8 @@ class KeyedSessionsTest {
 
   private void apply(Command command) {
     machine.apply(
-        Record.newBuilder().setVersion(1).addCommands(command).build(), (index, result) -> {});
+        Record.newBuilder().setVersion(1).setWallMillis(wallMillis).addCommands(command).build(),
+        (index, result) -> {});
   }
 
   @Test
@@ -61,6 +69,30 @@ class KeyedSessionsTest {
     assertThat(sessions.find("k")).isEmpty();
     long again = open(KeyedSessions.name("k"));
     assertThat(sessions.find("k")).hasValue(again);
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void shouldNotCountThroughTheIdsThatWereLeftOut() {
+    // given ids that leap with the feature level, and then with a quiet month
+    long first = open(KeyedSessions.name("first"));
+    assertThat(sessions.find("first")).hasValue(first);
+    apply(
+        Command.newBuilder()
+            .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevel.NEWEST))
+            .build());
+
+    for (String key : List.of("second", "third")) {
+      // when
+      wallMillis += TimeUnit.DAYS.toMillis(30);
+      long opened = open(KeyedSessions.name(key));
+      open(KeyedSessions.name(key));
+
+      // then
+      assertThat(opened).isGreaterThan(wallMillis);
+      assertThat(sessions.find(key)).hasValue(opened);
+    }
+    assertThat(sessions.find("first")).hasValue(first);
   }
 
   @Test
