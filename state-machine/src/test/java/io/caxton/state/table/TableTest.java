@@ -115,6 +115,20 @@ class TableTest {
   }
 
   @Test
+  void shouldKeepARemovalOfASnapshotThatFailedThoughItsKeyComesAndGoes() {
+    Table<String, Route> table = new Table<>();
+    table.load("a", row(1));
+    table.remove("a");
+    ChangedKeys<String> failed = table.takeChanges();
+
+    table.put("a", row(2));
+    table.returnChanges(failed);
+    table.remove("a");
+
+    assertThat(table.takeChanges().keys()).containsExactly("a");
+  }
+
+  @Test
   void shouldMergeTheChangesOfASnapshotThatFailedWithThoseSince() {
     Table<String, Route> table = new Table<>();
     table.put("a", row(1));
