@@ -18,6 +18,10 @@ final class Batch<I, Q, R, V> implements Answer<R> {
     this.items = items;
   }
 
+  int size() {
+    return items.size();
+  }
+
   void start() {
     BatchKind<I, Q, R, V> kind = batcher.kind();
     new Mutation<>(

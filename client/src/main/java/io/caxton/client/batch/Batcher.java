@@ -19,10 +19,11 @@ import java.util.concurrent.atomic.AtomicReference;
  * Carries single items of many callers in few wire calls. An item leaves at once while no call is
  * under way, or a little later if others can be expected ({@link Linger}); otherwise it waits and
  * leaves with all others that came meanwhile: when the call is answered, or earlier, beside it,
- * when {@link #ITEMS_WORTH_A_CALL} wait and fewer than {@code callsInFlight} calls are under way. A
- * call costs the cluster the same with one item or many, and few calls at a time leave the
- * processors time for what is in a hurry. No thread of its own: whoever brings an item, the network
- * thread that brought an answer, or the client's timer sends the next call.
+ * when {@link #ITEMS_WORTH_A_CALL} wait, at least half as many as are under way, and there are
+ * fewer than {@code callsInFlight} calls. A call costs the cluster the same with one item or many,
+ * and few calls at a time leave the processors time for what is in a hurry. No thread of its own:
+ * whoever brings an item, the network thread that brought an answer, or the client's timer sends
+ * the next call.
  */
 public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   /** So many share what a further call costs, and then it is worth more than it takes away. */
@@ -44,6 +45,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   private final AtomicInteger waiting = new AtomicInteger();
 
   private final AtomicInteger callsInFlight = new AtomicInteger();
+  private final AtomicInteger itemsInFlight = new AtomicInteger();
 
   private final Linger linger = new Linger(System::nanoTime);
 
@@ -124,7 +126,8 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   private boolean mayCall() {
     int underWay = callsInFlight.get();
     int items = waiting.get();
-    return (underWay < callsMax && items >= Math.min(itemsMax, itemsWorthACall))
+    int worth = Math.max(itemsWorthACall, itemsInFlight.get() / 2);
+    return (underWay < callsMax && items >= Math.min(itemsMax, worth))
         || (underWay == 0 && !lingers(items));
   }
 
@@ -217,6 +220,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   /** In the place of a call that is counted already. */
   void send(Batch<I, Q, R, V> batch) {
     batches.add(batch);
+    itemsInFlight.addAndGet(batch.size());
     calls.busy().add(this);
     batch.start();
   }
@@ -224,6 +228,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   /** A batch is over; its call is free if nothing of it goes on. */
   void ended(Batch<I, Q, R, V> batch, boolean callFree) {
     batches.remove(batch);
+    itemsInFlight.addAndGet(-batch.size());
     if (callFree) {
       callsInFlight.getAndDecrement();
       drain();

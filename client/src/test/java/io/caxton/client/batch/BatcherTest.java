@@ -64,6 +64,20 @@ class BatcherTest extends ClientTestBase {
   }
 
   @Test
+  void shouldNotSendSmallCallsBesideLargeOnes() {
+    CaxtonClient client = open(builder().callsInFlight(100));
+    client.tasks().submit(task("first")).join();
+
+    cluster.node(0).pause();
+    List<CompletableFuture<Submitted>> calls = submit(client, 1_000);
+    cluster.node(0).resume();
+
+    calls.forEach(CompletableFuture::join);
+    // Each has half as many as all before it; with 16 each they would be over 60.
+    assertThat(cluster.state().executions()).isBetween(5, 20);
+  }
+
+  @Test
   void shouldLetItemsThatComeOneAfterTheOtherShareCalls() {
     CaxtonClient client = client();
     AtomicInteger round = new AtomicInteger();

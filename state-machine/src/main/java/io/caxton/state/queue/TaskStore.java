@@ -78,8 +78,7 @@ public final class TaskStore {
       if (place < 0) {
         return false;
       }
-      addCold(queue, task, place);
-      replica.feed().add(queue.fleet().name(), queue.fleet().tasks().rowAt(place));
+      addCold(queue, task.getPriority(), task.getOrder(), place);
     } else {
       if (!queue.fleet().tasks().insert(task.getId(), task)) {
         return false;
@@ -87,15 +86,35 @@ public final class TaskStore {
       index.add(queue, task, NO_PLACE);
       replica.feed().add(queue.fleet().name(), task);
     }
-    queues.settle(queue);
-    queue.totals.submitted++;
+    countSubmitted(queue);
     tell(Task.getDefaultInstance(), task);
     return true;
   }
 
+  /** The same for one that is {@link #isFarBack}. */
+  public boolean insert(QueueState queue, BareTask task) {
+    long place = queue.fleet().tasks().insertPacked(task.id(), task.row());
+    if (place < 0) {
+      return false;
+    }
+    addCold(queue, task.priority(), task.order(), place);
+    countSubmitted(queue);
+    return true;
+  }
+
+  private void countSubmitted(QueueState queue) {
+    queues.settle(queue);
+    queue.totals.submitted++;
+  }
+
+  /** Whether nobody will look soon at a new task of this priority. */
+  public boolean isFarBack(QueueState queue, int priority) {
+    return queue.ready.before(priority) >= readyMessages(queue.fleet())
+        || queue.fleet().tasks().messageBytes() > MESSAGE_BYTES_MAX;
+  }
+
   private boolean isCold(QueueState queue, Task task) {
-    return (queue.ready.before(task.getPriority()) >= readyMessages(queue.fleet())
-            || queue.fleet().tasks().messageBytes() > MESSAGE_BYTES_MAX)
+    return isFarBack(queue, task.getPriority())
         && task.getState() == TaskState.TASK_STATE_PENDING
         && TaskIndex.isPlainReady(task)
         && task.getDeadlineWallMillis() == 0
@@ -103,11 +122,12 @@ public final class TaskStore {
         && TaskIndex.expiryTick(task) == 0;
   }
 
-  private void addCold(QueueState queue, Task task, long place) {
+  private void addCold(QueueState queue, int priority, long order, long place) {
     queue.pendingTasks++;
-    queue.ready.add(task.getPriority(), task.getOrder(), place);
+    queue.ready.add(priority, order, place);
     replica.fleets().touch(queue.fleet());
     queue.touch();
+    replica.feed().add(queue.fleet().name(), queue.fleet().tasks().rowAt(place));
   }
 
   /** A pending task has another priority now, and the last order of all. */
@@ -118,8 +138,7 @@ public final class TaskStore {
     }
     long place = queue.fleet().tasks().replacePacked(after.getId(), after);
     index.remove(queue, before);
-    addCold(queue, after, place);
-    replica.feed().add(queue.fleet().name(), queue.fleet().tasks().rowAt(place));
+    addCold(queue, after.getPriority(), after.getOrder(), place);
   }
 
   /** Behind so many ready ones of its queue a new task waits packed: nobody looks at it soon. */

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.caxton.state.pack.DiskSegment;
 import io.caxton.state.pack.FrozenPacks;
+import io.caxton.state.pack.KeyFilter;
 import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.PackSection;
 import io.caxton.state.pack.RowBytes;
@@ -27,6 +28,8 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
   private boolean touched = true;
   // A snapshot has packed rows among those of the table.
   private boolean packedInTable;
+  // The highest number in a key that was ever among the messages.
+  private long messageNumberMax;
   // Whoever looks at a row mostly changes it next.
   private long lastPlace;
 
@@ -58,7 +61,8 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
   }
 
   public boolean contains(String key) {
-    return messages.contains(key) || (!packed.isEmpty() && packed.find(key) >= 0);
+    return (KeyFilter.number(key) <= messageNumberMax && messages.contains(key))
+        || (!packed.isEmpty() && packed.find(key) >= 0);
   }
 
   /** A packed row. */
@@ -78,20 +82,27 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
       messages.remove(key);
       return false;
     }
-    touched = true;
+    newMessage(key);
     return true;
+  }
+
+  private void newMessage(String key) {
+    touched = true;
+    messageNumberMax = Math.max(messageNumberMax, KeyFilter.number(key));
   }
 
   /** As {@link #insert}, packed; returns its place, or -1 if the key is taken. */
   public long insertPacked(String key, V row) {
-    if (contains(key)) {
-      return -1;
-    }
-    return append(key, row);
+    return insertPacked(key, row.toByteArray());
   }
 
-  private long append(String key, V row) {
-    long place = packed.append(key.getBytes(StandardCharsets.US_ASCII), row.toByteArray());
+  /** The same for the very bytes that its message would write. */
+  public long insertPacked(String key, byte[] row) {
+    return contains(key) ? -1 : append(key, row);
+  }
+
+  private long append(String key, byte[] row) {
+    long place = packed.append(key.getBytes(StandardCharsets.US_ASCII), row);
     packedChanged(key);
     return place;
   }
@@ -101,6 +112,7 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
     touched = true;
     V before = messages.put(key, row);
     if (before == null) {
+      newMessage(key);
       removePacked(key);
       packedChanged(key);
     }
@@ -111,7 +123,7 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
     if (messages.remove(key) == null) {
       removePacked(key);
     }
-    return append(key, row);
+    return append(key, row.toByteArray());
   }
 
   private void removePacked(String key) {
@@ -248,7 +260,7 @@ public final class PackedTable<V extends MessageLite> implements StoredTable<Str
 
   @Override
   public void load(String key, V row) {
-    touched = true;
+    newMessage(key);
     messages.load(key, row);
   }
 

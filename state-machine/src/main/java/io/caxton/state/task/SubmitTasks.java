@@ -4,6 +4,7 @@ import io.caxton.state.conversation.FleetMail;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.order.QueueDefaults;
+import io.caxton.state.queue.BareTask;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.QueueStore;
@@ -199,7 +200,7 @@ public final class SubmitTasks {
     boolean ownId = !task.getId().isEmpty();
     long hash = ownId ? contentHash.of(task) : 0;
     String id = ownId ? task.getId() : "t-" + replica.progress().position() + "-" + index;
-    while (!tasks.insert(queue, toTask(queue, task, id, hash, index))) {
+    while (!insert(queue, task, id, hash, index)) {
       id += "x"; // A caller took the very id that was this one's turn.
     }
     if (isWithoutUndoQueue(queue.fleet(), task)) {
@@ -212,6 +213,12 @@ public final class SubmitTasks {
         : SubmitResult.newBuilder()
             .setSubmitted(Submitted.newBuilder().setTaskId(id).setCreated(true).build())
             .build();
+  }
+
+  private boolean insert(QueueState queue, NewTask task, String id, long hash, int index) {
+    return tasks.isFarBack(queue, task.getPriority()) && BareTask.is(task)
+        ? tasks.insert(queue, new BareTask(replica.progress(), queue.name(), task, id, hash, index))
+        : tasks.insert(queue, toTask(queue, task, id, hash, index));
   }
 
   private Task toTask(QueueState queue, NewTask task, String id, long hash, int index) {

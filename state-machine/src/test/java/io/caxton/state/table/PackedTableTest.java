@@ -50,6 +50,20 @@ class PackedTableTest {
     placesByRevision.put(row.getRevision(), place);
   }
 
+  @Test
+  void shouldKnowTheHighestKeyHoweverItBecameAMessage() {
+    PackedTable<Task> table = table(9);
+
+    table.insert("k1", row("k1", 1, 9));
+    assertThat(table.contains("k1")).isTrue();
+    table.load("k2", row("k2", 2, 9));
+    assertThat(table.contains("k2")).isTrue();
+    table.insertPacked("k3", row("k3", 3, 9));
+    table.replace("k3", row("k3", 4, 9));
+    assertThat(table.contains("k3")).isTrue();
+    assertThat(table.contains("k4")).isFalse();
+  }
+
   private void compare(long seed) {
     placesByRevision.clear();
     Random random = new Random(seed);
