@@ -121,9 +121,10 @@ public final class ClientBuilder {
 
   /**
    * While a wire call of a kind is under way, further items wait and go together in the next one;
-   * when many wait, at least half as many as are under way, further calls leave beside it until so
-   * many, 3 unless set, are under way. Too small: the cluster idles between calls. Too big: calls
-   * carry few items and each item costs more. Without gathering it does not apply.
+   * when many wait (half as many as are under way, or 16 once no call has left for 50 ms), further
+   * calls leave beside it until so many, 3 unless set, are under way. Too small: the cluster idles
+   * between calls. Too big: calls carry few items and each item costs more. Without gathering it
+   * does not apply.
    */
   public ClientBuilder callsInFlight(int calls) {
     callsInFlight = calls;

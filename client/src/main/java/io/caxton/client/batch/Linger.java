@@ -11,6 +11,9 @@ final class Linger {
   /** Longer than a write usually takes, which costs the same whatever the number of its items. */
   static final long WAIT_NANOS = 4_000_000;
 
+  /** Longer than a full call takes on a healthy cluster. */
+  private static final long LONG_AGO_NANOS = 50_000_000;
+
   private record Call(int items, long leftNanos) {}
 
   private final LongSupplier nanoTime;
@@ -22,6 +25,11 @@ final class Linger {
 
   void left(int items) {
     last = new Call(items, nanoTime.getAsLong());
+  }
+
+  /** Whether no call has left for long. */
+  boolean isLongAgo() {
+    return nanoTime.getAsLong() - last.leftNanos >= LONG_AGO_NANOS;
   }
 
   /**

@@ -74,7 +74,24 @@ class BatcherTest extends ClientTestBase {
 
     calls.forEach(CompletableFuture::join);
     // Each has half as many as all before it; with 16 each they would be over 60.
-    assertThat(cluster.state().executions()).isBetween(5, 20);
+    assertThat(cluster.state().executions()).isBetween(5, 40);
+  }
+
+  @Test
+  void shouldNotKeepItemsBehindLargeCallsThatAreHeldBack() {
+    CaxtonClient client = open(builder().callsInFlight(100));
+    client.tasks().submit(task("first")).join();
+    cluster.node(0).pause();
+    List<CompletableFuture<Submitted>> calls = submit(client, 1_000);
+
+    for (int more = 0; more < 5; more++) {
+      int requests = cluster.node(0).requests();
+      calls.addAll(submit(client, 20));
+      await().until(() -> cluster.node(0).requests() > requests);
+    }
+
+    cluster.node(0).resume();
+    calls.forEach(CompletableFuture::join);
   }
 
   @Test
