@@ -85,9 +85,9 @@ class BatcherTest extends ClientTestBase {
     List<CompletableFuture<Submitted>> calls = submit(client, 1_000);
 
     for (int more = 0; more < 5; more++) {
-      int requests = cluster.node(0).requests();
+      long last = cluster.node(0).lastSequence();
       calls.addAll(submit(client, 20));
-      await().until(() -> cluster.node(0).requests() > requests);
+      await().until(() -> cluster.node(0).lastSequence() > last);
     }
 
     cluster.node(0).resume();

@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,6 +30,7 @@ public final class FakeNode {
   private final Queue<Integer> readBreaks = new ConcurrentLinkedQueue<>();
   private final Queue<Throwable> readRefusals = new ConcurrentLinkedQueue<>();
   private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicLong lastSequence = new AtomicLong();
   private final FakeGrants grants = new FakeGrants(this);
   private final FakeInboxes inboxes = new FakeInboxes(this);
   private final FakeWatches watches = new FakeWatches(this);
@@ -150,6 +152,11 @@ public final class FakeNode {
     return requests.get();
   }
 
+  /** The highest of the changes that came; one that is sent again does not raise it. */
+  public long lastSequence() {
+    return lastSequence.get();
+  }
+
   public FakeGrants grants() {
     return grants;
   }
@@ -179,6 +186,7 @@ public final class FakeNode {
 
   <R extends Message> void mutate(
       StreamObserver<R> out, Call call, Message content, Function<Long, R> work) {
+    lastSequence.accumulateAndGet(call.getSequence(), Math::max);
     requests.incrementAndGet();
     unlessPaused(
         () -> {
