@@ -19,10 +19,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * Carries single items of many callers in few wire calls. An item leaves at once while no call is
  * under way, or a little later if others can be expected ({@link Linger}); otherwise it waits and
  * leaves with all others that came meanwhile: when the call is answered, or earlier, beside it,
- * when {@link #ITEMS_WORTH_A_CALL} or more wait and fewer than {@code callsInFlight} calls are
- * under way. A call costs the cluster the same with one item or many, and few calls at a time leave
- * the processors time for what is in a hurry. No thread of its own: whoever brings an item, the
- * network thread that brought an answer, or the client's timer sends the next call.
+ * when those that wait {@link #areWorthACall} and fewer than {@code callsInFlight} calls are under
+ * way. A call costs the cluster the same with one item or many, and few calls at a time leave the
+ * processors time for what is in a hurry. No thread of its own: whoever brings an item, the network
+ * thread that brought an answer, or the client's timer sends the next call.
  */
 public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   /** So many share what a further call costs, and then it is worth more than it takes away. */
