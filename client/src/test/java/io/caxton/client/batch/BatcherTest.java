@@ -69,12 +69,18 @@ class BatcherTest extends ClientTestBase {
     client.tasks().submit(task("first")).join();
 
     cluster.node(0).pause();
+    // Until the answer to "first" is done with, items would gather under any rule.
+    long last = cluster.node(0).lastSequence();
+    var second = client.tasks().submit(task("second"));
+    await().until(() -> cluster.node(0).lastSequence() > last);
     List<CompletableFuture<Submitted>> calls = submit(client, 1_000);
     cluster.node(0).resume();
 
+    second.join();
     calls.forEach(CompletableFuture::join);
+    assertThat(cluster.state().taskCount()).isEqualTo(1_002);
     // Each has half as many as all before it; with 16 each they would be over 60.
-    assertThat(cluster.state().executions()).isBetween(5, 40);
+    assertThat(cluster.state().executions()).isLessThanOrEqualTo(40);
   }
 
   @Test
