@@ -33,8 +33,11 @@ public final class FeatureLevel {
   /** There are shared values and their conflicts, and what was done apart is merged. */
   public static final int APART = 7;
 
+  /** Retries can name their delay, and tasks and budgets can follow wall-clock time. */
+  public static final int TIMING = 8;
+
   /** The highest that this build knows. */
-  public static final int NEWEST = APART;
+  public static final int NEWEST = TIMING;
 
   private FeatureLevel() {}
 
