@@ -16,11 +16,13 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.caxton.client.agent.AgentStats;
+import io.caxton.client.agent.AttemptEnd;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RecoveryReport;
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.StepsApart;
 import io.caxton.client.agent.StopReason;
@@ -68,6 +70,8 @@ class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> WORDS =
       belongToAnyOf(
               AgentStats.class,
+              AttemptEnd.class,
+              RetryAfter.class,
               EffectCall.class,
               EffectFailed.class,
               EffectPolicy.class,
