@@ -1,6 +1,7 @@
 package io.caxton.state.check;
 
 import io.caxton.text.Traceparent;
+import io.caxton.text.Tracestate;
 import io.caxton.v1.Call;
 import io.caxton.v1.HeldGrant;
 import io.caxton.v1.Label;
@@ -158,6 +159,16 @@ public final class CommonChecks {
   public static void traceparent(Checks checks, Path path, String traceparent) {
     if (!traceparent.isEmpty() && !Traceparent.isValid(traceparent)) {
       checks.fail(path, "traceparent", Checks.shown(traceparent), "it must be " + Traceparent.FORM);
+    }
+  }
+
+  public static void tracestate(Checks checks, Path path, String traceparent, String tracestate) {
+    if (!tracestate.isEmpty() && (traceparent.isEmpty() || !Tracestate.isValid(tracestate))) {
+      checks.fail(
+          path,
+          "tracestate",
+          Checks.shown(tracestate),
+          "it needs a traceparent and must have " + Tracestate.FORM);
     }
   }
 

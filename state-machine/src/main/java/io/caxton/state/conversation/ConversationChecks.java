@@ -68,6 +68,7 @@ public final class ConversationChecks {
     }
     checks.range(item, "ttl_millis", message.getTtlMillis(), 0, MILLIS_MAX);
     CommonChecks.traceparent(checks, item, message.getTraceparent());
+    CommonChecks.tracestate(checks, item, message.getTraceparent(), message.getTracestate());
   }
 
   private static void receiver(Checks checks, Path item, NewMessage message) {

@@ -91,6 +91,7 @@ final class RedriveTasks {
             .setOutcomeTo(dead.getOutcomeTo())
             .addAllCharges(dead.getChargesList())
             .setTraceparent(dead.getTraceparent())
+            .setTracestate(dead.getTracestate())
             .setSubmittedPosition(now.position())
             .setSubmittedIndex(index)
             .setSubmittedWallMillis(now.wallMillis())

@@ -68,7 +68,7 @@ public final class GroupRoom implements Room {
 
   private Reply submit(Fleet fleet, SubmitGroupRequest request) {
     NewGroup.Builder content = request.getGroup().toBuilder();
-    content.getTasksBuilderList().forEach(NewTask.Builder::clearTraceparent);
+    content.getTasksBuilderList().forEach(task -> task.clearTraceparent().clearTracestate());
     long hash = Hash64.of(request.getOutcomeTo(), Hash64.of(content.build().toByteArray()));
     TaskGroup there = groups.get(fleet, request.getGroupId());
     if (there != null && there.getContentHash() != hash) {

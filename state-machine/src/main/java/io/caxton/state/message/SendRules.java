@@ -10,6 +10,7 @@ import io.caxton.state.conversation.ObligationStore;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.label.Labels;
 import io.caxton.state.limit.ConversationLimits;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -162,6 +163,9 @@ public final class SendRules {
             .setInReplyTo(message.getInReplyTo());
     if (now.hasTraces()) {
       content.setTraceparent(message.getTraceparent());
+    }
+    if (now.featureLevel() >= FeatureLevel.TIMING) {
+      content.setTracestate(message.getTracestate());
     }
     if (message.getReplyWithinMillis() != 0) {
       content.setReplyByTick(now.tick() + message.getReplyWithinMillis());

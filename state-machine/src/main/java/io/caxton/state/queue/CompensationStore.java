@@ -1,6 +1,7 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.QueueDefaults;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Compensation;
@@ -59,7 +60,8 @@ public final class CompensationStore {
           queue,
           TaskMaker.of(replica.progress(), queue.name(), ended.getCompensation(), stored.getId())
               .setId(stored.getCompensationTaskId())
-              .setTraceparent(ended.getTraceparent()));
+              .setTraceparent(ended.getTraceparent())
+              .setTracestate(ended.getTracestate()));
     }
   }
 
@@ -88,6 +90,9 @@ public final class CompensationStore {
             .setSagaStep(number);
     if (replica.progress().hasTraces()) {
       undo.setTraceparent(step.getTask().getTraceparent());
+      if (replica.progress().featureLevel() >= FeatureLevel.TIMING) {
+        undo.setTracestate(step.getTask().getTracestate());
+      }
     }
     insert(queue, undo);
     return id;

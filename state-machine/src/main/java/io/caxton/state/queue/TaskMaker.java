@@ -1,6 +1,7 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.label.Labels;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.NewTask;
@@ -25,6 +26,9 @@ public final class TaskMaker {
             .setLeaseMillis(task.getLeaseMillis());
     if (now.hasTraces()) {
       builder.setTraceparent(task.getTraceparent());
+    }
+    if (now.featureLevel() >= FeatureLevel.TIMING) {
+      builder.setTracestate(task.getTracestate());
     }
     if (task.getDelayMillis() != 0) {
       builder.setNotBeforeTick(now.tick() + task.getDelayMillis());

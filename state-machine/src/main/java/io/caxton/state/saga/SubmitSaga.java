@@ -114,7 +114,7 @@ final class SubmitSaga {
     SubmitSagaRequest.Builder content = request.toBuilder().clearCall().clearFleet().clearSagaId();
     for (NewSagaStep.Builder step : content.getStepsBuilderList()) {
       if (replica.progress().hasTraces() && !step.getTask().getTraceparent().isEmpty()) {
-        step.getTaskBuilder().clearTraceparent();
+        step.getTaskBuilder().clearTraceparent().clearTracestate();
       }
     }
     return Hash64.of(content.build().toByteArray());

@@ -2,6 +2,7 @@ package io.caxton.state.task;
 
 import com.google.protobuf.CodedOutputStream;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
 import io.caxton.v1.NewTask;
 import java.io.IOException;
@@ -22,6 +23,13 @@ final class ContentHash {
   }
 
   long of(NewTask task) {
+    // Cutting the trace off the end is wrong for tasks with later fields, such as outcome_to.
+    boolean strip =
+        progress.featureLevel() >= FeatureLevel.TIMING && !task.getTraceparent().isEmpty();
+    return hash(strip ? task.toBuilder().clearTraceparent().clearTracestate().build() : task);
+  }
+
+  private long hash(NewTask task) {
     int length = task.getSerializedSize();
     byte[] bytes = length <= scratch.length ? scratch : grow(length);
     CodedOutputStream out = CodedOutputStream.newInstance(bytes, 0, length);

@@ -78,6 +78,7 @@ public final class TaskChecks {
     checks.range(item, "start_timeout_millis", task.getStartTimeoutMillis(), 0, DELAY_MILLIS_MAX);
     checks.range(item, "total_timeout_millis", task.getTotalTimeoutMillis(), 0, DELAY_MILLIS_MAX);
     CommonChecks.traceparent(checks, item, task.getTraceparent());
+    CommonChecks.tracestate(checks, item, task.getTraceparent(), task.getTracestate());
     CommonChecks.agentOrEmpty(checks, item, "outcome_to", task.getOutcomeTo());
     ChargeChecks.charges(checks, item, "charges", task.getChargesList());
     if (task.hasCompensation()) {

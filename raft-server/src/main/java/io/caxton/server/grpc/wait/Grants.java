@@ -81,6 +81,7 @@ public final class Grants {
                   .setProgress(task.getProgress())
                   .setCompensatesTaskId(task.getCompensatesTaskId())
                   .setTraceparent(task.getTraceparent())
+                  .setTracestate(task.getTracestate())
                   .build());
     }
   }
