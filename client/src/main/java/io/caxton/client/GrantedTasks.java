@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class GrantedTasks {
   private static final int PROGRESS_BYTES_MAX = 1 << 10;
+  private static final Duration DELAY_MAX = Duration.ofDays(365);
 
   private final Calls calls;
   private final String fleet;
@@ -96,6 +97,38 @@ public final class GrantedTasks {
             .build());
   }
 
+  /**
+   * Charges the attempt, and retries after this delay instead of the backoff. The task is DEAD if
+   * this was its last attempt. Fails with UNSUPPORTED below feature level 8.
+   *
+   * @param delay from zero to 365 days
+   */
+  public CompletableFuture<TaskState> fail(Grant grant, String message, Duration delay) {
+    return failures.offer(
+        io.caxton.v1.Failure.newBuilder()
+            .setTaskId(grant.getTaskId())
+            .setFence(grant.getFence())
+            .setMessage(message)
+            // On the wire, zero asks for the backoff.
+            .setDelayMillis(Math.max(1, delayMillis(delay)))
+            .build());
+  }
+
+  /**
+   * Gives the task back without charging an attempt. It is not granted again before the delay has
+   * passed. A positive delay fails with UNSUPPORTED below feature level 8.
+   *
+   * @param delay from zero to 365 days
+   */
+  public CompletableFuture<TaskState> release(Grant grant, Duration delay) {
+    return releases.offer(
+        Release.newBuilder()
+            .setTaskId(grant.getTaskId())
+            .setFence(grant.getFence())
+            .setDelayMillis(delayMillis(delay))
+            .build());
+  }
+
   /** Gives the task back at once, without a charge. */
   public CompletableFuture<TaskState> release(Grant grant) {
     return releases.offer(
@@ -144,5 +177,13 @@ public final class GrantedTasks {
             .setEpoch(agent.epoch())
             .build(),
         listener);
+  }
+
+  private static long delayMillis(Duration delay) {
+    if (delay.isNegative() || delay.compareTo(DELAY_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "delay is " + delay + ", but it must be between zero and 365 days");
+    }
+    return Math.ceilDiv(delay.toNanos(), 1_000_000);
   }
 }
