@@ -1,7 +1,5 @@
 package io.caxton.server;
 
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsParameters;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.ConfigException;
 import io.caxton.server.config.HostPort;
@@ -27,9 +25,10 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +73,7 @@ final class AdminPort {
               metrics.counters(),
               address.toSocketAddress(),
               Site.of(endpoints, router, changes, access, node.started()),
-              Optional.of(access.ofMetrics()),
+              Optional.of(access::admitsToMetrics),
               secure() ? tls.live().map(this::https) : Optional.empty());
       LOG.info("metrics at {}/metrics", url(server));
       return server;
@@ -121,20 +120,18 @@ final class AdminPort {
     }
   }
 
-  private HttpsConfigurator https(LiveCredentials own) {
+  private Supplier<SSLEngine> https(LiveCredentials own) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           new KeyManager[] {own.keyManager()}, new TrustManager[] {own.trustManager()}, null);
       context.getServerSessionContext().setSessionTimeout(TLS_SESSION_SECONDS);
-      return new HttpsConfigurator(context) {
-        @Override
-        public void configure(HttpsParameters parameters) {
-          SSLParameters ask = context.getDefaultSSLParameters();
-          // Who shows none may have the token.
-          ask.setWantClientAuth(true);
-          parameters.setSSLParameters(ask);
-        }
+      return () -> {
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(false);
+        // A client without a certificate may have the token.
+        engine.setWantClientAuth(true);
+        return engine;
       };
     } catch (GeneralSecurityException e) {
       throw new ConfigException("TLS cannot be used: " + e.getMessage());

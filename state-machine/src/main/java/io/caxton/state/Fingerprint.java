@@ -1,5 +1,6 @@
 package io.caxton.state;
 
+import com.google.protobuf.Message;
 import io.caxton.state.hash.Hash64;
 import io.caxton.v1.Command;
 
@@ -18,6 +19,13 @@ public final class Fingerprint {
     byte[] bytes = Commands.kind(command).compared(command).toByteArray();
     long hash =
         Hash64.of(bytes, callBytes(bytes), bytes.length, command.getRequestCase().getNumber());
+    return hash == 0 ? 1 : hash;
+  }
+
+  /** Of a whole request and its type, for calls that are not compared as commands; never 0. */
+  public static long ofRequest(Message request) {
+    long hash =
+        Hash64.of(request.getDescriptorForType().getName(), Hash64.of(request.toByteArray()));
     return hash == 0 ? 1 : hash;
   }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class KeptTraces {
   private static final int SINCE_LEVEL = 4;
+  private static final int TRACESTATE_SINCE_LEVEL = 8;
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Calls calls;
@@ -27,11 +28,18 @@ final class KeptTraces {
   /** The request as the cluster knows it. */
   @SuppressWarnings("unchecked") // Of the same type.
   <Q> Q fit(Q request) {
-    if (connections.featureLevel() >= SINCE_LEVEL || !Untraced.differs(request)) {
+    int level = connections.featureLevel();
+    if (level >= TRACESTATE_SINCE_LEVEL || !Untraced.differs(request)) {
       return request;
     }
-    askAgain();
-    return (Q) Untraced.of((Message) request);
+    Message known =
+        level >= SINCE_LEVEL
+            ? Untraced.withoutTracestate((Message) request)
+            : Untraced.of((Message) request);
+    if (!known.equals(request)) {
+      askAgain();
+    }
+    return (Q) known;
   }
 
   /** The level may have risen since the leader was found. */

@@ -29,11 +29,22 @@ public interface CurrentTrace {
   /** The thread goes on in this one; in none if it is empty. */
   Scope enter(String traceparent);
 
+  /** The same with the vendor entries of the trace. */
+  default Scope enter(String traceparent, String tracestate) {
+    return enter(traceparent);
+  }
+
+  /** The W3C tracestate of the thread's trace; empty if there is none. */
+  default String tracestate() {
+    return "";
+  }
+
   /** The work, for another thread: it runs in the trace that this one is in now. */
   default Runnable carry(Runnable work) {
     String traceparent = traceparent();
+    String tracestate = tracestate();
     return () -> {
-      try (Scope trace = enter(traceparent)) {
+      try (Scope trace = enter(traceparent, tracestate)) {
         work.run();
       }
     };

@@ -1,25 +1,26 @@
 package io.caxton.client.trace;
 
+import io.caxton.text.Tracestate;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
-import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 
 /** Of a program that has OpenTelemetry's API; the only class that needs it. */
 final class OpenTelemetryTrace implements CurrentTrace {
-  /** The carrier is the header itself. */
-  private static final TextMapGetter<String> HEADER =
+  private static final TextMapGetter<Map<String, String>> HEADERS =
       new TextMapGetter<>() {
         @Override
-        public Iterable<String> keys(String traceparent) {
-          return List.of("traceparent");
+        public Iterable<String> keys(Map<String, String> headers) {
+          return headers.keySet();
         }
 
         @Override
-        public String get(String traceparent, String key) {
-          return key.equals("traceparent") ? traceparent : null;
+        public String get(Map<String, String> headers, String key) {
+          return headers.get(key);
         }
       };
 
@@ -32,10 +33,28 @@ final class OpenTelemetryTrace implements CurrentTrace {
   }
 
   @Override
-  @SuppressWarnings("MustBeClosedChecker") // By whoever enters it.
+  public String tracestate() {
+    StringJoiner entries = new StringJoiner(",");
+    Span.current()
+        .getSpanContext()
+        .getTraceState()
+        .forEach((key, value) -> entries.add(key + "=" + value));
+    return Tracestate.fit(entries.toString());
+  }
+
+  @Override
   public Scope enter(String traceparent) {
+    return enter(traceparent, "");
+  }
+
+  @Override
+  @SuppressWarnings("MustBeClosedChecker") // By whoever enters it.
+  public Scope enter(String traceparent, String tracestate) {
     return W3CTraceContextPropagator.getInstance()
-            .extract(Context.root(), traceparent, HEADER)
+            .extract(
+                Context.root(),
+                Map.of("traceparent", traceparent, "tracestate", tracestate),
+                HEADERS)
             .makeCurrent()
         ::close;
   }

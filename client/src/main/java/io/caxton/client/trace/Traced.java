@@ -15,7 +15,10 @@ public final class Traced {
     String current = CurrentTrace.OF_PROGRAM.traceparent();
     return current.isEmpty() || !task.getTraceparent().isEmpty()
         ? task
-        : task.toBuilder().setTraceparent(current).build();
+        : task.toBuilder()
+            .setTraceparent(current)
+            .setTracestate(CurrentTrace.OF_PROGRAM.tracestate())
+            .build();
   }
 
   public static List<NewTask> tasks(List<NewTask> tasks) {
@@ -26,7 +29,10 @@ public final class Traced {
     String current = CurrentTrace.OF_PROGRAM.traceparent();
     return current.isEmpty() || !message.getTraceparent().isEmpty()
         ? message
-        : message.toBuilder().setTraceparent(current).build();
+        : message.toBuilder()
+            .setTraceparent(current)
+            .setTracestate(CurrentTrace.OF_PROGRAM.tracestate())
+            .build();
   }
 
   public static List<NewMessage> messages(List<NewMessage> messages) {

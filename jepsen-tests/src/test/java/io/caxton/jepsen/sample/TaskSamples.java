@@ -8,6 +8,7 @@ import static io.caxton.jepsen.sample.Fields.label;
 
 import com.google.protobuf.ByteString;
 import io.caxton.v1.CancelTasksRequest;
+import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.CompleteTasksRequest;
 import io.caxton.v1.Completion;
@@ -26,6 +27,8 @@ import io.caxton.v1.ReleaseTasksRequest;
 import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.SettleLateResultRequest;
 import io.caxton.v1.SubmitTasksRequest;
+import io.caxton.v1.TaskChange;
+import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TasksGrpc;
 import java.util.Collections;
 import java.util.List;
@@ -54,6 +57,7 @@ final class TaskSamples {
         cancel(story),
         redrive(story),
         purgeDead(story),
+        change(story),
         settle(story));
   }
 
@@ -241,6 +245,18 @@ final class TaskSamples {
         .malformed("selection.filter.cause", BAD)
         .malformed("selection.filter.after_order", -1L)
         .malformed("selection.filter.tasks_max", 1_001);
+  }
+
+  private static Sample<?> change(Story story) {
+    return new Sample<>(
+            story,
+            TasksGrpc.getChangeTasksMethod(),
+            () ->
+                ChangeTasksRequest.newBuilder()
+                    .setFilter(TaskFilter.newBuilder().setQueue(QUEUE))
+                    .setChange(TaskChange.TASK_CHANGE_PRIORITY)
+                    .setPriority(1))
+        .malformed("priority", 10);
   }
 
   private static Sample<?> settle(Story story) {

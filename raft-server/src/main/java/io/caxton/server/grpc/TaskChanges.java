@@ -1,19 +1,25 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.read.PinnedLists;
+import io.caxton.state.Fingerprint;
+import io.caxton.state.check.Checks;
+import io.caxton.state.check.CommonChecks;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.task.read.ChangeableTasks;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.ChangeTasksResponse;
+import io.caxton.v1.ChangedTasks;
 import io.caxton.v1.Command;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskChange;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,16 +42,34 @@ final class TaskChanges {
         () -> {
           Reads.check(request);
           writes.requireLeader();
+          if (!request.hasCall() || request.getPreview()) {
+            return findAndChange(request, gone);
+          }
+          Checks checks = new Checks();
+          CommonChecks.call(checks, request.getCall());
+          RefusedException.throwIf(checks.refusal());
+          // A repeat must not depend on its page, which may have expired since.
           return reads
-              .page(
-                  request.toBuilder().clearPage().build(),
-                  request.getPage(),
-                  ReadOptions.getDefaultInstance(),
-                  state -> TasksService.stripped(ChangeableTasks.list(state, request)),
-                  (PinnedLists.Slice<Task> slice) -> slice,
-                  gone)
-              .thenCompose(slice -> change(request, slice));
+              .state(ReadOptions.getDefaultInstance())
+              .thenCompose(
+                  state ->
+                      state.hasOutcome(request.getCall())
+                          ? propose(request, List.of(), ChangeTasksResponse.getDefaultInstance())
+                          : findAndChange(request, gone));
         });
+  }
+
+  private CompletableFuture<ChangeTasksResponse> findAndChange(
+      ChangeTasksRequest request, CompletableFuture<Void> gone) {
+    return reads
+        .page(
+            request.toBuilder().clearPage().clearCall().build(),
+            request.getPage(),
+            ReadOptions.getDefaultInstance(),
+            state -> TasksService.stripped(ChangeableTasks.list(state, request)),
+            (PinnedLists.Slice<Task> slice) -> slice,
+            gone)
+        .thenCompose(slice -> change(request, slice));
   }
 
   private CompletableFuture<ChangeTasksResponse> change(
@@ -55,9 +79,14 @@ final class TaskChanges {
             .setInfo(slice.info())
             .setMatching(slice.total())
             .setNextPageToken(slice.nextToken());
-    if (request.getPreview() || slice.items().isEmpty()) {
+    if (request.getPreview() || (slice.items().isEmpty() && !request.hasCall())) {
       return CompletableFuture.completedFuture(response.addAllTasks(slice.items()).build());
     }
+    return propose(request, slice.items(), response.build());
+  }
+
+  private CompletableFuture<ChangeTasksResponse> propose(
+      ChangeTasksRequest request, List<Task> tasks, ChangeTasksResponse page) {
     ChangeFoundTasks.Builder found =
         ChangeFoundTasks.newBuilder()
             .setFleet(request.getFleet())
@@ -65,16 +94,28 @@ final class TaskChanges {
             .setPriority(request.getPriority())
             .addAllStates(ChangeableTasks.states(request))
             .setAgentId(request.getFilter().getAgentId());
-    slice.items().forEach(task -> found.addTaskIds(task.getId()));
+    tasks.forEach(task -> found.addTaskIds(task.getId()));
+    Command.Builder command = Command.newBuilder();
+    if (request.hasCall()) {
+      // A repeat may find other tasks, so the request is compared instead of the command.
+      command.setFingerprint(Fingerprint.ofRequest(request.toBuilder().clearCall().build()));
+      found.setCall(request.getCall()).setFound(page);
+    }
     return writes
-        .proposeAdmitted(
-            Command.newBuilder().setChangeFoundTasks(found).build(), priority(request.getChange()))
+        .proposeAdmitted(command.setChangeFoundTasks(found).build(), priority(request.getChange()))
         .thenApply(
-            result ->
-                response
-                    .setChanged(result.reply().getChangeFoundTasks().getChanged())
-                    .addAllRefused(result.reply().getChangeFoundTasks().getRefusedList())
-                    .build());
+            result -> {
+              ChangedTasks changed = result.reply().getChangeFoundTasks();
+              ChangeTasksResponse.Builder response =
+                  (changed.hasFound() ? changed.getFound() : page).toBuilder();
+              if (result.replayed()) {
+                response.getAppliedBuilder().setReplayed(true);
+              }
+              return response
+                  .setChanged(changed.getChanged())
+                  .addAllRefused(changed.getRefusedList())
+                  .build();
+            });
   }
 
   private static Priority priority(TaskChange change) {

@@ -1,14 +1,14 @@
 package io.caxton.server.http;
 
-import com.sun.net.httpserver.Authenticator;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpPrincipal;
-import com.sun.net.httpserver.HttpsExchange;
+import io.caxton.server.http.transport.NettyExchange;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Who may use the port for more than the metrics.
@@ -56,18 +56,12 @@ public record Access(boolean loopback, boolean certified, boolean tls, Optional<
    * For what is served beside the {@link Site}: with TLS, only to who may use that too. Without it
    * the settings allow everybody.
    */
-  public Authenticator ofMetrics() {
-    return new Authenticator() {
-      @Override
-      public Result authenticate(HttpExchange exchange) {
-        boolean guarded = exchange.getHttpContext().getPath().equals("/");
-        if (guarded || !tls || admits(exchange)) {
-          return new Success(new HttpPrincipal("caller", "Caxton"));
-        }
-        askForToken(exchange);
-        return new Retry(401);
-      }
-    };
+  public boolean admitsToMetrics(HttpExchange exchange) {
+    if (!tls || admits(exchange)) {
+      return true;
+    }
+    askForToken(exchange);
+    return false;
   }
 
   static void askForToken(HttpExchange exchange) {
@@ -76,8 +70,9 @@ public record Access(boolean loopback, boolean certified, boolean tls, Optional<
 
   private static boolean showsCertificate(HttpExchange exchange) {
     try {
-      return exchange instanceof HttpsExchange secure
-          && secure.getSSLSession().getPeerCertificates().length > 0;
+      Optional<SSLSession> session =
+          exchange instanceof NettyExchange netty ? netty.tls() : Optional.empty();
+      return session.isPresent() && session.get().getPeerCertificates().length > 0;
     } catch (SSLPeerUnverifiedException none) {
       return false;
     }
@@ -86,10 +81,11 @@ public record Access(boolean loopback, boolean certified, boolean tls, Optional<
   /** As programs send it, or as the password that a browser asks for. */
   private static Optional<String> shown(HttpExchange exchange) {
     String header = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
-    if (header.startsWith("Bearer ")) {
+    String lowerCase = header.toLowerCase(Locale.ROOT);
+    if (lowerCase.startsWith("bearer ")) {
       return Optional.of(header.substring("Bearer ".length()).strip());
     }
-    if (header.startsWith("Basic ")) {
+    if (lowerCase.startsWith("basic ")) {
       try {
         byte[] pair = Base64.getDecoder().decode(header.substring("Basic ".length()).strip());
         String text = new String(pair, StandardCharsets.UTF_8);

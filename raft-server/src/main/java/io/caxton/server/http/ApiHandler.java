@@ -1,38 +1,40 @@
 package io.caxton.server.http;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpsExchange;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.http.call.Answers;
+import io.caxton.server.http.call.Caller;
 import io.caxton.server.http.call.Changes;
 import io.caxton.server.http.call.Endpoint;
 import io.caxton.server.http.call.Endpoints;
 import io.caxton.server.http.call.Router;
+import io.caxton.server.http.call.TraceHeaders;
+import io.caxton.server.http.transport.NettyExchange;
 import io.caxton.v1.ErrorReason;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.SSLSession;
 
 /**
- * Every public call of the protocol at {@code /v1/NOUN/VERB}: the request as JSON in the body, or
- * of one that only reads also in the address.
+ * Every public call of the protocol at {@code /v1/NOUN/VERB}: the request is in the JSON body, the
+ * query string or both.
  */
 final class ApiHandler implements HttpHandler {
   static final String ROOT = "/v1/";
 
-  /** A request of the most bytes there may be, as base64, with room for spaces. */
-  private static final int BODY_BYTES_MAX = 4 << 20;
+  static final String KEY = "Idempotency-Key";
 
-  /** Of a body that is too large so much is read in vain: who is cut off sees no answer. */
-  private static final int IN_VAIN_BYTES_MAX = 64 << 20;
+  /** The status of a resumed stream depends on its first response. */
+  private static final long RESUMED_MILLIS_MAX = 10_000;
+
+  private static final List<String> PRECONDITIONS =
+      List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
 
   /** A stream that is refused is refused at once. */
   private static final long FIRST_MILLIS_MAX = 200;
@@ -91,19 +93,35 @@ final class ApiHandler implements HttpHandler {
 
   private void answer(HttpExchange exchange, Endpoint endpoint) throws IOException {
     try {
-      Message request = request(exchange, endpoint);
+      Message.Builder request = endpoint.newRequest();
+      JsonObject query =
+          Query.read(exchange.getRequestURI().getRawQuery(), request.getDescriptorForType());
+      PayloadFormat format = PayloadFormat.takeFrom(query);
+      JsonRequest.read(query, RequestText.body(exchange), request);
+      checkHeaders(exchange, endpoint);
+      StreamCursor cursor =
+          new StreamCursor(
+              endpoint,
+              request.build(),
+              RequestText.header(exchange, StreamCursor.HEADER).filter(id -> !id.isEmpty()));
       if (endpoint.answersOnce()) {
-        Optional<String> key =
-            Optional.ofNullable(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
-        Answer.json(
-            exchange,
-            200,
-            JsonAnswer.lines(changes.send(endpoint, request, key, caller(exchange))));
+        Caller caller = caller(exchange);
+        TraceHeaders trace =
+            TraceHeaders.parse(
+                RequestText.joined(exchange, "traceparent"),
+                RequestText.joined(exchange, "tracestate"),
+                caller.warnings());
+        Message response =
+            changes.send(
+                endpoint, cursor.request(), RequestText.header(exchange, KEY), trace, caller);
+        Answer.json(exchange, 200, JsonAnswer.lines(response, format));
       } else {
-        stream(exchange, endpoint, request);
+        stream(exchange, endpoint, cursor, format);
       }
-    } catch (TooLargeException e) {
-      Answer.refuse(exchange, 413, e.refusal);
+    } catch (CancellationException e) {
+      throw new IOException("the client has disconnected", e);
+    } catch (RequestText.UnreadableException e) {
+      Answer.refuse(exchange, e.status, e.refusal);
     } catch (RefusedException e) {
       Answer.refuse(exchange, e);
     } catch (InterruptedException e) {
@@ -112,64 +130,46 @@ final class ApiHandler implements HttpHandler {
     }
   }
 
-  private void stream(HttpExchange exchange, Endpoint endpoint, Message request)
-      throws IOException, InterruptedException {
-    AtomicReference<Message> first = new AtomicReference<>();
-    try (Answers answers =
-        router.stream(endpoint, request, caller(exchange), FIRST_MILLIS_MAX, first::set)) {
-      EventStream.write(exchange, Optional.ofNullable(first.get()), answers);
-    }
-  }
-
-  private static Optional<SSLSession> caller(HttpExchange exchange) {
-    return exchange instanceof HttpsExchange tls
-        ? Optional.of(tls.getSSLSession())
-        : Optional.empty();
-  }
-
-  private static Message request(HttpExchange exchange, Endpoint endpoint) throws IOException {
-    Message.Builder request = endpoint.newRequest();
-    if (exchange.getRequestMethod().equals("POST")) {
-      JsonRequest.read(body(exchange), request);
-    } else {
-      JsonRequest.fill(
-          Query.read(exchange.getRequestURI().getRawQuery(), request.getDescriptorForType()),
-          request);
-    }
-    goOn(exchange, request);
-    return request.build();
-  }
-
-  /** A browser that lost an event stream says which event it had last. */
-  private static void goOn(HttpExchange exchange, Message.Builder request) {
-    String last = exchange.getRequestHeaders().getFirst("Last-Event-ID");
-    FieldDescriptor from = request.getDescriptorForType().findFieldByName("from_position");
-    if (from != null && last != null && last.matches("[0-9]{1,18}")) {
-      request.setField(from, Long.parseLong(last));
-    }
-  }
-
-  private static String body(HttpExchange exchange) throws IOException {
-    InputStream in = exchange.getRequestBody();
-    byte[] body = in.readNBytes(BODY_BYTES_MAX + 1);
-    if (body.length > BODY_BYTES_MAX) {
-      for (long read = body.length; read < IN_VAIN_BYTES_MAX; ) {
-        long more = in.skip(BODY_BYTES_MAX);
-        if (more <= 0) {
-          break;
-        }
-        read += more;
+  /** Rejects headers that ask for a safeguard which the call cannot give. */
+  private static void checkHeaders(HttpExchange exchange, Endpoint endpoint) {
+    for (String name : PRECONDITIONS) {
+      if (!endpoint.onlyReads() && exchange.getRequestHeaders().containsKey(name)) {
+        throw RefusedException.invalid(
+            name, "is not supported: put the expected revision in the body, if the call takes one");
       }
-      throw new TooLargeException();
     }
-    return new String(body, StandardCharsets.UTF_8);
+    if (!endpoint.asksOnce() && exchange.getRequestHeaders().containsKey(KEY)) {
+      throw RefusedException.invalid(
+          KEY,
+          "a stream cannot be replayed: leave the header out, or use tasks/claim or"
+              + " messages/receive");
+    }
   }
 
-  private static final class TooLargeException extends IOException {
-    private static final long serialVersionUID = 1L;
+  private void stream(
+      HttpExchange exchange, Endpoint endpoint, StreamCursor cursor, PayloadFormat format)
+      throws IOException, InterruptedException {
+    if (!cursor.isPastEnd()) {
+      AtomicReference<Message> received = new AtomicReference<>();
+      long waitMillis = cursor.mayBeExhausted() ? RESUMED_MILLIS_MAX : FIRST_MILLIS_MAX;
+      try (Answers answers =
+          router.stream(endpoint, cursor.request(), caller(exchange), waitMillis, received::set)) {
+        Optional<Message> first = Optional.ofNullable(received.get());
+        if (first.filter(cursor::isExhausted).isEmpty()) {
+          EventStream.write(exchange, first, answers, cursor, format);
+          return;
+        }
+      }
+    }
+    // This status tells an EventSource to stop reconnecting.
+    exchange.sendResponseHeaders(204, -1);
+  }
 
-    private final transient RefusedException refusal =
-        RefusedException.invalid(
-            "body", "has more than " + BODY_BYTES_MAX + " bytes: send it in parts");
+  private static Caller caller(HttpExchange exchange) {
+    NettyExchange connection = (NettyExchange) exchange;
+    return new Caller(
+        connection.tls(),
+        connection.disconnected(),
+        warning -> exchange.getResponseHeaders().add("Caxton-Warning", warning));
   }
 }

@@ -1,6 +1,5 @@
 package io.caxton.server.http;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.sun.net.httpserver.HttpExchange;
 import io.caxton.server.error.RefusedException;
@@ -10,26 +9,33 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/**
- * Writes answers as server-sent events. A position is an event's id, which a browser sends back
- * when it connects again.
- */
+/** Writes answers as server-sent events. A browser sends the last id back when it reconnects. */
 final class EventStream {
   /** Within this time it is seen that a caller has gone away. */
   private static final long QUIET_MILLIS_MAX = 10_000;
 
   private final OutputStream out;
+  private final StreamCursor cursor;
+  private final PayloadFormat format;
+  private boolean begun;
 
-  private EventStream(OutputStream out) {
+  private EventStream(OutputStream out, StreamCursor cursor, PayloadFormat format) {
+    this.cursor = cursor;
+    this.format = format;
     this.out = out;
   }
 
-  static void write(HttpExchange exchange, Optional<Message> first, Answers answers)
+  static void write(
+      HttpExchange exchange,
+      Optional<Message> first,
+      Answers answers,
+      StreamCursor cursor,
+      PayloadFormat format)
       throws IOException, InterruptedException {
     exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.sendResponseHeaders(200, 0);
-    new EventStream(exchange.getResponseBody()).write(first, answers);
+    new EventStream(exchange.getResponseBody(), cursor, format).write(first, answers);
   }
 
   private void write(Optional<Message> first, Answers answers)
@@ -54,9 +60,14 @@ final class EventStream {
   }
 
   private void event(Message answer) throws IOException {
-    FieldDescriptor position = answer.getDescriptorForType().findFieldByName("position");
-    String id = position == null ? "" : "id: " + answer.getField(position) + "\n";
-    send(id + "data: " + JsonAnswer.oneLine(answer) + "\n\n");
+    Optional<String> id =
+        cursor.advance(answer).or(() -> begun ? Optional.empty() : cursor.initialId());
+    begun = true;
+    send(
+        id.map(value -> "id: " + value + "\n").orElse("")
+            + "data: "
+            + JsonAnswer.oneLine(answer, format)
+            + "\n\n");
   }
 
   private void send(String text) throws IOException {

@@ -3,6 +3,7 @@ package io.caxton.server.http;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.caxton.server.http.call.Caller;
 import io.caxton.server.http.call.Endpoint;
 import io.caxton.server.http.call.Endpoints;
 import io.caxton.server.http.call.Router;
@@ -11,7 +12,6 @@ import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.ServiceHealth;
 import java.io.IOException;
-import java.util.Optional;
 
 /** For load balancers: 200 or 503, of the node at /health and of one service at /health/NAME. */
 final class HealthHandler implements HttpHandler {
@@ -32,8 +32,7 @@ final class HealthHandler implements HttpHandler {
     try {
       answer(
           exchange,
-          (GetNodeResponse)
-              router.ask(getNode, GetNodeRequest.getDefaultInstance(), Optional.empty()));
+          (GetNodeResponse) router.ask(getNode, GetNodeRequest.getDefaultInstance(), Caller.NODE));
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }

@@ -1,6 +1,10 @@
 package io.caxton.server.http;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -22,14 +26,28 @@ final class JsonAnswer {
 
   private static final JsonFormat.Printer ONE_LINE = LINES.omittingInsignificantWhitespace();
 
+  private static final Gson PRETTY =
+      new GsonBuilder().setPrettyPrinting().serializeNulls().disableHtmlEscaping().create();
+
   private JsonAnswer() {}
 
-  static String lines(Message answer) {
-    return print(LINES, answer) + "\n";
+  static String lines(Message answer, PayloadFormat format) {
+    return (format == PayloadFormat.BASE64
+            ? print(LINES, answer)
+            : PRETTY.toJson(tree(answer, format)))
+        + "\n";
   }
 
-  static String oneLine(Message answer) {
-    return print(ONE_LINE, answer);
+  static String oneLine(Message answer, PayloadFormat format) {
+    return format == PayloadFormat.BASE64
+        ? print(ONE_LINE, answer)
+        : tree(answer, format).toString();
+  }
+
+  private static JsonElement tree(Message answer, PayloadFormat format) {
+    JsonElement tree = JsonParser.parseString(print(ONE_LINE, answer));
+    format.rewrite(answer, tree);
+    return tree;
   }
 
   private static String print(JsonFormat.Printer printer, Message answer) {
@@ -64,6 +82,9 @@ final class JsonAnswer {
   }
 
   static OptionalLong retryMillis(RefusedException refused) {
+    if (refused.retryDelayMillis().isPresent()) {
+      return refused.retryDelayMillis();
+    }
     return refused.refusal().getDetailsList().stream()
         .filter(detail -> detail.getKey().equals(RETRY))
         .mapToLong(detail -> Long.parseLong(detail.getValue()))

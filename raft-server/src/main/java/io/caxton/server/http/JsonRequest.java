@@ -3,74 +3,53 @@ package io.caxton.server.http;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
-import java.io.IOException;
-import java.io.StringReader;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Makes a message of JSON by protobuf's mapping, and says of a mistake where it is. Beyond the
- * mapping it takes an enum value without its type's prefix, and bytes that are text as {@code
- * NAME_text}.
+ * mapping it takes an enum value without its type's prefix, and bytes as {@code NAME_text} or
+ * {@code NAME_json}. A field may be given in several places or spellings if all agree.
  */
 final class JsonRequest {
-  private static final String TEXT = "_text";
+  static final String TEXT = "_text";
+  static final String JSON = "_json";
+
+  /** The values read so far, by their paths in the names of the proto files. */
+  private final Map<String, Object> given = new HashMap<>();
 
   private JsonRequest() {}
 
   static void read(String json, Message.Builder into) {
-    JsonElement tree = json.isBlank() ? new JsonObject() : parse(json);
+    read(new JsonObject(), json, into);
+  }
+
+  /** Merges the fields of the query string with those of the body. */
+  static void read(JsonObject query, String json, Message.Builder into) {
+    JsonElement tree = json.isBlank() ? new JsonObject() : StrictJson.parse(json);
     if (!tree.isJsonObject()) {
       throw RefusedException.invalid("body", "must be a JSON object, such as {}");
     }
-    fill(tree.getAsJsonObject(), into);
+    JsonRequest request = new JsonRequest();
+    request.fill(query, into, "", "");
+    request.fill(tree.getAsJsonObject(), into, "", "");
   }
 
-  static void fill(JsonObject from, Message.Builder into) {
-    fill(from, into, "");
-  }
-
-  private static JsonElement parse(String json) {
-    JsonReader reader = new JsonReader(new StringReader(json));
-    reader.setStrictness(Strictness.STRICT);
-    try {
-      JsonElement tree = JsonParser.parseReader(reader);
-      if (reader.peek() != JsonToken.END_DOCUMENT) {
-        throw RefusedException.invalid("body", "has something after the JSON object");
-      }
-      return tree;
-    } catch (IOException | JsonParseException e) {
-      throw RefusedException.invalid("body", "is not JSON: " + firstLine(e));
-    }
-  }
-
-  /** Without what the parser says to programmers. */
-  private static String firstLine(Exception e) {
-    Throwable cause = e.getCause() == null ? e : e.getCause();
-    return String.valueOf(cause.getMessage())
-        .lines()
-        .findFirst()
-        .orElse("")
-        .replaceFirst("^Use JsonReader.* malformed JSON", "malformed");
-  }
-
-  private static void fill(JsonObject from, Message.Builder into, String path) {
+  private void fill(JsonObject from, Message.Builder into, String path, String protoPath) {
     for (Map.Entry<String, JsonElement> entry : from.entrySet()) {
       String name = entry.getKey();
       JsonElement value = entry.getValue();
@@ -79,36 +58,67 @@ final class JsonRequest {
       if (field == null) {
         throw RefusedException.invalid(at, "is no field of " + fields(into.getDescriptorForType()));
       }
-      if (value.isJsonNull()) {
+      if (value.isJsonNull() && !isNullPayload(from, field, name)) {
         continue;
       }
-      if (field.getRealContainingOneof() != null && into.hasOneof(field.getContainingOneof())) {
+      if (field.getRealContainingOneof() != null
+          && into.hasOneof(field.getContainingOneof())
+          && !into.hasField(field)) {
         throw RefusedException.invalid(at, "excludes another field that is given too");
       }
-      boolean text = isText(field, name);
-      if (!field.isRepeated()) {
-        into.setField(field, value(field, value, text, into, at));
-      } else if (value instanceof JsonArray items) {
-        for (int i = 0; i < items.size(); i++) {
-          into.addRepeatedField(field, value(field, items.get(i), text, into, at + "[" + i + "]"));
-        }
+      String key = protoPath + field.getName();
+      if (!field.isRepeated()
+          && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+          && value instanceof JsonObject parts) {
+        Message.Builder inner = ((Message) into.getField(field)).toBuilder();
+        fill(parts, inner, at + ".", key + ".");
+        into.setField(field, inner.build());
       } else {
-        throw RefusedException.invalid(at, "must be a list: [ … ]");
+        Object read =
+            field.isRepeated()
+                ? list(field, value, name, into, at)
+                : value(field, value, name, into, at);
+        Object earlier = given.put(key, read);
+        if (earlier != null && !earlier.equals(read)) {
+          throw StrictJson.conflict(at);
+        }
+        into.setField(field, read);
       }
     }
   }
 
-  private static FieldDescriptor field(Descriptor type, String name) {
+  /** Generated clients send null for the forms of a field that they do not use. */
+  private static boolean isNullPayload(JsonObject from, FieldDescriptor field, String name) {
+    return isForm(field, name, JSON)
+        && !from.has(field.getName())
+        && !from.has(field.getName() + TEXT);
+  }
+
+  private static List<Object> list(
+      FieldDescriptor field, JsonElement value, String name, Message.Builder into, String at) {
+    if (!(value instanceof JsonArray items)) {
+      throw RefusedException.invalid(at, "must be a list: [ … ]");
+    }
+    return IntStream.range(0, items.size())
+        .mapToObj(i -> value(field, items.get(i), name, into, at + "[" + i + "]"))
+        .toList();
+  }
+
+  /** Null if the type has no field with this name in any spelling. */
+  static FieldDescriptor field(Descriptor type, String name) {
     for (FieldDescriptor field : type.getFields()) {
-      if (field.getName().equals(name) || field.getJsonName().equals(name) || isText(field, name)) {
+      if (field.getName().equals(name)
+          || field.getJsonName().equals(name)
+          || isForm(field, name, TEXT)
+          || isForm(field, name, JSON)) {
         return field;
       }
     }
     return null;
   }
 
-  private static boolean isText(FieldDescriptor field, String name) {
-    return field.getType() == FieldDescriptor.Type.BYTES && name.equals(field.getName() + TEXT);
+  private static boolean isForm(FieldDescriptor field, String name, String suffix) {
+    return field.getType() == FieldDescriptor.Type.BYTES && name.equals(field.getName() + suffix);
   }
 
   private static String fields(Descriptor type) {
@@ -122,14 +132,21 @@ final class JsonRequest {
   }
 
   private static Object value(
-      FieldDescriptor field, JsonElement value, boolean text, Message.Builder into, String at) {
+      FieldDescriptor field, JsonElement value, String name, Message.Builder into, String at) {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
       if (!value.isJsonObject()) {
         throw RefusedException.invalid(at, "must be an object: { … }");
       }
       Message.Builder inner = into.newBuilderForField(field);
-      fill(value.getAsJsonObject(), inner, at + ".");
+      new JsonRequest().fill(value.getAsJsonObject(), inner, at + ".", "");
       return inner.build();
+    }
+    boolean text = isForm(field, name, TEXT);
+    if (isForm(field, name, JSON)
+        || (PayloadFormat.isPayload(field)
+            && !text
+            && !(value instanceof JsonPrimitive string && string.isString()))) {
+      return ByteString.copyFromUtf8(value.toString());
     }
     if (!(value instanceof JsonPrimitive single)) {
       throw RefusedException.invalid(at, "must be a single value");

@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.caxton.server.http.call.Endpoint;
 import io.caxton.server.http.call.Endpoints;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -51,48 +52,115 @@ final class OpenApi {
                 object("title", text("Caxton"), "version", text("v1")),
                 "paths",
                 paths,
+                "security",
+                // The empty alternative is for a node on loopback without a token.
+                array(
+                    object("bearer", array()),
+                    object("basic", array()),
+                    object("certificate", array()),
+                    object()),
                 "components",
-                object("schemas", all)))
+                object("schemas", all, "securitySchemes", securitySchemes())))
         + "\n";
+  }
+
+  private static JsonObject securitySchemes() {
+    return object(
+        "bearer",
+        httpScheme("bearer", "The token in admin-token-file."),
+        "basic",
+        httpScheme("basic", "Any user name, with the token as the password."),
+        "certificate",
+        object(
+            "type",
+            text("mutualTLS"),
+            "description",
+            text("A client certificate signed by tls-ca.")));
+  }
+
+  private static JsonObject httpScheme(String scheme, String description) {
+    return object("type", text("http"), "scheme", text(scheme), "description", text(description));
   }
 
   private JsonObject path(Endpoint endpoint) {
     MethodDescriptor method = endpoint.description();
-    JsonArray parameters = new JsonArray();
-    if (endpoint.numbers().isPresent()) {
-      parameters.add(
-          object(
-              "name",
-              text("Idempotency-Key"),
-              "in",
-              text("header"),
-              "schema",
-              object("type", text("string"))));
+    JsonObject post = operation(endpoint, method.getName());
+    post.add(
+        "requestBody",
+        object("content", content("application/json", reference(method.getInputType()))));
+    JsonObject path = object("post", post);
+    if (endpoint.onlyReads()) {
+      JsonObject get = operation(endpoint, method.getName() + "ByQuery");
+      addQuery(method.getInputType(), "", get.getAsJsonArray("parameters"));
+      path.add("get", get);
     }
-    JsonArray tags = new JsonArray();
-    tags.add(method.getService().getName());
-    return object(
-        "post",
+    return path;
+  }
+
+  private void addQuery(Descriptor type, String prefix, JsonArray parameters) {
+    for (FieldDescriptor field : type.getFields()) {
+      if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
+        parameters.add(parameter("query", prefix + field.getName(), property(field)));
+      } else if (!field.isRepeated()) {
+        addQuery(field.getMessageType(), prefix + field.getName() + ".", parameters);
+      }
+    }
+  }
+
+  private JsonObject operation(Endpoint endpoint, String id) {
+    MethodDescriptor method = endpoint.description();
+    JsonObject responses =
         object(
-            "operationId",
-            text(method.getName()),
-            "tags",
-            tags,
-            "description",
-            text(comments.of(method.getFullName())),
-            "parameters",
-            parameters,
-            "requestBody",
-            object("content", content("application/json", reference(method.getInputType()))),
-            "responses",
-            object(
-                "200",
-                answer(
-                    endpoint.answersOnce() ? "The answer." : "Events, each with one answer.",
-                    endpoint.answersOnce() ? "application/json" : "text/event-stream",
-                    reference(method.getOutputType())),
-                "default",
-                answer("A refusal.", "application/json", reference(ERROR)))));
+            "200",
+            answer(
+                endpoint.answersOnce() ? "The answer." : "Events, each with one answer.",
+                endpoint.answersOnce() ? "application/json" : "text/event-stream",
+                reference(method.getOutputType())),
+            "default",
+            answer("A refusal.", "application/json", reference(ERROR)));
+    JsonArray parameters = new JsonArray();
+    if (endpoint.answersOnce() && !endpoint.onlyReads()) {
+      parameters.add(
+          parameter(
+              "header",
+              ApiHandler.KEY,
+              string("A retry with the same key gets the first response.")));
+    }
+    if (StreamCursor.start(endpoint).isPresent()) {
+      parameters.add(
+          parameter("header", StreamCursor.HEADER, string("Resumes the stream after this event.")));
+      responses.add(
+          "204", object("description", text("The resumed stream has ended and has nothing left.")));
+    }
+    JsonObject formats =
+        string("How the response shows payloads, results and bodies. The default is base64.");
+    formats.add("enum", array(text("base64"), text("text"), text("json")));
+    parameters.add(parameter("query", PayloadFormat.PARAMETER, formats));
+    return object(
+        "operationId",
+        text(id),
+        "tags",
+        array(text(method.getService().getName())),
+        "description",
+        text(comments.of(method.getFullName())),
+        "parameters",
+        parameters,
+        "responses",
+        responses);
+  }
+
+  private static JsonObject parameter(String in, String name, JsonObject schema) {
+    return object("name", text(name), "in", text(in), "schema", schema);
+  }
+
+  private static JsonObject string(String description) {
+    return object("type", text("string"), "description", text(description));
+  }
+
+  private static JsonArray array(JsonElement... items) {
+    JsonArray array = new JsonArray();
+    List.of(items).forEach(array::add);
+    return array;
   }
 
   private static JsonObject answer(String description, String type, JsonObject schema) {
@@ -123,6 +191,13 @@ final class OpenApi {
       schemas.put(name, schema);
       for (FieldDescriptor field : type.getFields()) {
         properties.add(field.getName(), property(field));
+        if (field.getType() == FieldDescriptor.Type.BYTES && !field.isRepeated()) {
+          String instead = "Instead of " + field.getName() + ": the same bytes as ";
+          properties.add(field.getName() + JsonRequest.TEXT, string(instead + "UTF-8 text."));
+          properties.add(
+              field.getName() + JsonRequest.JSON,
+              object("description", text(instead + "any JSON value.")));
+        }
       }
     }
     return reference(name);

@@ -1,36 +1,26 @@
 package io.caxton.server.metrics;
 
 import com.codahale.metrics.MetricRegistry;
-import com.sun.net.httpserver.Authenticator;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpsConfigurator;
-import io.prometheus.metrics.exporter.httpserver.HTTPServer;
+import io.caxton.server.http.transport.HttpListener;
+import io.prometheus.metrics.exporter.httpserver.HealthyHandler;
+import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.instrumentation.dropwizard.DropwizardExports;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 
 /**
  * Serves what is counted to Prometheus at /metrics, and what it is given at all other addresses.
  */
 public final class MetricsServer implements AutoCloseable {
-  static {
-    // An answer in two packets would wait for the caller's acknowledgement of the first.
-    property("sun.net.httpserver.nodelay", "true");
-    // Streams of events have no end.
-    property("sun.net.httpserver.maxRspTime", "-1");
-  }
-
-  private final HTTPServer server;
-
-  private static void property(String name, String value) {
-    if (System.getProperty(name) == null) {
-      System.setProperty(name, value);
-    }
-  }
+  private final HttpListener server;
 
   /**
    * @param registry for what Dropwizard has no type for; serves it too
@@ -43,24 +33,31 @@ public final class MetricsServer implements AutoCloseable {
       PrometheusRegistry registry,
       InetSocketAddress address,
       HttpHandler others,
-      Optional<Authenticator> callers,
-      Optional<HttpsConfigurator> https)
+      Optional<Predicate<HttpExchange>> callers,
+      Optional<Supplier<SSLEngine>> https)
       throws IOException {
     DropwizardExports.builder().dropwizardRegistry(metrics).register(registry);
-    HTTPServer.Builder builder =
-        HTTPServer.builder()
-            .inetAddress(InetAddress.getByName(address.getHostString()))
-            .port(address.getPort())
-            .executorService(Executors.newVirtualThreadPerTaskExecutor())
-            .registry(registry)
-            .defaultHandler(others);
-    callers.ifPresent(builder::authenticator);
-    https.ifPresent(builder::httpsConfigurator);
-    this.server = builder.buildAndStart();
+    HttpHandler scrape = new MetricsHandler(registry);
+    HttpHandler healthy = new HealthyHandler();
+    server =
+        new HttpListener(
+            new InetSocketAddress(
+                InetAddress.getByName(address.getHostString()), address.getPort()),
+            https,
+            exchange -> {
+              String path = exchange.getRequestURI().getPath();
+              if (!path.startsWith("/metrics") && !path.startsWith("/-/healthy")) {
+                others.handle(exchange);
+              } else if (callers.isPresent() && !callers.get().test(exchange)) {
+                exchange.sendResponseHeaders(401, -1);
+              } else {
+                (path.startsWith("/metrics") ? scrape : healthy).handle(exchange);
+              }
+            });
   }
 
   public int port() {
-    return server.getPort();
+    return server.port();
   }
 
   @Override

@@ -13,10 +13,13 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.api.trace.TraceStateBuilder;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
+import io.opentelemetry.sdk.autoconfigure.spi.ConfigProperties;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +54,11 @@ final class ExportedTraces implements TaskTraces {
         AutoConfiguredOpenTelemetrySdk.builder()
             .disableShutdownHook()
             .addPropertiesSupplier(() -> DEFAULTS)
-            .addPropertiesCustomizer(config -> FIXED)
+            .addPropertiesCustomizer(
+                config -> {
+                  checkProtocol(config);
+                  return FIXED;
+                })
             .addResourceCustomizer(
                 (resource, config) ->
                     resource.toBuilder().put("service.instance.id", nodeId).build())
@@ -59,6 +66,23 @@ final class ExportedTraces implements TaskTraces {
             .build()
             .getOpenTelemetrySdk();
     tracer = sdk.getTracer("io.caxton.server");
+  }
+
+  /** The SDK's own error for gRPC does not name the setting. */
+  private static void checkProtocol(ConfigProperties config) {
+    String setting =
+        config.getString("otel.exporter.otlp.traces.protocol", "").isEmpty()
+            ? "otel.exporter.otlp.protocol"
+            : "otel.exporter.otlp.traces.protocol";
+    String protocol = config.getString(setting, "");
+    if (!protocol.isEmpty() && !protocol.equals("http/protobuf")) {
+      throw new IllegalArgumentException(
+          setting.toUpperCase(Locale.ROOT).replace('.', '_')
+              + "="
+              + protocol
+              + " is not supported: set it to http/protobuf and use the collector's HTTP port,"
+              + " usually 4318");
+    }
   }
 
   @Override
@@ -163,7 +187,19 @@ final class ExportedTraces implements TaskTraces {
         traceparent.substring(3, 35),
         spanId,
         TraceFlags.fromHex(traceparent, 53),
-        TraceState.getDefault());
+        traceState(task));
+  }
+
+  private static TraceState traceState(Task task) {
+    TraceStateBuilder state = TraceState.builder();
+    // The builder puts each new entry first.
+    for (String entry : List.of(task.getTracestate().split(",")).reversed()) {
+      String[] pair = entry.strip().split("=", 2);
+      if (pair.length == 2) {
+        state.put(pair[0], pair[1]);
+      }
+    }
+    return state.build();
   }
 
   private static long granted(Effect.TaskMoved move) {

@@ -4,6 +4,7 @@ import io.caxton.state.result.Effect;
 import io.caxton.state.result.Result;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -47,7 +48,11 @@ public interface TaskTraces extends AutoCloseable {
     try {
       return new ExportedTraces(nodeId);
     } catch (RuntimeException | LinkageError e) {
-      LoggerFactory.getLogger(TaskTraces.class).warn("no traces are exported: {}", e.getMessage());
+      StringJoiner causes = new StringJoiner(": ");
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        causes.add(cause.getMessage());
+      }
+      LoggerFactory.getLogger(TaskTraces.class).warn("no traces are exported: {}", causes);
       return NONE;
     }
   }

@@ -46,6 +46,7 @@ class GuardTest {
     assertThat(access.toString()).doesNotContain("0123456789abcdef");
     assertThat(ask(access).statusCode()).isEqualTo(401);
     assertThat(ask(access).headers().firstValue("WWW-Authenticate")).isPresent();
+    assertThat(ask(access, "Authorization", "bearer 0123456789abcdef").statusCode()).isEqualTo(200);
     // A browser's way: any name, and the token as the password.
     assertThat(ask(access, "Authorization", "Basic YTowMTIzNDU2Nzg5YWJjZGVm").statusCode())
         .isEqualTo(200);

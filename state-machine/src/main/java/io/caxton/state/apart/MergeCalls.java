@@ -161,6 +161,7 @@ final class MergeCalls {
     Fleet fleet = fleet(call.getUpdate().getFleet());
     Stamp stamp = Stamp.of(call, replica.progress().position());
     if (isFirstTry(fleet, updates, stamp)) {
+      values.writers().addFingerprint(fleet, call.getUpdate());
       values.apply(fleet, updates, stamp);
       counts.setUpdates(counts.getUpdates() + ValueChecks.changes(updates));
     }

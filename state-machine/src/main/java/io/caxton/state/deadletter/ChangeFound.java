@@ -56,6 +56,9 @@ final class ChangeFound {
         }
       }
     }
+    if (request.hasFound()) {
+      changed.setFound(request.getFound().toBuilder().setApplied(replica.applied()));
+    }
     return Reply.newBuilder().setChangeFoundTasks(changed).build();
   }
 

@@ -11,6 +11,7 @@ import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.task.CancelTasks;
+import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.Command;
 import io.caxton.v1.PurgeDeadTasksRequest;
 import io.caxton.v1.RedriveTasksRequest;
@@ -29,7 +30,7 @@ public final class DeadLetterRoom implements Room {
                   DeadChecks::check,
                   room -> new PurgeDeadTasks(room.replica, room.tasks, room.letters)::apply),
           internal(
-              Command::getChangeFoundTasks,
+              CommandKind.finishing(Command::getChangeFoundTasks, ChangeFoundTasks::getCall),
               room ->
                   new ChangeFound(
                           room.replica, room.tasks, room.cancels, room.purges, room.redrives)

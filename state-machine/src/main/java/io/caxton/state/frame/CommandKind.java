@@ -71,12 +71,16 @@ public final class CommandKind<R, Q extends Message> {
   /** A command that only the leader itself proposes. */
   public static <R, Q extends Message> CommandKind<R, Q> internal(
       Function<Command, Q> in, Function<R, Handler<Q>> handler) {
-    return withoutCall(Priority.FINISHING, in)
-        .with(
-            (checks, request) ->
-                checks.fail(
-                    Path.ROOT, "request", "internal", "only the leader itself may propose it"),
-            handler);
+    return internal(withoutCall(Priority.FINISHING, in), handler);
+  }
+
+  /** The same for a command that the leader may propose with the call of a client. */
+  public static <R, Q extends Message> CommandKind<R, Q> internal(
+      Request<Q> proposed, Function<R, Handler<Q>> handler) {
+    return proposed.with(
+        (checks, request) ->
+            checks.fail(Path.ROOT, "request", "internal", "only the leader itself may propose it"),
+        handler);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.caxton.state.session;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.KeepSessionRequest;
@@ -22,6 +23,9 @@ final class KeepSession {
       return Refusals.reply(DedupGate.sessionExpired(request.getSessionId()));
     }
     sessions.use(session, replica.progress().tick());
+    if (request.hasIdempotency() && replica.progress().featureLevel() >= FeatureLevel.TIMING) {
+      sessions.setIdempotency(session, request.getIdempotency());
+    }
     return Reply.newBuilder()
         .setKeepSession(KeepSessionResponse.newBuilder().setApplied(replica.applied()))
         .build();

@@ -1,5 +1,6 @@
 package io.caxton.state.session;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.OpenSessionRequest;
@@ -38,6 +39,9 @@ final class OpenSession {
             .setFirstOpen(1)
             .build(),
         tick);
+    if (request.hasIdempotency() && replica.progress().featureLevel() >= FeatureLevel.TIMING) {
+      sessions.setIdempotency(sessions.get(id), request.getIdempotency());
+    }
     return Reply.newBuilder()
         .setOpenSession(
             OpenSessionResponse.newBuilder()

@@ -10,12 +10,15 @@ import io.caxton.v1.OpenSessionRequest;
 /** Requests about sessions. */
 final class SessionChecks {
   private static final int CLIENT_NAME_BYTES_MAX = 256;
+  private static final int RECORD_BYTES_MAX = 16 << 10;
   private static final int TIMEOUT_MILLIS_MIN = 10_000;
   private static final int TIMEOUT_MILLIS_MAX = 86_400_000;
 
   private SessionChecks() {}
 
   static void check(Checks checks, OpenSessionRequest request) {
+    checks.bytesMax(
+        Path.ROOT, "idempotency", request.getIdempotency().getSerializedSize(), RECORD_BYTES_MAX);
     CommonChecks.fleet(checks, request.getFleet());
     checks.textMax(Path.ROOT, "client_name", request.getClientName(), CLIENT_NAME_BYTES_MAX);
     checks.rangeOrZero(
@@ -27,6 +30,8 @@ final class SessionChecks {
   }
 
   static void check(Checks checks, KeepSessionRequest request) {
+    checks.bytesMax(
+        Path.ROOT, "idempotency", request.getIdempotency().getSerializedSize(), RECORD_BYTES_MAX);
     CommonChecks.fleet(checks, request.getFleet());
     session(checks, request.getSessionId());
   }

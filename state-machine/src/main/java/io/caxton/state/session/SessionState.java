@@ -1,6 +1,7 @@
 package io.caxton.state.session;
 
 import io.caxton.state.time.Timer;
+import io.caxton.v1.IdempotencyRecord;
 import io.caxton.v1.Session;
 
 /**
@@ -14,6 +15,9 @@ public final class SessionState extends Timer {
   private long firstOpen;
   private long usedTick;
 
+  /** Null if the session has none. */
+  IdempotencyRecord idempotency;
+
   // Derived from the stored outcomes.
   int outcomes;
   long highestSequence;
@@ -25,6 +29,7 @@ public final class SessionState extends Timer {
     timeoutMillis = stored.getTimeoutMillis();
     firstOpen = stored.getFirstOpen();
     usedTick = stored.getUsedTick();
+    idempotency = stored.hasIdempotency() ? stored.getIdempotency() : null;
   }
 
   public long id() {
@@ -64,7 +69,11 @@ public final class SessionState extends Timer {
   }
 
   Session toSession() {
-    return Session.newBuilder()
+    Session.Builder session = Session.newBuilder();
+    if (idempotency != null) {
+      session.setIdempotency(idempotency);
+    }
+    return session
         .setId(id)
         .setClientName(clientName)
         .setTimeoutMillis(timeoutMillis)

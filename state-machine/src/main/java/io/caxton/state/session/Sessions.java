@@ -4,6 +4,7 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.table.Table;
 import io.caxton.state.time.TimerHeap;
 import io.caxton.state.view.OutcomeKey;
+import io.caxton.v1.IdempotencyRecord;
 import io.caxton.v1.Outcome;
 import io.caxton.v1.Session;
 import java.util.ArrayList;
@@ -80,6 +81,11 @@ public final class Sessions {
       expiries.set(session, session.expiresTick(), session.id());
       touch(session);
     }
+  }
+
+  void setIdempotency(SessionState session, IdempotencyRecord record) {
+    session.idempotency = record;
+    touch(session);
   }
 
   /** Frees the outcomes below {@code firstOpen}. */

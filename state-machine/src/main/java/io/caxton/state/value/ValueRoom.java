@@ -106,6 +106,14 @@ public final class ValueRoom implements Room {
   }
 
   private Reply update(Fleet fleet, UpdateValuesRequest request) {
+    Optional<Refusal> mismatch =
+        request.getFingerprint() == 0
+            ? Optional.empty()
+            : Writers.checkFingerprint(
+                values.writers().rows.get(fleet, request.getWriter()), request);
+    if (mismatch.isPresent()) {
+      return Refusals.reply(mismatch.get());
+    }
     boolean repeated = values.writers().has(fleet, request.getWriter(), request.getNumber());
     if (!repeated) {
       Optional<Refusal> refusal =
@@ -118,6 +126,7 @@ public final class ValueRoom implements Room {
       values
           .writers()
           .add(fleet, request.getWriter(), request.getNumber(), request.getAllowApart());
+      values.writers().addFingerprint(fleet, request);
       values.apply(
           fleet,
           request.getUpdatesList(),

@@ -75,8 +75,9 @@ public final class ValueView {
 
   /** Empty if it fits the values, or counts already. */
   public Optional<Refusal> check(UpdateValuesRequest update) {
-    return Numbers.has(writer(update.getFleet(), update.getWriter()), update.getNumber())
-        ? Optional.empty()
+    StoredWriter writer = writer(update.getFleet(), update.getWriter());
+    return Numbers.has(writer, update.getNumber())
+        ? Writers.checkFingerprint(writer, update)
         : drafts(update.getFleet()).check(update.getUpdatesList());
   }
 
@@ -90,19 +91,21 @@ public final class ValueView {
       add(
           call.getUpdate().getFleet(),
           call.getUpdate().getUpdatesList(),
-          Stamp.of(call, Stamp.UNMERGED));
+          Stamp.of(call, Stamp.UNMERGED),
+          call.getUpdate().getFingerprint());
     }
     for (KeptStep step : call.getSteps().getStepsList()) {
       if (step.getMalformed().isEmpty()) {
         add(
             call.getSteps().getFleet(),
             step.getCommit().getUpdatesList(),
-            Stamp.of(step, Stamp.UNMERGED));
+            Stamp.of(step, Stamp.UNMERGED),
+            0);
       }
     }
   }
 
-  private void add(String fleet, List<SharedUpdate> updates, Stamp stamp) {
+  private void add(String fleet, List<SharedUpdate> updates, Stamp stamp, long fingerprint) {
     String name = stamp.write().getWriter();
     StoredWriter writer = writer(fleet, name);
     if (Numbers.has(writer, stamp.write().getNumber())) {
@@ -112,7 +115,7 @@ public final class ValueView {
     if (!name.isEmpty()) {
       writers.put(
           new Writer(Fleets.nameOf(fleet), name),
-          Numbers.with(writer, stamp.write().getNumber()).build());
+          Numbers.with(writer, stamp.write().getNumber()).setFingerprint(fingerprint).build());
     }
     drafts(fleet).apply(updates, stamp);
   }

@@ -2,11 +2,14 @@ package io.caxton.state.value;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.StoredWriter;
+import io.caxton.v1.UpdateValuesRequest;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -43,6 +46,32 @@ public final class Writers {
   /** Whether a call of this time may have counted and been forgotten since. */
   public boolean mayHaveForgotten(long wallMillis) {
     return wallMillis < replica.progress().wallMillis() - KEPT_APART_MILLIS;
+  }
+
+  /** Stores the fingerprint of an update whose writer was just added. */
+  public void addFingerprint(Fleet fleet, UpdateValuesRequest update) {
+    if (update.getFingerprint() != 0
+        && !update.getWriter().isEmpty()
+        && replica.progress().featureLevel() >= FeatureLevel.TIMING) {
+      rows.put(
+          fleet,
+          rows.get(fleet, update.getWriter()).toBuilder()
+              .setFingerprint(update.getFingerprint())
+              .build());
+    }
+  }
+
+  /** Empty unless the writer, which is null if unknown, has made a different update before. */
+  static Optional<Refusal> checkFingerprint(StoredWriter writer, UpdateValuesRequest update) {
+    return writer == null
+            || writer.getFingerprint() == 0
+            || update.getFingerprint() == 0
+            || writer.getFingerprint() == update.getFingerprint()
+        ? Optional.empty()
+        : Optional.of(
+            Refusals.of(
+                ErrorReason.IDEMPOTENCY_MISMATCH,
+                "this Idempotency-Key or writer was used for a different update"));
   }
 
   /** Empty if the writer may make one more call. */

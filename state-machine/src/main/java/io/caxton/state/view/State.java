@@ -8,6 +8,7 @@ import io.caxton.state.fleet.Fleets;
 import io.caxton.state.snapshot.SnapshotSource;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
+import io.caxton.v1.Call;
 import io.caxton.v1.Checkpoint;
 import io.caxton.v1.Conflict;
 import io.caxton.v1.Conversation;
@@ -62,6 +63,11 @@ public final class State {
   /** The number of commands applied. */
   public long position() {
     return header.getPosition();
+  }
+
+  /** Whether the call was executed and its outcome is still stored. */
+  public boolean hasOutcome(Call call) {
+    return outcomes.containsKey(new OutcomeKey(call.getSessionId(), call.getSequence()));
   }
 
   public long tick() {

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -29,6 +30,10 @@ public abstract class Answers implements AutoCloseable {
     switch (next) {
       case null -> {
         return Optional.empty();
+      }
+      case CancellationException abandoned -> {
+        close();
+        throw abandoned;
       }
       case End last -> {
         end = Optional.of(last);
@@ -56,6 +61,11 @@ public abstract class Answers implements AutoCloseable {
   final void end(Status status, Metadata trailers) {
     arrived.add(
         new End(status.isOk() ? Optional.empty() : Optional.of(Refusals.of(status, trailers))));
+  }
+
+  /** Makes the reader cancel the call and throw {@link CancellationException}; any thread. */
+  final void abandon() {
+    arrived.add(new CancellationException());
   }
 
   final int waiting() {

@@ -4,19 +4,27 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.Fingerprint;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.view.State;
 import io.caxton.v1.Call;
+import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.IdempotencyRecord;
+import io.caxton.v1.KeepSessionRequest;
+import io.caxton.v1.KeepSessionResponse;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.OpenSessionResponse;
+import io.caxton.v1.Session;
 import io.caxton.v1.UpdateValuesRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLSession;
 
 /**
  * Lets each change count once. One that comes with an idempotency key is numbered in a session of
@@ -29,14 +37,19 @@ public final class Changes {
 
   private static final int KEY_TIMEOUT_MILLIS = 3_600_000;
 
-  /** Half of the sessions there may be: the others are for clients that open them. */
-  private static final int KEYS_MAX = 50_000;
+  /** Above this number, keys that have had their minimum lifetime are deleted. */
+  private static final int KEYS_KEPT = 50_000;
+
+  /** The cluster's other sessions are reserved for clients that open their own. */
+  private static final int KEYS_MAX = 75_000;
 
   private static final long VIEW_MILLIS_MAX = 5_000;
 
   private final Router router;
   private final Endpoint openSession;
   private final Endpoint closeSession;
+  private final Endpoint keepSession;
+  private final Set<String> running = ConcurrentHashMap.newKeySet();
   private final Views views;
   private final KeyedSessions keyed;
   private final OwnNumbers own;
@@ -49,8 +62,11 @@ public final class Changes {
     this.views = views;
     openSession = endpoints.named("Sessions", "OpenSession");
     closeSession = endpoints.named("Sessions", "CloseSession");
+    keepSession = endpoints.named("Sessions", "KeepSession");
     keyed = new KeyedSessions(views::newest);
-    own = new OwnNumbers(() -> open(name, 0).getSessionId());
+    own =
+        new OwnNumbers(
+            () -> open(OpenSessionRequest.newBuilder().setClientName(name)).getSessionId());
   }
 
   /**
@@ -58,35 +74,169 @@ public final class Changes {
    * @throws RefusedException if it was refused
    */
   public Message send(
-      Endpoint endpoint, Message request, Optional<String> key, Optional<SSLSession> caller)
+      Endpoint endpoint, Message request, Optional<String> key, TraceHeaders trace, Caller caller)
       throws InterruptedException {
-    if (request instanceof UpdateValuesRequest update && update.getWriter().isEmpty()) {
-      // It has no session, so that a node that is apart can take it.
-      key.ifPresent(Changes::checkKey);
-      return router.ask(
-          endpoint,
-          key.map(
-                  given ->
-                      update.toBuilder()
-                          .setWriter(
-                              "key/"
-                                  + UUID.nameUUIDFromBytes(given.getBytes(StandardCharsets.UTF_8)))
-                          .setNumber(1)
-                          .build())
-              .orElse(update),
-          caller);
-    }
-    Optional<FieldDescriptor> numbers = endpoint.numbers();
-    if (numbers.isEmpty() || request.hasField(numbers.get())) {
+    if (endpoint.onlyReads()) {
       return router.ask(endpoint, request, caller);
     }
-    return key.isPresent()
-        ? sendKeyed(endpoint, request, numbers.get(), key.get(), caller)
-        : sendOnce(endpoint, request, numbers.get(), caller);
+    key.ifPresent(Changes::checkKey);
+    Optional<FieldDescriptor> numbers = endpoint.numbers();
+    boolean selfNumbered =
+        numbers.filter(request::hasField).isPresent()
+            || (request instanceof UpdateValuesRequest update && !update.getWriter().isEmpty());
+    Message traced = trace.addTo(request);
+    if (!traced.equals(request) && (selfNumbered || !storesRecords())) {
+      // A retry from another span would be rejected as a different request.
+      caller
+          .warnings()
+          .accept("The trace headers were ignored: set traceparent in the body of this request");
+      traced = request;
+    }
+    if (selfNumbered) {
+      key.ifPresent(
+          unused ->
+              caller
+                  .warnings()
+                  .accept(
+                      "Idempotency-Key was ignored: call or writer in the body identifies this"
+                          + " request"));
+      return router.ask(endpoint, request, caller);
+    }
+    if (key.isEmpty()) {
+      return numbers.isEmpty() || request instanceof ChangeTasksRequest
+          ? router.ask(endpoint, traced, caller)
+          : sendOnce(endpoint, traced, numbers.get(), caller);
+    }
+    if (request instanceof UpdateValuesRequest update) {
+      return router.ask(endpoint, withWriter(update, key.get()), caller);
+    }
+    if (request instanceof ChangeTasksRequest bulk) {
+      return sendBulk(endpoint, bulk, key.get(), caller);
+    }
+    if (numbers.isEmpty()) {
+      return sendAndRecord(endpoint, request, key.get(), caller);
+    }
+    IdempotencyRecord.Builder record = IdempotencyRecord.newBuilder();
+    if (!traced.equals(request)) {
+      record.setTraceparent(trace.traceparent()).setTracestate(trace.tracestate());
+    }
+    return sendKeyed(endpoint, request, key.get(), record.build(), caller);
+  }
+
+  private boolean storesRecords() {
+    return views.newest().header().getFeatureLevel() >= FeatureLevel.TIMING;
+  }
+
+  /** Uses no session, so that a node can accept the update during a network partition. */
+  private UpdateValuesRequest withWriter(UpdateValuesRequest update, String key) {
+    return update.toBuilder()
+        .setWriter("key/" + digest(key))
+        .setNumber(1)
+        .setFingerprint(
+            storesRecords()
+                ? Fingerprint.ofRequest(update.toBuilder().clearFleet().clearAllowApart().build())
+                : 0)
+        .build();
+  }
+
+  private static String digest(String text) {
+    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  /** One key can cover a whole bulk change: its preview and each of its pages. */
+  private Message sendBulk(Endpoint endpoint, ChangeTasksRequest request, String key, Caller caller)
+      throws InterruptedException {
+    if (request.getPreview()) {
+      return router.ask(endpoint, request, caller);
+    }
+    String token = request.getPage().getToken();
+    try {
+      return sendKeyed(
+          endpoint,
+          request,
+          token.isEmpty() ? key : digest(key + "\n" + token),
+          IdempotencyRecord.getDefaultInstance(),
+          caller);
+    } catch (RefusedException e) {
+      throw e.refusal().getReason() == ErrorReason.UNSUPPORTED && !storesRecords()
+          ? RefusedException.of(
+              ErrorReason.UNSUPPORTED,
+              "Idempotency-Key on a bulk change needs feature level "
+                  + FeatureLevel.TIMING
+                  + ": finish the upgrade, or send the request without the key")
+          : e;
+    }
+  }
+
+  /** For operations outside the log, whose response can only be stored after they have run. */
+  private Message sendAndRecord(Endpoint endpoint, Message request, String key, Caller caller)
+      throws InterruptedException {
+    if (!storesRecords()) {
+      // A rolling upgrade needs these operations, so they must not be rejected.
+      caller
+          .warnings()
+          .accept(
+              "Idempotency-Key was ignored: this call supports it from feature level "
+                  + FeatureLevel.TIMING);
+      return router.ask(endpoint, request, caller);
+    }
+    if (!running.add(key)) {
+      throw RefusedException.of(
+          ErrorReason.OUTCOME_UNKNOWN,
+          "a request with this Idempotency-Key is still running: send it again later");
+    }
+    try {
+      IdempotencyRecord wanted =
+          IdempotencyRecord.newBuilder().setFingerprint(Fingerprint.ofRequest(request)).build();
+      OptionalLong known = keyed.find(key);
+      KeepSessionRequest.Builder keep =
+          KeepSessionRequest.newBuilder()
+              .setSessionId(known.isPresent() ? known.getAsLong() : sessionOf(key, wanted));
+      awaitHere(
+          ((KeepSessionResponse) router.ask(keepSession, keep.build(), Caller.NODE))
+              .getApplied()
+              .getPosition());
+      IdempotencyRecord record = recordOf(keep.getSessionId());
+      if (record.getFingerprint() != wanted.getFingerprint()) {
+        throw reused();
+      }
+      if (record.hasResponse()) {
+        return endpoint.replay(record.getResponse());
+      }
+      Message response = router.ask(endpoint, request, caller);
+      try {
+        router.ask(
+            keepSession,
+            keep.setIdempotency(wanted.toBuilder().setResponse(response.toByteString())).build(),
+            Caller.NODE);
+      } catch (RefusedException e) {
+        caller
+            .warnings()
+            .accept(
+                "The response could not be stored ("
+                    + e.refusal().getReason()
+                    + "), so a retry would run the operation again");
+      }
+      return response;
+    } finally {
+      running.remove(key);
+    }
+  }
+
+  private IdempotencyRecord recordOf(long session) {
+    return Optional.ofNullable(views.newest().sessions().get(session))
+        .orElse(Session.getDefaultInstance())
+        .getIdempotency();
+  }
+
+  private static RefusedException reused() {
+    return RefusedException.of(
+        ErrorReason.IDEMPOTENCY_MISMATCH,
+        "this Idempotency-Key was used for a different request: choose a new key for each change");
   }
 
   private Message sendOnce(
-      Endpoint endpoint, Message request, FieldDescriptor numbers, Optional<SSLSession> caller)
+      Endpoint endpoint, Message request, FieldDescriptor numbers, Caller caller)
       throws InterruptedException {
     Call call = own.next();
     try {
@@ -108,30 +258,43 @@ public final class Changes {
   }
 
   private Message sendKeyed(
-      Endpoint endpoint,
-      Message request,
-      FieldDescriptor numbers,
-      String key,
-      Optional<SSLSession> caller)
+      Endpoint endpoint, Message request, String key, IdempotencyRecord record, Caller caller)
       throws InterruptedException {
-    checkKey(key);
     OptionalLong known = keyed.find(key);
     if (known.isPresent()) {
       try {
-        return router.ask(endpoint, numbered(request, numbers, first(known.getAsLong())), caller);
+        return sendIn(known.getAsLong(), endpoint, request, caller);
       } catch (RefusedException e) {
         if (!isExpired(e)) {
           throw e;
         }
       }
     }
-    return router.ask(endpoint, numbered(request, numbers, first(sessionOf(key))), caller);
+    return sendIn(sessionOf(key, record), endpoint, request, caller);
+  }
+
+  /** Every try carries the trace of the first, so that all are the same request to the leader. */
+  private Message sendIn(long session, Endpoint endpoint, Message request, Caller caller)
+      throws InterruptedException {
+    IdempotencyRecord record = recordOf(session);
+    if (record.getFingerprint() != 0) {
+      throw reused();
+    }
+    Message traced =
+        new TraceHeaders(record.getTraceparent(), record.getTracestate()).addTo(request);
+    try {
+      return router.ask(
+          endpoint, numbered(traced, endpoint.numbers().orElseThrow(), first(session)), caller);
+    } catch (RefusedException e) {
+      throw e.refusal().getReason() == ErrorReason.IDEMPOTENCY_MISMATCH ? reused() : e;
+    }
   }
 
   private static void checkKey(String key) {
     if (key.isEmpty() || key.length() > KEY_LENGTH_MAX) {
       throw RefusedException.invalid(
-          "Idempotency-Key", "must have 1 to " + KEY_LENGTH_MAX + " characters");
+          "Idempotency-Key",
+          "has " + key.length() + " characters; it must have 1 to " + KEY_LENGTH_MAX);
     }
   }
 
@@ -145,15 +308,25 @@ public final class Changes {
   }
 
   /** Another node may open one at the same time: both then find the one that came first. */
-  private long sessionOf(String key) throws InterruptedException {
-    OpenSessionResponse opened = open(KeyedSessions.name(key), KEY_TIMEOUT_MILLIS);
-    awaitHere(opened.getApplied().getPosition());
-    long session = keyed.find(key).orElse(opened.getSessionId());
-    OptionalLong oldest = keyed.above(KEYS_MAX);
-    if (oldest.isPresent()) {
-      close(oldest.getAsLong());
+  private long sessionOf(String key, IdempotencyRecord record) throws InterruptedException {
+    // Two are deleted for each new one, so that the number falls again after a burst.
+    for (int i = 0; i < 2; i++) {
+      OptionalLong oldest = keyed.above(KEYS_KEPT);
+      if (oldest.isPresent()) {
+        close(oldest.getAsLong());
+      }
     }
-    return session;
+    keyed.requireFewerThan(KEYS_MAX);
+    OpenSessionRequest.Builder request =
+        OpenSessionRequest.newBuilder()
+            .setClientName(KeyedSessions.name(key))
+            .setTimeoutMillis(KEY_TIMEOUT_MILLIS);
+    if (!record.equals(IdempotencyRecord.getDefaultInstance())) {
+      request.setIdempotency(record);
+    }
+    OpenSessionResponse opened = open(request);
+    awaitHere(opened.getApplied().getPosition());
+    return keyed.find(key).orElse(opened.getSessionId());
   }
 
   /** A node that lags may not know of an earlier try with the key. */
@@ -170,22 +343,13 @@ public final class Changes {
     }
   }
 
-  private OpenSessionResponse open(String name, int timeoutMillis) throws InterruptedException {
-    return (OpenSessionResponse)
-        router.ask(
-            openSession,
-            OpenSessionRequest.newBuilder()
-                .setClientName(name)
-                .setTimeoutMillis(timeoutMillis)
-                .build(),
-            Optional.empty());
+  private OpenSessionResponse open(OpenSessionRequest.Builder request) throws InterruptedException {
+    return (OpenSessionResponse) router.ask(openSession, request.build(), Caller.NODE);
   }
 
   private void close(long session) throws InterruptedException {
     router.ask(
-        closeSession,
-        CloseSessionRequest.newBuilder().setSessionId(session).build(),
-        Optional.empty());
+        closeSession, CloseSessionRequest.newBuilder().setSessionId(session).build(), Caller.NODE);
   }
 
   private static Message numbered(Message request, FieldDescriptor numbers, Call call) {

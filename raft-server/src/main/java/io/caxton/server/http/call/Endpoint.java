@@ -1,8 +1,10 @@
 package io.caxton.server.http.call;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.caxton.v1.Applied;
 import io.caxton.v1.Call;
 import io.caxton.v1.ClusterGrpc;
 import io.grpc.MethodDescriptor;
@@ -53,6 +55,16 @@ public final class Endpoint {
         .newBuilderForType();
   }
 
+  /** Reads a stored response, and marks it as replayed if its type can say so. */
+  Message replay(ByteString stored) {
+    Message.Builder response = method.parseResponse(stored.newInput()).toBuilder();
+    FieldDescriptor field = description.getOutputType().findFieldByName("applied");
+    if (field != null && response.getField(field) instanceof Applied applied) {
+      response.setField(field, applied.toBuilder().setReplayed(true).build());
+    }
+    return response.build();
+  }
+
   /** The field by which a change that is sent again is known; empty if the call has none. */
   public Optional<FieldDescriptor> numbers() {
     return Optional.ofNullable(description.getInputType().findFieldByName("call"))
@@ -65,6 +77,12 @@ public final class Endpoint {
     return READING.contains(verb) && numbers().isEmpty();
   }
 
+  /** Whether the request waits to be handed tasks, messages or a turn to recover. */
+  boolean waitsForWork(Message request) {
+    FieldDescriptor wait = description.getInputType().findFieldByName("wait_millis");
+    return !asksOnce() || (wait != null && request.hasField(wait) && !onlyReads());
+  }
+
   boolean isForOperators() {
     return ClusterGrpc.SERVICE_NAME.equals(method.getServiceName());
   }
@@ -73,7 +91,7 @@ public final class Endpoint {
     return method.getType() == MethodType.UNARY;
   }
 
-  boolean asksOnce() {
+  public boolean asksOnce() {
     return method.getType().clientSendsOneMessage();
   }
 }

@@ -1,6 +1,8 @@
 package io.caxton.server.http.call;
 
+import io.caxton.server.error.RefusedException;
 import io.caxton.state.view.State;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Session;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,9 +20,14 @@ final class KeyedSessions {
   /** No name that a client gives begins so by chance. */
   private static final String PREFIX = "Idempotency-Key: ";
 
+  /** No key is deleted sooner after its first use, whatever the load. */
+  private static final long LIFETIME_MILLIS_MIN = 300_000;
+
+  private record Key(String name, long keptUntilTick) {}
+
   private final Supplier<State> newest;
   private final Map<String, Long> byName = new HashMap<>();
-  private final TreeMap<Long, String> byId = new TreeMap<>();
+  private final TreeMap<Long, Key> byId = new TreeMap<>();
   private long lookedAt;
 
   /**
@@ -45,9 +52,25 @@ final class KeyedSessions {
     return id == null ? OptionalLong.empty() : OptionalLong.of(id);
   }
 
-  /** The oldest one while there are more than so many. */
+  /** Rejects a new key instead of deleting one that a client may still retry with. */
+  synchronized void requireFewerThan(int keysMax) {
+    if (byId.size() >= keysMax) {
+      throw RefusedException.retryLater(
+          ErrorReason.OVERLOADED,
+          "the cluster holds its limit of "
+              + keysMax
+              + " recent idempotency keys: retry later, and put more items in each request",
+          Math.max(1, oldestKeptMillis()));
+    }
+  }
+
+  private long oldestKeptMillis() {
+    return byId.firstEntry().getValue().keptUntilTick() - newest.get().tick();
+  }
+
+  /** Removes the oldest key if there are too many and it has had its minimum lifetime. */
   synchronized OptionalLong above(int sessionsMax) {
-    if (byId.size() <= sessionsMax) {
+    if (byId.size() <= sessionsMax || oldestKeptMillis() > 0) {
       return OptionalLong.empty();
     }
     long oldest = byId.firstKey();
@@ -59,28 +82,38 @@ final class KeyedSessions {
    * Ids rise, so only those above the last one are new. They rise by leaps, with the time of day.
    */
   private void lookAtNew(State state) {
+    while (!byId.isEmpty() && !state.sessions().containsKey(byId.firstKey())) {
+      forget(byId.firstKey());
+    }
     long last = state.header().getLastSessionId();
     if (last - lookedAt > state.sessions().size()) {
       state.sessions().values().stream()
           .filter(session -> session.getId() > lookedAt)
           .sorted(Comparator.comparingLong(Session::getId))
-          .forEach(this::add);
+          .forEach(session -> add(session, state));
     } else {
       for (long id = lookedAt + 1; id <= last; id++) {
-        Optional.ofNullable(state.sessions().get(id)).ifPresent(this::add);
+        Optional.ofNullable(state.sessions().get(id)).ifPresent(session -> add(session, state));
       }
     }
     lookedAt = last;
   }
 
-  private void add(Session session) {
+  private void add(Session session, State state) {
     String name = session.getClientName();
+    Long earlier = byName.get(name);
+    if (earlier != null && !state.sessions().containsKey(earlier)) {
+      forget(earlier);
+    }
     if (name.startsWith(PREFIX) && byName.putIfAbsent(name, session.getId()) == null) {
-      byId.put(session.getId(), name);
+      // The stored tick is rounded down to a hundredth of the timeout.
+      long usedTick =
+          Math.min(state.tick(), session.getUsedTick() + session.getTimeoutMillis() / 100);
+      byId.put(session.getId(), new Key(name, usedTick + LIFETIME_MILLIS_MIN));
     }
   }
 
   private void forget(long id) {
-    byName.remove(byId.remove(id));
+    byName.remove(byId.remove(id).name());
   }
 }

@@ -4,8 +4,10 @@ import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
 import io.caxton.state.Commands;
 import io.caxton.v1.Call;
+import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.Detail;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.KeepSessionRequest;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.UpdateValuesRequest;
 import io.grpc.Channel;
@@ -13,11 +15,11 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSession;
 
 /**
  * Brings a call to whoever answers it: this node, or the leader if only that one can. While there
@@ -59,7 +61,7 @@ public final class Router {
    *
    * @throws RefusedException if it was refused
    */
-  public Message ask(Endpoint endpoint, Message request, Optional<SSLSession> caller)
+  public Message ask(Endpoint endpoint, Message request, Caller caller)
       throws InterruptedException {
     long begunNanos = System.nanoTime();
     Message next = request;
@@ -84,7 +86,7 @@ public final class Router {
     }
   }
 
-  private Message askOnce(Endpoint endpoint, Message request, Optional<SSLSession> caller)
+  private Message askOnce(Endpoint endpoint, Message request, Caller caller)
       throws InterruptedException {
     try (Answers here = here(endpoint, request, caller)) {
       return only(here);
@@ -93,7 +95,7 @@ public final class Router {
       if (there.isEmpty()) {
         throw e;
       }
-      try (Answers answers = there(endpoint, request, there.get())) {
+      try (Answers answers = there(endpoint, request, caller, there.get())) {
         return mayBeRepeated(endpoint, request) ? whileItLeads(there, answers) : only(answers);
       }
     }
@@ -129,24 +131,20 @@ public final class Router {
    * @param first where the first one goes, if it came within {@code waitMillis}
    */
   public Answers stream(
-      Endpoint endpoint,
-      Message request,
-      Optional<SSLSession> caller,
-      long waitMillis,
-      Consumer<Message> first)
+      Endpoint endpoint, Message request, Caller caller, long waitMillis, Consumer<Message> first)
       throws InterruptedException {
     Answers here = here(endpoint, request, caller);
     try {
       here.next(waitMillis).ifPresent(first);
       return here;
     } catch (RefusedException e) {
-      Answers there = there(endpoint, request, whoKnows(e).orElseThrow(() -> e));
+      Answers there = there(endpoint, request, caller, whoKnows(e).orElseThrow(() -> e));
       there.next(waitMillis).ifPresent(first);
       return there;
     }
   }
 
-  private static Answers here(Endpoint endpoint, Message request, Optional<SSLSession> caller) {
+  private static Answers here(Endpoint endpoint, Message request, Caller caller) {
     int bytes = request.getSerializedSize();
     if (bytes > Commands.REQUEST_BYTES_MAX) {
       throw RefusedException.invalid(
@@ -154,11 +152,30 @@ public final class Router {
           "has %d bytes, at most %d are allowed: send it in parts"
               .formatted(bytes, Commands.REQUEST_BYTES_MAX));
     }
-    return LocalAnswers.to(endpoint, request, caller);
+    return whileConnected(
+        endpoint, request, caller, () -> LocalAnswers.to(endpoint, request, caller.tls()));
   }
 
-  private Answers there(Endpoint endpoint, Message request, String address) {
-    return RemoteAnswers.to(endpoint, request, nodes.apply(address), ANSWER_MILLIS_MAX);
+  private Answers there(Endpoint endpoint, Message request, Caller caller, String address) {
+    return whileConnected(
+        endpoint,
+        request,
+        caller,
+        () -> RemoteAnswers.to(endpoint, request, nodes.apply(address), ANSWER_MILLIS_MAX));
+  }
+
+  /** Work that is handed to a disconnected client would be stuck until its lease ends. */
+  private static Answers whileConnected(
+      Endpoint endpoint, Message request, Caller caller, Supplier<Answers> call) {
+    if (!endpoint.waitsForWork(request)) {
+      return call.get();
+    }
+    if (caller.disconnected().isDone()) {
+      throw new CancellationException();
+    }
+    Answers answers = call.get();
+    caller.disconnected().thenRun(answers::abandon);
+    return answers;
   }
 
   /** The leader's address, if that can answer what this node refused. */
@@ -186,6 +203,8 @@ public final class Router {
   private static boolean mayBeRepeated(Endpoint endpoint, Message request) {
     return endpoint.onlyReads()
         || request instanceof OpenSessionRequest
+        || request instanceof KeepSessionRequest
+        || request instanceof CloseSessionRequest
         || isNumbered(endpoint, request);
   }
 

@@ -1,6 +1,7 @@
 package io.caxton.server.http.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.state.StateMachine;
 import io.caxton.state.limit.FeatureLevel;
@@ -19,6 +20,7 @@ class KeyedSessionsTest {
   private final StateMachine machine = new StateMachine(Limits.BUILT_IN);
   private final KeyedSessions sessions = new KeyedSessions(machine::freeze);
 
+  private long tick;
   private long wallMillis = 1_800_000_000_000L;
 
   private long open(String name) {
@@ -38,7 +40,12 @@ class KeyedSessionsTest {
 
   private void apply(Command command) {
     machine.apply(
-        Record.newBuilder().setVersion(1).setWallMillis(wallMillis).addCommands(command).build(),
+        Record.newBuilder()
+            .setVersion(1)
+            .setTick(tick)
+            .setWallMillis(wallMillis)
+            .addCommands(command)
+            .build(),
         (index, result) -> {});
   }
 
@@ -96,10 +103,33 @@ class KeyedSessionsTest {
   }
 
   @Test
+  void shouldKeepAKeyForFiveMinutesUnderAnyLoad() {
+    long first = open(KeyedSessions.name("a"));
+    tick += 299_000;
+    open(KeyedSessions.name("b"));
+    sessions.find("b");
+    assertThat(sessions.above(1)).isEmpty();
+    assertThatThrownBy(() -> sessions.requireFewerThan(2)).hasMessageContaining("limit of 2");
+    assertThat(sessions.find("a")).hasValue(first);
+  }
+
+  @Test
+  void shouldFindAnExpiredKeyThatAnotherNodeHasUsedAgain() {
+    open(KeyedSessions.name("older"));
+    long first = open(KeyedSessions.name("k"));
+    sessions.find("k");
+    close(first);
+    long second = open(KeyedSessions.name("k"));
+    assertThat(sessions.find("k")).hasValue(second);
+  }
+
+  @Test
   void shouldNameTheOldestAboveTheBound() {
     long oldest = open(KeyedSessions.name("a"));
     open(KeyedSessions.name("b"));
     sessions.find("a");
+    tick += 300_000;
+    open("somebody");
     assertThat(sessions.above(2)).isEmpty();
     assertThat(sessions.above(1)).hasValue(oldest);
     assertThat(sessions.above(1)).isEmpty();

@@ -1,0 +1,102 @@
+package io.caxton.server.http;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import io.caxton.server.error.RefusedException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.OptionalInt;
+
+/**
+ * Parses JSON and rejects what a lenient parser would alter: conflicting keys and lone surrogates.
+ */
+final class StrictJson {
+  private StrictJson() {}
+
+  static JsonElement parse(String json) {
+    JsonReader reader = new JsonReader(new StringReader(json));
+    reader.setStrictness(Strictness.STRICT);
+    try {
+      JsonElement tree = value(reader);
+      if (reader.peek() != JsonToken.END_DOCUMENT) {
+        throw RefusedException.invalid("body", "has something after the JSON object");
+      }
+      return tree;
+    } catch (IOException | JsonParseException e) {
+      throw RefusedException.invalid("body", "is not JSON: " + firstLine(e));
+    }
+  }
+
+  /** The reader's nesting limit keeps the recursion shallow. */
+  private static JsonElement value(JsonReader reader) throws IOException {
+    return switch (reader.peek()) {
+      case BEGIN_OBJECT -> object(reader);
+      case BEGIN_ARRAY -> {
+        JsonArray items = new JsonArray();
+        reader.beginArray();
+        while (reader.hasNext()) {
+          items.add(value(reader));
+        }
+        reader.endArray();
+        yield items;
+      }
+      case STRING -> new JsonPrimitive(unicode(reader.nextString(), reader));
+      default -> JsonParser.parseReader(reader);
+    };
+  }
+
+  private static JsonObject object(JsonReader reader) throws IOException {
+    JsonObject object = new JsonObject();
+    reader.beginObject();
+    while (reader.hasNext()) {
+      String name = unicode(reader.nextName(), reader);
+      JsonElement value = value(reader);
+      // Compared as text, because Gson compares numbers as doubles.
+      if (object.has(name) && !object.get(name).toString().equals(value.toString())) {
+        throw conflict(path(reader));
+      }
+      object.add(name, value);
+    }
+    reader.endObject();
+    return object;
+  }
+
+  static RefusedException conflict(String field) {
+    return RefusedException.invalid(field, "is given twice with different values: give it once");
+  }
+
+  private static String unicode(String text, JsonReader reader) {
+    OptionalInt lone =
+        text.codePoints()
+            .filter(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)
+            .findFirst();
+    if (lone.isPresent()) {
+      throw RefusedException.invalid(
+          path(reader),
+          "has the lone surrogate U+%X, which UTF-8 cannot encode: send whole characters"
+              .formatted(lone.getAsInt()));
+    }
+    return text;
+  }
+
+  private static String path(JsonReader reader) {
+    return reader.getPreviousPath().replaceFirst("^[$][.]", "");
+  }
+
+  /** Without what the parser says to programmers. */
+  private static String firstLine(Exception e) {
+    Throwable cause = e.getCause() == null ? e : e.getCause();
+    return String.valueOf(cause.getMessage())
+        .lines()
+        .findFirst()
+        .orElse("")
+        .replaceFirst("^Use JsonReader.* malformed JSON", "malformed");
+  }
+}
