@@ -2,6 +2,7 @@ package io.caxton.jepsen;
 
 import io.caxton.jepsen.run.JepsenCommand;
 import io.caxton.jepsen.sim.SimCommand;
+import io.caxton.text.LiteralArguments;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -15,7 +16,7 @@ public final class Main {
   private Main() {}
 
   public static CommandLine commandLine() {
-    return new CommandLine(new Main())
+    return LiteralArguments.configure(new CommandLine(new Main()))
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true);
   }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Text as editors, Windows and spreadsheets save it. A mark at its beginning says that it is UTF-8
@@ -59,8 +60,17 @@ public final class SavedText {
   public static InputStream utf8(InputStream in, Charset encoding) throws IOException {
     byte[] bytes = in.readAllBytes();
     try {
+      String decoded = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      boolean marked =
+          Stream.of(UTF_8, UTF_16LE, UTF_16BE)
+              .anyMatch(mark -> Arrays.equals(mark, Arrays.copyOf(bytes, mark.length)));
+      if (decoded.startsWith("\ufffe") || (marked && !encoding.name().contains("UTF"))) {
+        throw new IllegalArgumentException(
+            "begins with the byte order mark of an encoding other than " + encoding.name());
+      }
       ByteBuffer text =
-          StandardCharsets.UTF_8.encode(encoding.newDecoder().decode(ByteBuffer.wrap(bytes)));
+          StandardCharsets.UTF_8.encode(
+              decoded.startsWith("\ufeff") ? decoded.substring(1) : decoded);
       return new ByteArrayInputStream(text.array(), 0, text.limit());
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException("is not " + encoding.name(), e);

@@ -5,6 +5,7 @@ import io.caxton.server.config.ConfigException;
 import io.caxton.server.config.PlainFlags;
 import io.caxton.server.config.Setting;
 import io.caxton.server.config.Settings;
+import io.caxton.text.LiteralArguments;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -40,7 +41,7 @@ final class Subcommands {
         CommandSpec.forAnnotatedObject(new InspectCommand()).version("caxton " + Version.text()));
     root.addSubcommand("seed", new CommandLine(new SeedCommand()));
 
-    CommandLine line = new CommandLine(root);
+    CommandLine line = LiteralArguments.configure(new CommandLine(root));
     line.setExecutionStrategy(Subcommands::run);
     line.setParameterExceptionHandler(Subcommands::refuse);
     return line;

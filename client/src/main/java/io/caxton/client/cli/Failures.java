@@ -59,6 +59,9 @@ final class Failures implements IExecutionExceptionHandler {
   }
 
   private static String advice(CaxtonException failure) {
+    if (failure.details().containsKey("current_position")) {
+      return "Omit --from to watch from now on.";
+    }
     if (!failure.advice().isEmpty()) {
       return failure.advice();
     }

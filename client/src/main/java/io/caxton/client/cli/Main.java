@@ -19,6 +19,7 @@ import io.caxton.client.cli.task.TaskCommand;
 import io.caxton.client.cli.value.ConflictCommand;
 import io.caxton.client.cli.value.ValueCommand;
 import io.caxton.client.console.StandardOutput;
+import io.caxton.text.LiteralArguments;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -87,11 +88,11 @@ public final class Main {
     ServiceLoader.load(AddedCommand.class).forEach(caxton::addSubcommand);
     LAST.forEach(caxton::addSubcommand);
     caxton.getSubcommands().values().forEach(Main::tellVersion);
-    return caxton
+    return LiteralArguments.configure(caxton)
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .registerConverter(Path.class, new PathConverter())
-        .setExecutionStrategy(new CheckedNumbers())
+        .setExecutionStrategy(new CheckedValues())
         .setExecutionExceptionHandler(new Failures())
         .setParameterExceptionHandler(new UsageErrors());
   }

@@ -9,6 +9,7 @@ import io.caxton.client.cli.saga.SagaText;
 import io.caxton.client.cli.schedule.ScheduleText;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.cli.value.ValueText;
+import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -64,7 +65,9 @@ final class WatchCommand extends ClientCommand {
   @Option(
       names = "--from",
       paramLabel = "POSITION",
-      description = "Changes above this position (default: from now on).")
+      description =
+          "Print changes after this position, which the cluster must have reached (default, or 0:"
+              + " from now on).")
   private long from;
 
   @Option(
@@ -94,6 +97,7 @@ final class WatchCommand extends ClientCommand {
 
   @Override
   public int run(CaxtonClient client) throws InterruptedException {
+    requireFor("--queue", things.isEmpty() || things.contains(Thing.TASK), "--noun task");
     WatchRequest.Builder request =
         WatchRequest.newBuilder().setFromPosition(from).setIdPrefix(prefix).setQueue(queue);
     things.forEach(thing -> request.addNouns(thing.noun));
@@ -102,9 +106,17 @@ final class WatchCommand extends ClientCommand {
       if (!connection.json()) {
         watch.started().thenAccept(at -> err().println("watching from position " + at));
       }
-      end.get(atMost == null ? Long.MAX_VALUE : atMost.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException enough) {
-      return ExitCode.OK;
+      try {
+        end.get(atMost == null ? Long.MAX_VALUE : atMost.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException enough) {
+        // An empty output means "no changes" only if a node accepted the watch.
+        watch.started().get(connection.timeout().toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (TimeoutException neverStarted) {
+      throw new CommandFailure(
+          ExitCode.UNAVAILABLE,
+          "no node accepted the watch",
+          "Check the addresses and that a cluster runs there: caxton cluster status.");
     } catch (ExecutionException failed) {
       throw (CaxtonException) failed.getCause();
     }

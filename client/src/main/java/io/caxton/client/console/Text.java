@@ -1,5 +1,6 @@
 package io.caxton.client.console;
 
+import java.time.Duration;
 import java.util.Locale;
 
 /** How values are written for people. */
@@ -67,6 +68,22 @@ public final class Text {
     return seconds < 172_800
         ? seconds / 3_600 + " h " + seconds % 3_600 / 60 + " min"
         : seconds / 86_400 + " d " + seconds % 86_400 / 3_600 + " h";
+  }
+
+  /** An exact duration in the form that options accept, such as 1h30m. */
+  public static String duration(long millis) {
+    Duration time = Duration.ofMillis(millis);
+    return millis == 0
+        ? "0"
+        : part(time.toDays(), "d")
+            + part(time.toHoursPart(), "h")
+            + part(time.toMinutesPart(), "m")
+            + part(time.toSecondsPart(), "s")
+            + part(time.toMillisPart(), "ms");
+  }
+
+  private static String part(long amount, String unit) {
+    return amount == 0 ? "" : amount + unit;
   }
 
   public static String bytes(long bytes) {

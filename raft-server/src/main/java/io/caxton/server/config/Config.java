@@ -82,6 +82,9 @@ public final class Config {
   private static void put(
       Map<Setting<?>, Entry> entries, Setting<?> setting, String text, String source) {
     try {
+      if (text.indexOf('\ufffd') >= 0) {
+        throw new IllegalArgumentException("is not UTF-8");
+      }
       String value = Quoted.value(text);
       refuseFolderWithQuotes(setting, text.trim(), value);
       entries.put(setting, new Entry(setting, value, setting.parser().apply(value), source));

@@ -8,6 +8,7 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
@@ -23,15 +24,31 @@ final class SettingsFile {
   private static final Pattern EXPORT = Pattern.compile("(?m)^[ \t]*export[ \t]+");
   private static final Pattern INI_REMARK = Pattern.compile("(?m)^[ \t]*;");
 
+  private static final Pattern ESCAPED_LETTER =
+      Pattern.compile("^[^#!]*\\\\(?!u\\p{XDigit}{4})\\w");
+
   private SettingsFile() {}
 
   static Map<String, String> read(Path file) {
-    Properties properties = new Properties();
+    Properties properties =
+        new Properties() {
+          @Override
+          public synchronized Object put(Object name, Object value) {
+            Object earlier = super.put(name, value);
+            if (earlier != null && !earlier.equals(value)) {
+              warn(
+                  file,
+                  name + " is set twice, and only its last value is used. Remove the other line.");
+            }
+            return earlier;
+          }
+        };
     try (InputStream in = Files.newInputStream(file)) {
       // Text copied from a page has no-break spaces.
       String text = SavedText.read(in).replace('\u00a0', ' ');
       text = EXPORT.matcher(text).replaceAll("");
       text = INI_REMARK.matcher(text).replaceAll("#");
+      warnOfEscapes(file, text);
       properties.load(new StringReader(text));
     } catch (NoSuchFileException e) {
       throw new ConfigException("there is no configuration file " + file);
@@ -42,6 +59,22 @@ final class SettingsFile {
     Map<String, String> values = new TreeMap<>();
     properties.forEach((name, value) -> put(values, (String) name, (String) value, file));
     return values;
+  }
+
+  private static void warnOfEscapes(Path file, String text) {
+    List<String> lines = text.replace("\\\\", "").lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      if (ESCAPED_LETTER.matcher(lines.get(i)).find()) {
+        warn(
+            file,
+            "the backslash in line " + (i + 1) + " is read as an escape. Write two to keep one.");
+      }
+    }
+  }
+
+  /** Not an error, because a node must still start with its existing file after an upgrade. */
+  private static void warn(Path file, String message) {
+    System.err.println("caxton: warning: in file " + file + ", " + message);
   }
 
   private static void put(Map<String, String> values, String typed, String text, Path file) {

@@ -191,7 +191,7 @@ public final class Api implements AutoCloseable {
             new GroupsService(reads),
             new BudgetsService(reads),
             new ReferencesService(reads, whole),
-            new WatchService(watches, streams),
+            new WatchService(watches, streams, () -> ClusterPosition.read(node)),
             new ClusterService(
                 () -> describe(node),
                 node.consensus(),

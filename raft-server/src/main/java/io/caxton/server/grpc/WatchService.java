@@ -1,5 +1,6 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.error.Fatal;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.stream.StreamLimit;
@@ -10,15 +11,25 @@ import io.caxton.v1.WatchResponse;
 import io.caxton.v1.WatchesGrpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The change feed over gRPC; any node serves it. */
 final class WatchService extends WatchesGrpc.WatchesImplBase {
   private final WatchHub hub;
   private final StreamLimit limit;
+  private final Supplier<CompletableFuture<Long>> clusterPosition;
 
-  WatchService(WatchHub hub, StreamLimit limit) {
+  WatchService(WatchHub hub, StreamLimit limit, Supplier<CompletableFuture<Long>> clusterPosition) {
+    this.clusterPosition = clusterPosition;
     this.hub = hub;
     this.limit = limit;
+  }
+
+  private CompletableFuture<Long> askPosition() {
+    CompletableFuture<Long> position = clusterPosition.get();
+    position.whenComplete(Fatal.guard((known, failure) -> hub.signal()));
+    return position;
   }
 
   @Override
@@ -32,7 +43,7 @@ final class WatchService extends WatchesGrpc.WatchesImplBase {
       call.onError(GrpcErrors.of(e));
       return;
     }
-    WatchStream stream = new WatchStream(request, call, hub.feed());
+    WatchStream stream = new WatchStream(request, call, hub.feed(), this::askPosition);
     call.setOnCancelHandler(
         () -> {
           if (hub.remove(stream)) {

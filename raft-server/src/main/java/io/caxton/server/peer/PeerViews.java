@@ -3,7 +3,9 @@ package io.caxton.server.peer;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
+import io.caxton.v1.ListRoutesRequest;
 import io.caxton.v1.NodeAddress;
+import io.caxton.v1.RoutesGrpc;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -15,6 +17,16 @@ public final class PeerViews {
 
   public PeerViews(PeerChannels channels) {
     this.channels = channels;
+  }
+
+  /** The cluster's current position. Throws unless the peer proves that it is the leader. */
+  public long position(String leaderAddress) {
+    // Any linearizable read reports the position. This one is cheap, and every release serves it.
+    return RoutesGrpc.newBlockingStub(channels.to(leaderAddress))
+        .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .listRoutes(ListRoutesRequest.newBuilder().setNamePrefix("caxton/position").build())
+        .getInfo()
+        .getPosition();
   }
 
   /** Empty for one that does not answer, or is somebody else. */

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -72,7 +73,7 @@ class GrpcServerTest {
             InsecureServerCredentials.create(),
             calls,
             List.of(
-                new WatchService(hub, limit),
+                new WatchService(hub, limit, () -> CompletableFuture.completedFuture(1L)),
                 submits,
                 new ConversationsGrpc.ConversationsImplBase() {}),
             new LevelGate(() -> FeatureLevel.FIRST, risesTo::get, () -> false),

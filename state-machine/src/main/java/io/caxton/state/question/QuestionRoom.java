@@ -9,6 +9,7 @@ import io.caxton.state.fleet.Fleets;
 import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Room;
 import io.caxton.state.label.Labels;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.AnswerQuestionRequest;
@@ -75,6 +76,9 @@ public final class QuestionRoom implements Room {
           Refusals.notFound(
               "question", Fleets.nameOf(request.getFleet()), request.getQuestionId()));
     }
+    if (isRepeat(question, request)) {
+      return answered();
+    }
     Optional<Refusal> refusal =
         QuestionChecks.closed(question).or(() -> QuestionChecks.fit(question, request));
     if (refusal.isPresent()) {
@@ -89,6 +93,23 @@ public final class QuestionRoom implements Room {
             .setNote(request.getNote())
             .setAnsweredBy(request.getBy()),
         QuestionState.QUESTION_STATE_ANSWERED);
+    return answered();
+  }
+
+  /** Anonymous answers are never repeats, because they may come from two people. */
+  private boolean isRepeat(Question question, AnswerQuestionRequest request) {
+    return replica.progress().featureLevel() >= FeatureLevel.TIMING
+        && question.getState() == QuestionState.QUESTION_STATE_ANSWERED
+        && !request.getBy().isEmpty()
+        && question.getAnsweredBy().equals(request.getBy())
+        && QuestionChecks.fit(question, request).isEmpty()
+        && QuestionChecks.choice(question.getAsked(), request.getAnswer())
+            .equals(Optional.of(question.getAnswer()))
+        && question.getValuesList().equals(Labels.sorted(request.getValuesList()))
+        && question.getNote().equals(request.getNote());
+  }
+
+  private Reply answered() {
     return Reply.newBuilder()
         .setAnswerQuestion(AnswerQuestionResponse.newBuilder().setApplied(replica.applied()))
         .build();

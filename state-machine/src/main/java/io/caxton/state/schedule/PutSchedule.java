@@ -3,6 +3,7 @@ package io.caxton.state.schedule;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.label.Labels;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.ErrorReason;
@@ -32,6 +33,9 @@ final class PutSchedule {
     Fleet fleet = replica.fleets().get(request.getFleet());
     Schedule wanted = request.getSchedule();
     Schedule before = fleet == null ? null : fleet.schedules().get(wanted.getId());
+    if (isLateRepeat(request, before)) {
+      return reply(before);
+    }
     Optional<Refusal> refusal = check(request, fleet, before);
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
@@ -42,6 +46,19 @@ final class PutSchedule {
     }
     Schedule schedule = begun(wanted, before);
     schedules.put(owner, schedule);
+    return reply(schedule);
+  }
+
+  /** A put that succeeded can be repeated after its last time has passed, and changes nothing. */
+  private boolean isLateRepeat(PutScheduleRequest request, Schedule before) {
+    return replica.progress().featureLevel() >= FeatureLevel.TIMING
+        && before != null
+        && !request.hasExpectedRevision()
+        && hasPassed(request.getSchedule())
+        && begun(request.getSchedule(), null).equals(begun(before, null));
+  }
+
+  private Reply reply(Schedule schedule) {
     return Reply.newBuilder()
         .setPutSchedule(
             PutScheduleResponse.newBuilder()

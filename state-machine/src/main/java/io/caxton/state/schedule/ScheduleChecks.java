@@ -6,6 +6,7 @@ import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.PageChecks;
 import io.caxton.state.check.Path;
+import io.caxton.state.check.WallTimes;
 import io.caxton.state.task.TaskChecks;
 import io.caxton.v1.CatchUp;
 import io.caxton.v1.DeleteScheduleRequest;
@@ -62,7 +63,7 @@ public final class ScheduleChecks {
       checks.fail(
           path, "overlap", Integer.toString(schedule.getOverlapValue()), "it must be 0 to 3");
     }
-    checks.range(path, "until_wall_millis", schedule.getUntilWallMillis(), 0, Long.MAX_VALUE);
+    WallTimes.check(checks, path, "until_wall_millis", schedule.getUntilWallMillis());
     checks.range(path, "runs_max", schedule.getRunsMax(), 0, Long.MAX_VALUE);
     CommonChecks.labels(checks, path, schedule.getLabelsList());
     written(checks, path, schedule);
@@ -72,8 +73,10 @@ public final class ScheduleChecks {
     ScheduleSpec spec = schedule.getSpec();
     Path in = path.in("spec");
     switch (spec.getSpecCase()) {
-      case AT ->
-          checks.range(in.in("at"), "wall_millis", spec.getAt().getWallMillis(), 1, Long.MAX_VALUE);
+      case AT -> {
+        checks.range(in.in("at"), "wall_millis", spec.getAt().getWallMillis(), 1, Long.MAX_VALUE);
+        WallTimes.check(checks, in.in("at"), "wall_millis", spec.getAt().getWallMillis());
+      }
       case EVERY -> {
         Path every = in.in("every");
         checks.range(
@@ -88,6 +91,7 @@ public final class ScheduleChecks {
             spec.getEvery().getAnchorWallMillis(),
             0,
             Long.MAX_VALUE - EVERY_MILLIS_MAX);
+        WallTimes.check(checks, every, "anchor_wall_millis", spec.getEvery().getAnchorWallMillis());
       }
       case CRON -> {
         int length = spec.getCron().getExpression().length();

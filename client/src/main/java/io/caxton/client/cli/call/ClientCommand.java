@@ -2,9 +2,13 @@ package io.caxton.client.cli.call;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
+import io.caxton.v1.ErrorReason;
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -31,6 +35,32 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   public static <T> T join(CompletableFuture<T> call) {
     return CaxtonException.join(call);
+  }
+
+  /** Rejects an option that was given although it has no effect without {@code needed}. */
+  protected void requireFor(String option, boolean present, String needed) {
+    if (!present && given(option)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          option + " has no effect without " + needed,
+          "Add " + needed + ", or omit " + option + ".");
+    }
+  }
+
+  protected boolean given(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  /** Reads a resource that may not exist. */
+  public static <T> Optional<T> ifFound(CompletableFuture<T> read) {
+    try {
+      return Optional.of(join(read));
+    } catch (CaxtonException failure) {
+      if (failure.reason() == ErrorReason.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
   }
 
   public PrintWriter out() {

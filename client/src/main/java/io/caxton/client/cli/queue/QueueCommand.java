@@ -8,6 +8,7 @@ import io.caxton.client.cli.text.Names;
 import io.caxton.client.cli.text.Sheet;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
+import io.caxton.client.console.Range;
 import io.caxton.client.console.Table;
 import io.caxton.v1.ListQueuesRequest;
 import io.caxton.v1.ListQueuesResponse;
@@ -48,11 +49,12 @@ public final class QueueCommand {
 
     @Override
     public int run(CaxtonClient client) {
+      Range.check("--limit", limit, 1, Integer.MAX_VALUE);
       ListQueuesRequest.Builder request =
           ListQueuesRequest.newBuilder().setRead(ListOptions.read(stale));
       Pages.Items<Queue> queues =
           Pages.all(
-              Math.max(1, limit),
+              limit,
               page -> join(client.queues().list(request.setPage(page).build())),
               ListQueuesResponse::getQueuesList,
               ListQueuesResponse::getNextPageToken);

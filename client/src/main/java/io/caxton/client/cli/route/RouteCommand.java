@@ -5,6 +5,7 @@ import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
+import io.caxton.client.cli.text.Resets;
 import io.caxton.client.cli.text.Sheet;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
@@ -84,8 +85,18 @@ public final class RouteCommand {
         request.setExpectedRevision(expected);
       }
       routing.given().ifPresent(request::setRouting);
+      Route before =
+          ifFound(client.routes().get(name, ListOptions.read(false)))
+              .map(found -> found.getRoute().toBuilder().clearLastAgentId().build())
+              .orElse(Route.getDefaultInstance());
       Route route = join(client.routes().put(request.build()));
-      print(() -> ProtoJson.of(route), () -> sheet(route));
+      Resets resets = new Resets(before, route);
+      print(
+          () -> resets.object(route),
+          () ->
+              sheet(route)
+                  + resets.text(
+                      "A put replaces the whole route. Repeat the options that you want to keep."));
       return ExitCode.OK;
     }
   }

@@ -40,6 +40,12 @@ final class QuestionAsk extends ClientCommand {
   private List<String> choices = List.of();
 
   @Option(
+      names = "--choice",
+      paramLabel = "TEXT",
+      description = "One more choice, taken as typed even if it contains commas; repeatable.")
+  private List<String> literalChoices = List.of();
+
+  @Option(
       names = "--within",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
@@ -85,6 +91,7 @@ final class QuestionAsk extends ClientCommand {
             .setText(text)
             .setTo(to)
             .addAllChoices(choices.stream().map(String::strip).toList())
+            .addAllChoices(literalChoices)
             .setWithinMillis(within.toMillis())
             .setDefaultAnswer(fallback)
             .setRemindEveryMillis(remind.toMillis())

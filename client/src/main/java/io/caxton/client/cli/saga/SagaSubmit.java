@@ -3,6 +3,7 @@ package io.caxton.client.cli.saga;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.RetryOptions;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
@@ -17,12 +18,15 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
     name = "submit",
     description = "Begins a saga: its steps in order, each perhaps with what undoes it.",
     footer = {
+      "",
+      "--attempts applies to each step. The backoff options also apply to each --undo.",
       "",
       "Example:",
       "  caxton saga submit --id trip-17 \\",
@@ -56,11 +60,7 @@ final class SagaSubmit extends ClientCommand {
     private String undo;
   }
 
-  @Option(
-      names = "--attempts",
-      paramLabel = "N",
-      description = "Attempts of each step before it has failed (default: the queue's).")
-  private int attempts;
+  @Mixin private RetryOptions retry;
 
   @Option(
       names = "--undo-attempts",
@@ -73,6 +73,7 @@ final class SagaSubmit extends ClientCommand {
 
   @Override
   public int run(CaxtonClient client) {
+    requireFor("--undo-attempts", steps.stream().anyMatch(step -> step.undo != null), "--undo");
     SubmitSagaRequest.Builder request =
         SubmitSagaRequest.newBuilder().setSagaId(id).addAllLabels(Names.labels(labels));
     steps.forEach(step -> request.addSteps(step(step)));
@@ -88,17 +89,16 @@ final class SagaSubmit extends ClientCommand {
         NewTask.newBuilder()
             .setQueue(queue("--step", options.step))
             .setPayload(payload(options.step));
-    if (attempts != 0) {
-      task.setRetry(RetryPolicy.newBuilder().setAttemptsMax(attempts));
-    }
+    retry.given().ifPresent(task::setRetry);
     NewSagaStep.Builder step = NewSagaStep.newBuilder().setTask(task);
     if (options.undo != null) {
       Compensation.Builder undo =
           Compensation.newBuilder()
               .setQueue(queue("--undo", options.undo))
               .setPayload(payload(options.undo));
-      if (undoAttempts != 0) {
-        undo.setRetry(RetryPolicy.newBuilder().setAttemptsMax(undoAttempts));
+      RetryPolicy undoRetry = task.getRetry().toBuilder().setAttemptsMax(undoAttempts).build();
+      if (!undoRetry.equals(RetryPolicy.getDefaultInstance())) {
+        undo.setRetry(undoRetry);
       }
       step.setCompensation(undo);
     }

@@ -3,18 +3,20 @@ package io.caxton.client.cli.schedule;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.PayloadFile;
+import io.caxton.client.cli.call.RetryOptions;
 import io.caxton.client.cli.text.Encoding;
 import io.caxton.client.cli.text.Names;
+import io.caxton.client.cli.text.Resets;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
-import io.caxton.client.console.ProtoJson;
 import io.caxton.client.console.Range;
+import io.caxton.client.console.WallConverter;
 import io.caxton.v1.CatchUp;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Overlap;
-import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.Schedule;
 import io.caxton.v1.ScheduleSpec;
 import java.io.IOException;
@@ -122,8 +124,7 @@ final class SchedulePut extends ClientCommand {
   @Option(names = "--priority", paramLabel = "0-9", description = "9 goes first (default: 0).")
   private int priority;
 
-  @Option(names = "--attempts", paramLabel = "N", description = "Attempts before a task is DEAD.")
-  private int attempts;
+  @Mixin private RetryOptions retry;
 
   @Option(
       names = "--catch-up",
@@ -177,13 +178,42 @@ final class SchedulePut extends ClientCommand {
     if (!zone.isEmpty() && when.cron == null) {
       throw usage("--zone goes with --cron");
     }
-    if (anchor != 0 && when.every == null) {
+    if (given("--anchor") && when.every == null) {
       throw usage("--anchor goes with --every");
     }
+    requireFor("--catch-up-max", missed == Missed.ALL, "--catch-up all");
+    requireFor("--encoding", payloadFile.given(), "--payload-file");
+    Schedule wanted = wanted();
+    Resets resets =
+        ifFound(client.schedules().get(id, ListOptions.read(false)))
+            .map(found -> resets(found.getSchedule(), wanted))
+            .orElseGet(() -> new Resets(wanted, wanted));
     OptionalLong revision = expected == null ? OptionalLong.empty() : OptionalLong.of(expected);
-    Schedule schedule = join(client.schedules().put(wanted(), revision));
-    print(() -> ProtoJson.of(schedule), () -> ScheduleText.sheet(schedule));
+    Schedule schedule = join(client.schedules().put(wanted, revision));
+    print(
+        () -> resets.object(schedule),
+        () ->
+            ScheduleText.sheet(schedule)
+                + resets.text(
+                    "A put replaces the whole schedule. Repeat the options that you want to"
+                        + " keep."));
     return ExitCode.OK;
+  }
+
+  private Resets resets(Schedule stored, Schedule wanted) {
+    Schedule.Builder before = stored.toBuilder();
+    stored.getAllFields().keySet().stream()
+        .filter(field -> field.getNumber() >= Schedule.STATE_FIELD_NUMBER)
+        .forEach(before::clearField);
+    // These two defaults are sent explicitly, so they would not look omitted.
+    Schedule.Builder after = wanted.toBuilder();
+    if (!given("--catch-up") && stored.getCatchUp() != wanted.getCatchUp()) {
+      after.clearCatchUp();
+    }
+    if (!given("--overlap") && stored.getOverlap() != wanted.getOverlap()) {
+      after.clearOverlap();
+    }
+    return new Resets(before.build(), after.build());
   }
 
   private Schedule wanted() throws IOException {
@@ -222,9 +252,7 @@ final class SchedulePut extends ClientCommand {
     } else if (payload != null) {
       task.setPayload(ByteString.copyFromUtf8(payload));
     }
-    if (attempts != 0) {
-      task.setRetry(RetryPolicy.newBuilder().setAttemptsMax(attempts));
-    }
+    retry.given().ifPresent(task::setRetry);
     return task;
   }
 

@@ -44,6 +44,11 @@ public final class ScheduleText {
         .line("last task", schedule.getLastTaskId())
         .line("queue", schedule.getTask().getQueue())
         .line("payload", Names.bytes(schedule.getTask().getPayload()))
+        .line("priority", schedule.getTask().getPriority())
+        .retry(schedule.getTask().getRetry())
+        .line("anchor", Names.wall(schedule.getSpec().getEvery().getAnchorWallMillis()))
+        .duration("late after", schedule.getLateAfterMillis())
+        .line("catch up max", schedule.getCatchUpMax())
         .line("catch up", ProtoJson.name(schedule.getCatchUp().getValueDescriptor()))
         .line("overlap", ProtoJson.name(schedule.getOverlap().getValueDescriptor()))
         .line("until", wall(schedule, schedule.getUntilWallMillis()))
@@ -86,7 +91,7 @@ public final class ScheduleText {
       case EVERY -> "every " + Text.millis(spec.getEvery().getEveryMillis());
       case CRON ->
           spec.getCron().getExpression()
-              + (spec.getCron().getZone().isEmpty() ? "" : " " + spec.getCron().getZone());
+              + (spec.getCron().getZone().isEmpty() ? " UTC" : " " + spec.getCron().getZone());
       case SPEC_NOT_SET -> "(unknown)";
     };
   }

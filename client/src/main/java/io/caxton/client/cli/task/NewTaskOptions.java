@@ -1,5 +1,6 @@
 package io.caxton.client.cli.task;
 
+import io.caxton.client.cli.call.RetryOptions;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
@@ -10,10 +11,10 @@ import io.caxton.text.Traceparent;
 import io.caxton.v1.Charge;
 import io.caxton.v1.LateResults;
 import io.caxton.v1.NewTask;
-import io.caxton.v1.RetryPolicy;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What a task to be submitted is told beside its payload and id. */
@@ -48,8 +49,7 @@ final class NewTaskOptions {
   @Option(names = "--priority", paramLabel = "0-9", description = "9 goes first (default: 0).")
   private int priority;
 
-  @Option(names = "--attempts", paramLabel = "N", description = "Attempts before it is DEAD.")
-  private int attempts;
+  @Mixin private RetryOptions retry;
 
   @Option(
       names = "--delay",
@@ -69,21 +69,21 @@ final class NewTaskOptions {
       names = "--attempt-timeout",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "What one attempt may take in all.")
+      description = "Time limit for one attempt; 0 means no limit.")
   private Duration attemptTimeout = Duration.ZERO;
 
   @Option(
       names = "--start-timeout",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "DEAD if it is not granted within this time.")
+      description = "DEAD if it is not granted within this time; 0 means no limit.")
   private Duration startTimeout = Duration.ZERO;
 
   @Option(
       names = "--total-timeout",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "DEAD if it has not ended within this time.")
+      description = "DEAD if it has not ended within this time; 0 means no limit.")
   private Duration totalTimeout = Duration.ZERO;
 
   @Option(
@@ -166,9 +166,7 @@ final class NewTaskOptions {
             .setLateResults(late.policy);
     task.setOutcomeTo(outcomeTo);
     charges.forEach((budget, amount) -> task.addCharges(charge(budget, amount)));
-    if (attempts != 0) {
-      task.setRetry(RetryPolicy.newBuilder().setAttemptsMax(attempts));
-    }
+    retry.given().ifPresent(task::setRetry);
     if (!deadline.isZero()) {
       task.setDeadlineWallMillis(System.currentTimeMillis() + deadline.toMillis());
     }

@@ -94,6 +94,9 @@ public final class TaskCommand {
 
     @Override
     public int run(CaxtonClient client) {
+      if (given("--limit")) {
+        err().println("caxton: --limit has no effect here: all matching tasks are counted");
+      }
       CountTasksResponse response =
           join(client.tasks().count(filter.filter(list.labels()), list.read()));
       Map<String, Object> states = new LinkedHashMap<>();

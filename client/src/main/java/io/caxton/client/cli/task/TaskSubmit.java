@@ -10,6 +10,8 @@ import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Text;
 import io.caxton.v1.Submitted;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +66,8 @@ final class TaskSubmit extends ClientCommand {
     if (payload != null && payloadOption != null) {
       throw usage("PAYLOAD and --payload exclude each other");
     }
+    requireFor("--encoding", lines != null || payloadFile.given(), "--payload-file or --lines");
+    requireFor("--needs-provider", given("--capability"), "--capability");
     payload = payload == null ? payloadOption : payload;
     if (lines != null) {
       if (payload != null || payloadFile.given() || !id.isEmpty()) {
@@ -138,7 +142,22 @@ final class TaskSubmit extends ClientCommand {
     if (payloadFile.given()) {
       return payloadFile.read(encoding);
     }
+    // Only a warning: the input may belong to a shell loop around this command.
+    if ((payload == null || payload.equals("-")) && hasPipedInput()) {
+      err()
+          .println(
+              "caxton: standard input was not read. To send it as the payload, use --payload-file"
+                  + " -");
+    }
     return payload == null ? ByteString.EMPTY : ByteString.copyFromUtf8(payload);
+  }
+
+  private static boolean hasPipedInput() {
+    try {
+      return new FileInputStream(FileDescriptor.in).available() > 0;
+    } catch (IOException closed) {
+      return false;
+    }
   }
 
   private static CommandFailure usage(String message) {

@@ -45,6 +45,8 @@ public final class TaskText {
             .line("result", Names.bytes(task.getResult()))
             .line("submitted", Names.wall(task.getSubmittedWallMillis()))
             .line("deadline", Names.wall(task.getDeadlineWallMillis()))
+            .retry(task.getRetry())
+            .duration("attempt timeout", task.getAttemptTimeoutMillis())
             .line("progress", task.getProgress())
             .line("key", task.getOrderingKey())
             .line("capability", task.getCapability())

@@ -1,6 +1,7 @@
 package io.caxton.client.cli.text;
 
 import io.caxton.client.console.Text;
+import io.caxton.v1.RetryPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -15,6 +16,20 @@ public final class Sheet {
       lines.put(name, Text.oneLine(text));
     }
     return this;
+  }
+
+  /** Adds an exact duration, unless it is 0. */
+  public Sheet duration(String name, long millis) {
+    return line(name, millis == 0 ? "" : Text.duration(millis));
+  }
+
+  /** Adds the parts of a retry policy that are set. */
+  public Sheet retry(RetryPolicy retry) {
+    return line("attempts max", retry.getAttemptsMax())
+        .duration("backoff", retry.getBackoffInitialMillis())
+        .duration("backoff max", retry.getBackoffMaxMillis())
+        .line("backoff percent", retry.getBackoffPercent())
+        .line("jitter percent", retry.getJitterPercent());
   }
 
   @Override

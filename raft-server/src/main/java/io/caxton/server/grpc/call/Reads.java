@@ -10,6 +10,7 @@ import io.caxton.server.read.ReadBarrier;
 import io.caxton.server.read.ReadThreads;
 import io.caxton.state.request.ReadChecks;
 import io.caxton.state.view.State;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Page;
 import io.caxton.v1.ReadInfo;
 import io.caxton.v1.ReadOptions;
@@ -68,10 +69,20 @@ public final class Reads {
 
   private CompletableFuture<State> at(long position) {
     CompletableFuture<State> state = views.atPosition(position);
-    if (!state.isDone()) {
-      consensus.hurry();
+    if (state.isDone()) {
+      return state;
     }
-    return state.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    consensus.hurry();
+    return state
+        .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .exceptionallyAsync(
+            timeout -> {
+              throw RefusedException.retryLater(
+                  ErrorReason.NO_QUORUM,
+                  "min_position %d was not reached in time: this node is at position %d"
+                      .formatted(position, views.newest().position()),
+                  100);
+            });
   }
 
   private CompletableFuture<State> current() {

@@ -3,6 +3,7 @@ package io.caxton.server.grpc.stream;
 import com.google.protobuf.Message;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.Fatal;
+import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.state.body.BodyReader;
@@ -62,12 +63,27 @@ public final class BodyStreams {
         request,
         options,
         state -> {
+          // Other consistency levels may see a lagging state, which proves nothing about the end.
+          if (span.follow() && options.getConsistency() == ReadOptions.Consistency.LINEARIZABLE) {
+            checkStart(source, state, span.from());
+          }
           pump.start(state, reads.info(state, options), span.from(), span.to());
           if (span.follow()) {
             ending.onEnd(() -> hub.remove(pump));
             hub.add(pump, () -> hub.remove(pump));
           }
         });
+  }
+
+  /** Following from beyond the end would silently skip everything up to that number. */
+  private static void checkStart(SequencePump.Source<?> source, State state, long from) {
+    long last = source.range(state).lastSeq();
+    if (from > last + 1 && !source.endsAt(last)) {
+      throw RefusedException.invalid(
+          "from_seq",
+          "%d is beyond the end: the last %s is %d, so it must be at most %d"
+              .formatted(from, source.item(), last, last + 1));
+    }
   }
 
   public void checkpoint(

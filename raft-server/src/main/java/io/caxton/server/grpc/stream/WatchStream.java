@@ -26,7 +26,8 @@ import io.caxton.v1.WatchRequest;
 import io.caxton.v1.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /** One watcher: a cursor and a filter. Moved on by the hub's thread only. */
@@ -39,12 +40,13 @@ public final class WatchStream implements WatchHub.Pumped {
    */
   private static final long COMMAND_BYTES_MAX = 3 << 20;
 
-  private static final long AHEAD_NANOS_MAX = 60_000_000_000L;
+  private static final long ASK_AGAIN_NANOS = 1_000_000_000L;
 
   private final WatchRequest request;
   private final String fleet;
   private final ServerCallStreamObserver<WatchResponse> call;
   private final Supplier<Feed> feed;
+  private final Supplier<CompletableFuture<Long>> clusterPosition;
 
   /** All changes up to this position were sent. */
   private long cursor;
@@ -55,11 +57,17 @@ public final class WatchStream implements WatchHub.Pumped {
   private boolean started;
   private long sentNanos;
 
-  /** Since when the reader is ahead of this node. */
-  private OptionalLong aheadSinceNanos = OptionalLong.empty();
+  /** The leader's position, requested only if the reader is ahead of this node. */
+  private CompletableFuture<Long> asked;
+
+  private long askedNanos;
 
   public WatchStream(
-      WatchRequest request, ServerCallStreamObserver<WatchResponse> call, Supplier<Feed> feed) {
+      WatchRequest request,
+      ServerCallStreamObserver<WatchResponse> call,
+      Supplier<Feed> feed,
+      Supplier<CompletableFuture<Long>> clusterPosition) {
+    this.clusterPosition = clusterPosition;
     this.request = request;
     this.fleet = Fleets.nameOf(request.getFleet());
     this.call = call;
@@ -74,6 +82,17 @@ public final class WatchStream implements WatchHub.Pumped {
       return false;
     }
     Feed current = feed.get();
+    if (cursor > current.publishedPosition()) {
+      askLeader(nowNanos);
+      Future.State answer = asked.state();
+      if (answer == Future.State.SUCCESS && asked.resultNow() < cursor) {
+        call.onError(GrpcErrors.of(notReached(asked.resultNow())));
+        return false;
+      }
+      if (answer == Future.State.RUNNING && !started) {
+        return true;
+      }
+    }
     if (!started) {
       started = true;
       sentNanos = nowNanos;
@@ -94,10 +113,7 @@ public final class WatchStream implements WatchHub.Pumped {
         }
         case FeedRead.Batch batch -> {
           if (batch.upToPosition() <= cursor) {
-            if (isOfAnotherLife(current.publishedPosition(), nowNanos)) {
-              call.onError(GrpcErrors.of(neverWas(current.publishedPosition())));
-              return false;
-            }
+
             progress(nowNanos);
             return true;
           }
@@ -109,18 +125,16 @@ public final class WatchStream implements WatchHub.Pumped {
   }
 
   /**
-   * A node that lags reaches its readers soon. One that does not was set up anew, or restored, and
-   * what the reader knows is no past of it: he would miss all changes up to where he stands.
+   * Only the leader can tell a position that does not exist from one that this node still lacks.
    */
-  private boolean isOfAnotherLife(long published, long nowNanos) {
-    if (cursor <= published) {
-      aheadSinceNanos = OptionalLong.empty();
-      return false;
+  private void askLeader(long nowNanos) {
+    if (asked == null
+        || (started
+            && asked.isCompletedExceptionally()
+            && nowNanos - askedNanos >= ASK_AGAIN_NANOS)) {
+      asked = clusterPosition.get();
+      askedNanos = nowNanos;
     }
-    if (aheadSinceNanos.isEmpty()) {
-      aheadSinceNanos = OptionalLong.of(nowNanos);
-    }
-    return nowNanos - aheadSinceNanos.getAsLong() > AHEAD_NANOS_MAX;
   }
 
   /** Sends as much of it as one response takes; the next look at the feed finds the rest. */
@@ -235,13 +249,18 @@ public final class WatchStream implements WatchHub.Pumped {
             .build());
   }
 
-  private static RefusedException neverWas(long newest) {
-    return changesGone(
-        "this cluster is at position "
+  /** The reason is COMPACTED because clients recover in the same way: they list, then watch. */
+  private RefusedException notReached(long newest) {
+    String why =
+        cursor
+            + " is in the future: this cluster is at position "
             + newest
-            + ": it was set up anew or restored since the watch began. Read its state and watch"
-            + " from there",
-        newest);
+            + ". The position is mistyped, or the cluster was recreated or restored";
+    return RefusedException.of(
+        changesGone(why, newest).refusal().toBuilder()
+            .addDetails(
+                Detail.newBuilder().setKey("current_position").setValue(Long.toString(newest)))
+            .build());
   }
 
   private static RefusedException changesGone(String why, long firstPosition) {

@@ -8,6 +8,7 @@ import io.caxton.v1.Change;
 import io.caxton.v1.WatchRequest;
 import io.caxton.v1.WatchResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,10 +19,14 @@ class WatchStreamTest {
 
   private final Changes changes = new Changes();
   private final FakeCall<WatchResponse> call = new FakeCall<>();
+  private CompletableFuture<Long> leader = new CompletableFuture<>();
 
   private WatchStream watchFrom(long position) {
     return new WatchStream(
-        WatchRequest.newBuilder().setFromPosition(position).build(), call, () -> changes.feed);
+        WatchRequest.newBuilder().setFromPosition(position).build(),
+        call,
+        () -> changes.feed,
+        () -> leader);
   }
 
   private List<String> idsSent() {
@@ -105,12 +110,29 @@ class WatchStreamTest {
     call.take(10);
     WatchStream stream = watchFrom(newest + 5_000);
 
-    // when the node may merely lag
     assertThat(stream.pump(0)).isTrue();
-    assertThat(stream.pump(TimeUnit.SECONDS.toNanos(59))).isTrue();
+    leader.complete(newest + 7);
 
-    // then later it does not
-    assertThat(stream.pump(TimeUnit.SECONDS.toNanos(61))).isFalse();
-    assertThat(call.error).hasMessageContaining("this cluster is at position " + newest);
+    assertThat(stream.pump(1)).isFalse();
+    assertThat(call.sent).isEmpty();
+    assertThat(call.error).hasMessageContaining("this cluster is at position " + (newest + 7));
+  }
+
+  @Test
+  void shouldKeepAValidWatchHoweverLongThisNodeLags() {
+    long valid = changes.command(1) + 1;
+    call.take(10);
+    WatchStream stream = watchFrom(valid);
+
+    leader.completeExceptionally(new IllegalStateException("no leader"));
+    assertThat(stream.pump(0)).isTrue();
+    assertThat(stream.pump(TimeUnit.MINUTES.toNanos(5))).isTrue();
+    leader = CompletableFuture.completedFuture(valid);
+    assertThat(stream.pump(TimeUnit.MINUTES.toNanos(10))).isTrue();
+    changes.command(1);
+    long next = changes.command(1);
+
+    assertThat(stream.pump(TimeUnit.MINUTES.toNanos(11))).isTrue();
+    assertThat(idsSent()).isEqualTo(idsOf(next, 1));
   }
 }

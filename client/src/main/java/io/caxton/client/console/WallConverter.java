@@ -1,4 +1,4 @@
-package io.caxton.client.cli.schedule;
+package io.caxton.client.console;
 
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
@@ -9,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
  * Reads a moment with its offset, such as 2026-12-24T18:00:00Z, or 2026-12-24 18:00:00 +00:00 as
  * commands print it; as milliseconds since 1970.
  */
-final class WallConverter implements ITypeConverter<Long> {
+public final class WallConverter implements ITypeConverter<Long> {
   @Override
   public Long convert(String text) {
     try {
