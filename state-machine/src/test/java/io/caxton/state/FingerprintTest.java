@@ -28,6 +28,8 @@ class FingerprintTest {
     return Command.getDescriptor().getFields().stream()
         .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
         .filter(field -> field.getMessageType().findFieldByName("call") != null)
+        // It has the fingerprint of the ChangeTasksRequest that it was made for.
+        .filter(field -> field.getNumber() != Command.CHANGE_FOUND_TASKS_FIELD_NUMBER)
         .toList();
   }
 
