@@ -11,6 +11,7 @@ import io.caxton.state.pack.PackSection;
 import io.caxton.state.snapshot.HeldSnapshot;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.Whole;
+import io.caxton.state.snapshot.run.Damage;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.view.SnapshotView;
 import io.caxton.v1.Record;
@@ -210,9 +211,15 @@ public final class Snapshots {
     long began = System.nanoTime();
     boolean durable = false;
     try {
+      List<Damage> known = store.damaged();
       SnapshotManifest manifest = store.write(view.source(), at.term(), at.index(), this::pace);
       durable = true;
       failures.written();
+      store.damaged().stream()
+          .filter(damage -> !known.contains(damage))
+          .forEach(
+              damage ->
+                  LOG.error("a corrupt snapshot file was replaced; check the disk: {}", damage));
       count(manifest);
       view.bodiesDurable(store.newBodies(manifest, view.bodies()));
       forgetPacked(view, machine, store.newSections(manifest, view.packs()));

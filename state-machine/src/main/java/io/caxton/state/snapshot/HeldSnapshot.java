@@ -1,10 +1,15 @@
 package io.caxton.state.snapshot;
 
+import io.caxton.state.body.BodyReader;
+import io.caxton.state.body.BodyRun;
+import io.caxton.state.body.BodyStore;
+import io.caxton.state.snapshot.run.MappedRun;
 import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -51,6 +56,17 @@ public final class HeldSnapshot implements AutoCloseable {
 
   public SnapshotManifest manifest() {
     return manifest;
+  }
+
+  /** Reads this snapshot's bodies, including those that the live state has trimmed since. */
+  public BodyReader bodies() throws IOException {
+    List<BodyRun> runs = new ArrayList<>();
+    for (SnapshotRun run : manifest.getBodyRunsList()) {
+      runs.add(MappedRun.open(manifestFile.resolveSibling(run.getName()), run));
+    }
+    BodyStore bodies = new BodyStore();
+    bodies.restoreRuns(runs);
+    return bodies;
   }
 
   /** Its runs, then its manifest. */

@@ -7,6 +7,7 @@ import io.caxton.state.snapshot.run.MappedRun;
 import io.caxton.state.snapshot.run.PageCache;
 import io.caxton.state.snapshot.run.PagedFile;
 import io.caxton.state.snapshot.run.RunMerge;
+import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.PackedSection;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotPack;
@@ -19,6 +20,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The folder of the snapshots: names in it, and how they become durable and go. */
@@ -33,6 +36,9 @@ final class SnapshotFiles {
   private final Disk disk;
   private final Catalogue catalogue = new Catalogue();
   private final PageCache pages = new PageCache(PAGES_CACHED);
+
+  /** The runs that this process wrote: the log or the files that they replace were here too. */
+  private final Set<String> writtenHere = ConcurrentHashMap.newKeySet();
 
   /** Held where a run comes to be needed and where one is deleted because none needs it. */
   private final Object needing = new Object();
@@ -110,6 +116,7 @@ final class SnapshotFiles {
 
   /** The caller ends the writing once the run is named by a manifest, or given up. */
   void publish(Path temporary, SnapshotRun run) throws IOException {
+    readBack(temporary, run);
     synchronized (needing) {
       catalogue.startWriting(run.getName());
     }
@@ -134,10 +141,34 @@ final class SnapshotFiles {
 
   /** Keeps the run until a manifest names it. */
   void publishHeld(Path temporary, SnapshotRun run) throws IOException {
+    readBack(temporary, run);
     synchronized (needing) {
       catalogue.hold(run.getName());
     }
     disk.publish(temporary, of(run));
+  }
+
+  private void readBack(Path temporary, SnapshotRun run) throws IOException {
+    try {
+      RunScanner.verify(temporary, run);
+    } catch (IOException e) {
+      disk.discard(temporary, e);
+      throw e;
+    }
+    writtenHere.add(run.getName());
+  }
+
+  boolean wasWrittenHere(SnapshotRun run) {
+    return writtenHere.contains(run.getName());
+  }
+
+  /** Checks every byte of a published run. */
+  void verify(SnapshotRun run) throws IOException {
+    try {
+      RunScanner.verify(of(run), run);
+    } catch (NoSuchFileException e) {
+      throw new DamagedFileException(of(run), "is missing", e);
+    }
   }
 
   /** Keeps these runs until told of others. */
@@ -157,6 +188,7 @@ final class SnapshotFiles {
         out.write(encoded, 0);
         out.sync();
       }
+      ManifestFile.read(temporary);
       disk.publish(temporary, file);
     } catch (IOException e) {
       disk.discard(temporary, e);
@@ -200,6 +232,7 @@ final class SnapshotFiles {
       synchronized (needing) {
         if (!catalogue.needs(file.getFileName().toString())) {
           disk.delete(file);
+          writtenHere.remove(file.getFileName().toString());
         }
       }
     }

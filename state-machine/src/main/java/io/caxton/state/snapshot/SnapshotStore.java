@@ -82,7 +82,7 @@ public final class SnapshotStore {
    * What is known to be damaged, newest first: found at open, by a load that fell back, or by a
    * write that could not build upon it.
    */
-  List<Damage> damaged() {
+  public List<Damage> damaged() {
     return catalogue.damagedAfter(Optional.empty());
   }
 
@@ -112,9 +112,18 @@ public final class SnapshotStore {
               : Optional.empty();
       Optional<Pin> pin = parent.flatMap(catalogue::pin);
       try {
+        ReusedRuns reused = new ReusedRuns(files);
+        reused.verifyReplacements(source);
+        Optional<Damage> damage =
+            parent.isPresent() ? reused.damageInRows(parent.get()) : Optional.empty();
         SnapshotManifest manifest =
-            new SnapshotWriter(files, layout, source, pacer).write(term, index, parent);
+            new SnapshotWriter(files, layout, source, pacer)
+                .write(term, index, damage.isEmpty() ? parent : Optional.empty());
         files.publish(manifest);
+        // Until now, the parent had to keep its packs and bodies from being deleted.
+        if (damage.isPresent() && !files.of(parent.get()).equals(files.of(manifest))) {
+          catalogue.damaged(ManifestFile.name(parent.get()), damage.get());
+        }
         return manifest;
       } finally {
         catalogue.endWriting();
