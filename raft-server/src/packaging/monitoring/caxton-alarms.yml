@@ -38,7 +38,7 @@ groups:
           manual: docs/operating.md#when-a-node-stops
 
       - alert: CaxtonLeaderChangesOften
-        expr: sum by (job) (increase(caxton_leadership_changes[30m])) > 5
+        expr: sum by (job) (increase(caxton_leader_terms_total[30m])) > 5
         labels: {severity: ticket}
         annotations:
           summary: The leader of {{ $labels.job }} changed {{ $value | humanize }} times in half an hour
@@ -58,7 +58,7 @@ groups:
           manual: docs/operating.md#stopping-and-upgrading
 
       - alert: CaxtonStateRebuilt
-        expr: increase(caxton_state_rebuilds[1h]) > 0
+        expr: increase(caxton_state_replacements_total[1h]) > 0
         labels: {severity: ticket}
         annotations:
           summary: Node {{ $labels.instance }} had another state than the majority, and took theirs
@@ -112,7 +112,7 @@ groups:
           manual: docs/performance.md#what-bounds-it
 
       - alert: CaxtonDiskHangs
-        expr: increase(caxton_raft_leaderships_given_up[15m]) > 0
+        expr: increase(caxton_raft_leader_handovers_total[15m]) > 0
         labels: {severity: ticket}
         annotations:
           summary: Node {{ $labels.instance }} led, could not commit, and gave up
@@ -159,6 +159,19 @@ groups:
         annotations:
           summary: The newest backup is {{ $value | humanizeDuration }} old
           action: Run 'caxton backup create' by hand, and see what it says.
+          manual: docs/operating.md#backups
+
+      - alert: CaxtonBackupMissing
+        # The age is -1 until the first backup. The range bridges a restart at this time yesterday.
+        expr: >-
+          max by (job) (caxton_backup_age_seconds) < 0
+          and max by (job) (last_over_time(caxton_backup_age_seconds[1h] offset 24h)) < 0
+        labels: {severity: ticket}
+        annotations:
+          summary: The cluster {{ $labels.job }} has run for a day without any backup
+          action: >-
+            Run 'caxton backup create' by hand and read its output. A restored cluster needs a new
+            place for its backups.
           manual: docs/operating.md#backups
 
       - alert: CaxtonCertificateEnds

@@ -22,14 +22,14 @@ tests:
       - {series: 'up{job="caxton-2", instance="n1"}', values: 1x60 0x70}
       - {series: 'up{job="caxton-2", instance="n2"}', values: 1x130}
       - {series: 'caxton_ready{job="caxton-3"}', values: 1x60 0x70}
-      - {series: 'caxton_leadership_changes{job="caxton-4"}', values: 1x60 2+1x70}
+      - {series: 'caxton_leader_terms_total{job="caxton-4"}', values: 1x60 2+1x70}
       - {series: 'caxton_replicas_undecided{job="caxton-5"}', values: 0x60 1x70}
-      - {series: 'caxton_state_rebuilds{job="caxton-6"}', values: 0x60 1x70}
+      - {series: 'caxton_state_replacements_total{job="caxton-6"}', values: 0x60 1x70}
       - {series: 'caxton_refused_calls_total{job="caxton-7", reason="OVERLOADED"}', values: 0x60 1+1x70}
       - {series: 'caxton_refused_calls_total{job="caxton-8", reason="INTERNAL"}', values: 0x60 1x70}
       - {series: 'caxton_disk_free_bytes{job="caxton-9"}', values: 5000000000x60 900000000x70}
       - {series: 'caxton_raft_flush_micros_p99{job="caxton-10"}', values: 9000x60 400000x70}
-      - {series: 'caxton_raft_leaderships_given_up{job="caxton-11"}', values: 0x60 1x70}
+      - {series: 'caxton_raft_leader_handovers_total{job="caxton-11"}', values: 0x60 1x70}
       - {series: 'caxton_snapshots_failed_total{job="caxton-12"}', values: 0x60 1x70}
       - {series: 'caxton_state_memory_bytes{job="caxton-13", instance="n1"}', values: 50x60 90x70}
       - {series: 'caxton_state_memory_bytes_max{job="caxton-13", instance="n1"}', values: 200x130}
@@ -96,3 +96,17 @@ tests:
       - expr: ALERTS{alertname="CaxtonAgentLost"}
         eval_time: 125m
         exp_samples: []
+  - interval: 1m
+    input_series:
+      - {series: 'caxton_backup_age_seconds{job="never"}', values: -1x600 stale _x20 -1x900}
+      - {series: 'caxton_backup_age_seconds{job="late"}', values: -1x1450 5x70}
+      - {series: 'caxton_backup_age_seconds{job="new-node", instance="n1"}', values: 5x1520}
+      - {series: 'caxton_backup_age_seconds{job="new-node", instance="n2"}', values: -1x1520}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 23h
+        exp_samples: []
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples:
+          - {labels: '{alertname="CaxtonBackupMissing", job="never"}', value: 1}

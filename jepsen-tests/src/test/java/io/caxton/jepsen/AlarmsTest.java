@@ -44,7 +44,11 @@ class AlarmsTest {
             stories.stream()
                 .flatMap(story -> story.rounds().stream())
                 .flatMap(round -> AlarmFault.alarms(round).stream()))
-        .containsExactlyInAnyOrderElementsOf(Prometheus.shippedAlarms());
+        .containsExactlyInAnyOrderElementsOf(
+            Prometheus.shippedAlarms().stream()
+                // It takes a day to fire, so MonitoringTest checks it in simulated time.
+                .filter(alarm -> !alarm.equals("CaxtonBackupMissing"))
+                .toList());
   }
 
   @Test

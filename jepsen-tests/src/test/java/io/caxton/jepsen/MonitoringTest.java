@@ -84,6 +84,18 @@ class MonitoringTest {
                     .contains(page.group(2) == null ? "" : page.group(2)));
   }
 
+  @Test
+  void shouldTakeRatesOfCountersOnly() throws IOException {
+    for (String file : List.of("caxton-alarms.yml", "caxton-dashboard.json")) {
+      assertThat(
+              Pattern.compile("(?:increase|rate)\\((caxton_\\w+)")
+                  .matcher(Files.readString(Prometheus.shipped(file)))
+                  .results()
+                  .map(found -> found.group(1)))
+          .allMatch(name -> name.matches(".*_(total|bucket|count)"));
+    }
+  }
+
   /** As links name them; the empty one is the page itself. */
   private static List<String> headings(Path page) throws IOException {
     List<String> headings = new ArrayList<>(List.of(""));
@@ -136,6 +148,10 @@ class MonitoringTest {
         assertThat(prometheus.ask(query)).as("%s: %s", panel.getKey(), query).isNotEmpty();
       }
     }
+    assertThat(
+            prometheus.ask(
+                "process_cpu_seconds_total and process_open_fds and process_start_time_seconds"))
+        .isNotEmpty();
     assertThat(shown("Success rate")).containsExactly(1.0);
     assertThat(shown("Back within the objective")).containsExactly(1.0);
     assertThat(shown("Data loss")).containsExactlyInAnyOrder(1.0, 0.0, 0.0);

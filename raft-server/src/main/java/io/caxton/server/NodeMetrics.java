@@ -22,6 +22,7 @@ import io.caxton.server.verify.StateRebuild;
 import io.caxton.state.view.State;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -32,12 +33,36 @@ import java.util.function.Supplier;
 
 /** The numbers that a node tells of itself, by their names. */
 final class NodeMetrics {
+  /**
+   * Released gauges that only increase, and the counter exported beside each. OpenMetrics does not
+   * allow a gauge {@code x} together with a counter {@code x_total}.
+   */
+  private static final Map<String, String> COUNTER_NAMES =
+      Map.of(
+          "leadership_changes",
+          "leader_terms_total",
+          "state_rebuilds",
+          "state_replacements_total",
+          "raft_elections",
+          "raft_elections_started_total",
+          "raft_leaderships_given_up",
+          "raft_leader_handovers_total",
+          "raft_election_timeouts",
+          "raft_leader_timeouts_total",
+          "raft_leaders_found_gone",
+          "raft_leader_disconnects_total",
+          "raft_snapshots_installed",
+          "raft_snapshot_installs_total",
+          "raft_flush_count",
+          "raft_flushes_total");
+
   private final MetricRegistry metrics = new MetricRegistry();
   private final PrometheusRegistry counters = new PrometheusRegistry();
 
   NodeMetrics() {
     metrics.register("jvm_gc", new GarbageCollectorMetricSet());
     metrics.register("jvm_memory", new MemoryUsageGaugeSet());
+    ProcessMetrics.builder().register(counters);
     CounterWithCallback.builder()
         .name("caxton_refused_calls_total")
         .help("Calls that were refused, by the reason that the caller was given")
@@ -63,6 +88,13 @@ final class NodeMetrics {
         .help(help)
         .callback(now -> now.call(value.getAsLong()))
         .register(counters);
+    if (COUNTER_NAMES.containsKey(name)) {
+      CounterWithCallback.builder()
+          .name("caxton_" + COUNTER_NAMES.get(name))
+          .help(help)
+          .callback(now -> now.call(Math.max(0, value.getAsLong())))
+          .register(counters);
+    }
   }
 
   void consensus(Map<String, LongSupplier> gauges) {
