@@ -99,6 +99,10 @@
             <sourceFileInclude>io/caxton/client/*.java</sourceFileInclude>
             <sourceFileInclude>io/caxton/client/agent/*.java</sourceFileInclude>
             <sourceFileInclude>io/caxton/client/agent/state/*.java</sourceFileInclude>
+            <sourceFileInclude>io/caxton/client/langchain4j/*.java</sourceFileInclude>
+            <sourceFileInclude>io/caxton/client/run/*.java</sourceFileInclude>
+            <sourceFileInclude>io/caxton/client/store/*.java</sourceFileInclude>
+            <sourceFileInclude>io/caxton/client/value/*.java</sourceFileInclude>
           </sourceFileIncludes>
         </configuration>
       </plugin>

@@ -1,5 +1,6 @@
 package io.caxton.client.store;
 
+import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -7,14 +8,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * A folder in a bucket of S3, or of a store like it. Credentials are found as by AWS's own tools.
@@ -22,35 +21,36 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class BucketStore implements ObjectStore {
   static final String SCHEME = "s3://";
 
+  private static final String ADDRESSING = "addressing=";
+
   private final String bucket;
   private final String prefix;
   private final S3Client s3;
 
   BucketStore(String place, Optional<URI> endpoint) throws IOException {
+    String[] query = place.split("\\?", 2);
+    if (query.length == 2 && !query[1].startsWith(ADDRESSING)) {
+      throw new IllegalArgumentException(
+          "'" + place + "' has an unknown option; use ?addressing=path or ?addressing=virtual");
+    }
+    Optional<String> addressing =
+        query.length == 2 ? Optional.of(query[1].substring(ADDRESSING.length())) : Optional.empty();
     String[] parts =
-        (place.replaceFirst("(?<!:|:/)/+$", "") + "/").substring(SCHEME.length()).split("/", 2);
+        (query[0].replaceFirst("(?<!:|:/)/+$", "") + "/").substring(SCHEME.length()).split("/", 2);
     bucket = parts[0];
     prefix = parts[1];
-    // Many stores know neither trailing checksums nor chunks; each piece has its own checksum.
-    S3ClientBuilder builder =
-        S3Client.builder()
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .serviceConfiguration(service -> service.chunkedEncodingEnabled(false));
-    endpoint.ifPresent(
-        other ->
-            builder
-                .endpointOverride(other)
-                .forcePathStyle(true)
-                .region(Region.of(System.getenv().getOrDefault("AWS_REGION", "us-east-1"))));
-    s3 = ask(builder::build);
+    s3 = ask(() -> S3Clients.create(endpoint, addressing));
   }
 
   @Override
   public void put(String name, byte[] content) throws IOException {
+    // Buckets with Object Lock reject uploads without a checksum.
+    String md5 = Md5Utils.md5AsBase64(content);
     ask(
         () ->
             s3.putObject(
-                put -> put.bucket(bucket).key(prefix + name), RequestBody.fromBytes(content)));
+                put -> put.bucket(bucket).key(prefix + name).contentMD5(md5),
+                RequestBody.fromBytes(content)));
   }
 
   @Override
@@ -95,16 +95,28 @@ final class BucketStore implements ObjectStore {
   private <T> T ask(Supplier<T> call) throws IOException {
     try {
       return call.get();
-    } catch (SdkException | IllegalArgumentException e) {
-      String said = String.valueOf(e.getMessage());
-      // The library lists every place where it looked, in some thousand characters.
-      String why =
-          said.startsWith("Unable to load")
-              ? "no credentials or no region: set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and"
-                  + " AWS_REGION"
-              : said;
-      throw new IOException(SCHEME + bucket + "/" + prefix + ": " + why, e);
+    } catch (RuntimeException e) {
+      // Credential providers also throw exceptions that are not the SDK's own.
+      String message = SCHEME + bucket + "/" + prefix + ": " + reason(e);
+      throw e instanceof S3Exception rejected && rejected.statusCode() == 403
+          ? new AccessDenied(message, e)
+          : new IOException(message, e);
     }
+  }
+
+  private static String reason(RuntimeException failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (!message.startsWith("Unable to load credentials from any")) {
+      Throwable root = Throwables.getRootCause(failure);
+      return message.contains(String.valueOf(root.getMessage()))
+          ? message
+          : message + " (" + root + ")";
+    }
+    // The SDK lists every provider. Only the last two can be in use without the user's settings.
+    int machine = message.lastIndexOf("ContainerCredentialsProvider(");
+    return "no credentials were found. Set AWS_PROFILE, or AWS_ACCESS_KEY_ID and"
+               + " AWS_SECRET_ACCESS_KEY, or give this machine a role. ["
+        + message.substring(Math.max(0, machine));
   }
 
   @Override

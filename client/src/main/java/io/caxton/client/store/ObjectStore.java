@@ -10,9 +10,11 @@ import java.util.SortedMap;
 /** Named bytes in a folder or a bucket. What is put is there whole and durable, or not at all. */
 public interface ObjectStore extends AutoCloseable {
   /**
-   * A folder, or {@code s3://BUCKET/FOLDER}; for that a program needs the AWS SDK's {@code s3}.
+   * A folder, or {@code s3://BUCKET/FOLDER}; a bucket needs the AWS SDK's {@code s3} module, with
+   * {@code sts} for roles and {@code sso} and {@code ssooidc} for single sign-on. Append {@code
+   * ?addressing=path} or {@code ?addressing=virtual} to choose the addressing style.
    *
-   * @param endpoint of a store that is not AWS's
+   * @param endpoint overrides the endpoint in the standard AWS settings
    */
   static ObjectStore at(String place, Optional<URI> endpoint) throws IOException {
     if (place.contains("://") && !place.startsWith(BucketStore.SCHEME)) {

@@ -1,8 +1,10 @@
 package io.caxton.client.store;
 
+import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,21 +51,34 @@ public record Pruning(
   /** May be broken off; not two at a time. */
   public void run(ObjectStore store) throws IOException {
     for (String hash : broughtBack) {
-      move(store, hash + References.SET_ASIDE, hash);
+      move(store, hash, hash + References.SET_ASIDE, hash);
     }
     for (String hash : setAside) {
-      move(store, hash, hash + References.SET_ASIDE);
+      move(store, hash, hash, hash + References.SET_ASIDE);
     }
     for (String hash : deleted) {
       store.delete(hash + References.SET_ASIDE);
     }
   }
 
-  private static void move(ObjectStore store, String from, String to) throws IOException {
-    Optional<byte[]> content = store.get(from);
-    if (content.isPresent()) {
-      store.put(to, content.get());
-      store.delete(from);
+  /**
+   * Never overwrites an intact copy with a corrupt one, and reads the copy back before deleting.
+   */
+  private static void move(ObjectStore store, String hash, String from, String to)
+      throws IOException {
+    Optional<byte[]> source = store.get(from);
+    if (source.isEmpty()) {
+      return;
     }
+    byte[] content = source.get();
+    if (!Hashing.sha256().hashBytes(content).toString().equals(hash)) {
+      content = store.get(to).orElse(content);
+    }
+    store.put(to, content);
+    if (!Arrays.equals(store.get(to).orElse(null), content)) {
+      throw new IOException(
+          "the store did not return " + to + " as it was written, so " + from + " was kept");
+    }
+    store.delete(from);
   }
 }

@@ -152,23 +152,41 @@ public final class References {
   public ByteString load(ByteString bytes) {
     Optional<ReferenceText> reference = ReferenceText.in(bytes);
     try {
-      return reference.isEmpty() ? bytes : fetch(reference.get());
+      return reference.isEmpty() ? bytes : fetch(store(), reference.get().sha256());
     } catch (IOException e) {
       throw new UncheckedIOException(reference.get() + " cannot be read: " + e.getMessage(), e);
     }
   }
 
-  private ByteString fetch(ReferenceText reference) throws IOException {
+  /**
+   * Reads the object with this SHA-256, also if pruning has set it aside.
+   *
+   * @throws IOException if the store has no readable, intact copy
+   */
+  public static ByteString fetch(ObjectStore store, String sha256) throws IOException {
+    boolean altered = false;
+    AccessDenied denied = null;
     // A prune may move it either way meanwhile.
     for (String ending : List.of("", SET_ASIDE, "")) {
-      Optional<ByteString> found =
-          store().get(reference.sha256() + ending).map(UnsafeByteOperations::unsafeWrap);
-      if (found.isPresent()) {
-        if (!sha256(found.get()).equals(reference.sha256())) {
-          throw new Altered();
+      try {
+        Optional<ByteString> found =
+            store.get(sha256 + ending).map(UnsafeByteOperations::unsafeWrap);
+        if (found.isPresent() && sha256(found.get()).equals(sha256)) {
+          return found.get();
         }
-        return found.get();
+        altered |= found.isPresent();
+      } catch (AccessDenied e) {
+        denied = e;
       }
+    }
+    if (altered) {
+      throw new Altered();
+    }
+    if (denied != null) {
+      throw new IOException(
+          "its object is missing or access is denied; check s3:GetObject and s3:ListBucket. "
+              + denied.getMessage(),
+          denied);
     }
     throw new IOException("its object is missing in the store");
   }

@@ -1,26 +1,35 @@
 package io.caxton.server.backup;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.read.ReferenceScan;
 import io.caxton.state.snapshot.HeldSnapshot;
 import io.caxton.v1.Backup;
+import io.caxton.v1.BackupReferences;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExportSnapshotResponse;
+import io.caxton.v1.Reference;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sends the state of this node as the files of a snapshot. Its callers may wait. */
 public final class SnapshotExport {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotExport.class);
   private static final int CHUNK_BYTES = 256 << 10;
+  private static final int REFERENCES_PER_RESPONSE = 10_000;
   private static final int TRIES = 20;
   private static final long RETRY_MILLIS = 1_000;
 
@@ -56,6 +65,9 @@ public final class SnapshotExport {
             snapshot.verify(file);
             reads = sendFile(file, reader);
           }
+        }
+        if (reads) {
+          sendReferences(saved, reader);
         }
       }
     } catch (IOException | UncheckedIOException e) {
@@ -93,6 +105,30 @@ public final class SnapshotExport {
           .setLengthBytes(Files.size(file));
     }
     return backup;
+  }
+
+  private static void sendReferences(Engine.Saved saved, Predicate<ExportSnapshotResponse> reader) {
+    List<String> hashes;
+    try {
+      hashes =
+          Lists.transform(
+              new ReferenceScan(saved.snapshot().bodies()).of(saved.state()), Reference::getSha256);
+    } catch (IOException | IllegalStateException e) {
+      // The caller has an intact copy of every file, so the backup is still worth completing.
+      LOG.error("a backup does not list its large objects, because a file is unreadable", e);
+      return;
+    }
+    // An empty response distinguishes a state without references from an unknown list.
+    List<List<String>> parts =
+        hashes.isEmpty() ? List.of(hashes) : Lists.partition(hashes, REFERENCES_PER_RESPONSE);
+    for (List<String> part : parts) {
+      if (!reader.test(
+          ExportSnapshotResponse.newBuilder()
+              .setReferences(BackupReferences.newBuilder().addAllSha256(part))
+              .build())) {
+        return;
+      }
+    }
   }
 
   private static boolean sendFile(Path file, Predicate<ExportSnapshotResponse> reader)

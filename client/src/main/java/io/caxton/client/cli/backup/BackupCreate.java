@@ -3,6 +3,7 @@ package io.caxton.client.cli.backup;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.ClusterNode;
+import io.caxton.client.cli.backup.store.BackupObjects;
 import io.caxton.client.cli.backup.store.BackupWriter;
 import io.caxton.client.cli.backup.store.Backups;
 import io.caxton.client.cli.call.ClientCommand;
@@ -20,10 +21,12 @@ import io.caxton.v1.ListQueuesRequest;
 import io.caxton.v1.NodeRole;
 import io.caxton.v1.Page;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -34,7 +37,8 @@ import picocli.CommandLine.Option;
     name = "create",
     description =
         "Copies all fleets of a running cluster as they are at one position, with all that was"
-            + " acknowledged before. Only what is new is copied.")
+            + " acknowledged before. Files of the previous backup are verified and reused. Large"
+            + " objects are not copied; with --store they are checked.")
 final class BackupCreate extends ClientCommand {
   @Mixin private BackupPlace place;
 
@@ -49,7 +53,8 @@ final class BackupCreate extends ClientCommand {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      description = "Afterwards remove all but the newest so many.")
+      description =
+          "Then verify the newest N backups and, if they are intact, remove the older ones.")
   private Integer keep;
 
   @Option(names = "--full", description = "Also copy what the backup before has.")
@@ -65,12 +70,21 @@ final class BackupCreate extends ClientCommand {
     }
     try (Backups backups = place.open()) {
       long began = System.nanoTime();
-      create(client, backups);
+      Made first = create(client, backups);
+      try {
+        finish(first, backups);
+      } catch (IOException failure) {
+        // Later backups get past a corrupt one, so a schedule must keep running.
+        if (every == null) {
+          throw failure;
+        }
+        err().println("caxton: " + failure.getMessage());
+      }
       while (every != null) {
         TimeUnit.NANOSECONDS.sleep(began + every.toNanos() - System.nanoTime());
         began = System.nanoTime();
         try {
-          create(client, backups);
+          finish(create(client, backups), backups);
         } catch (IOException | CaxtonException | CommandFailure failure) {
           err().println("caxton: " + failure.getMessage());
         }
@@ -79,7 +93,9 @@ final class BackupCreate extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private void create(CaxtonClient client, Backups backups) throws IOException {
+  private record Made(Backup backup, List<ClusterNode> nodes, long beganNanos) {}
+
+  private Made create(CaxtonClient client, Backups backups) throws IOException {
     long began = System.nanoTime();
     ListQueuesRequest anyRead =
         ListQueuesRequest.newBuilder().setPage(Page.newBuilder().setSize(1)).build();
@@ -87,8 +103,7 @@ final class BackupCreate extends ClientCommand {
     List<ClusterNode> nodes = nodes(client, backups.newest().map(Backup::getNodeId).orElse(""));
     BackupWriter.Written written = fromAny(nodes, acknowledged, backups);
     Duration took = Duration.ofNanos(System.nanoTime() - began);
-    // The metric of one node is enough.
-    nodes.forEach(node -> node.noteBackup(took).exceptionally(unheard -> null).join());
+
     Map<String, Object> object = StoredBackupsCommand.describe(written.id(), written.backup());
     object.put("copied_bytes", written.copiedBytes());
     object.put("millis", took.toMillis());
@@ -103,6 +118,21 @@ final class BackupCreate extends ClientCommand {
                     Text.bytes(written.copiedBytes()),
                     written.backup().getNodeId(),
                     Text.millis((double) took.toMillis())));
+    return new Made(written.backup(), nodes, began);
+  }
+
+  /** Only a backup whose large objects exist resets the backup age and replaces older backups. */
+  private void finish(Made made, Backups backups) throws IOException {
+    List<String> missing =
+        new BackupObjects(Optional.empty(), place.endpoint()).missing(made.backup());
+    if (!missing.isEmpty()) {
+      throw new IOException(
+          "the backup refers to large objects that are missing in %s, so no older backup is removed: %s. Check --store, put the objects back, or delete what refers to them."
+              .formatted(made.backup().getObjectStore(), BackupObjects.summary(missing)));
+    }
+    Duration age = Duration.ofNanos(System.nanoTime() - made.beganNanos());
+    // The metric of one node is enough.
+    made.nodes().forEach(node -> node.noteBackup(age).exceptionally(unheard -> null).join());
     if (keep != null) {
       backups.prune(keep);
     }
@@ -125,6 +155,13 @@ final class BackupCreate extends ClientCommand {
       throws IOException {
     for (int i = 0; i < nodes.size(); i++) {
       BackupWriter writer = new BackupWriter(backups, full);
+      writer.unusable().forEach(why -> err().println("caxton: " + why + "; it is not reused"));
+      connection
+          .storePlace()
+          .map(
+              store ->
+                  store.startsWith("s3://") ? store : Path.of(store).toAbsolutePath().toString())
+          .ifPresent(writer::objectStore);
       ExportSnapshotRequest request =
           ExportSnapshotRequest.newBuilder()
               .setMinPosition(position)

@@ -11,23 +11,32 @@ import picocli.CommandLine.Parameters;
 
 /** Where backups are: the same options everywhere. */
 public final class BackupPlace {
-  @Parameters(index = "0", paramLabel = "PLACE", description = "A folder, or s3://BUCKET/FOLDER.")
+  @Parameters(
+      index = "0",
+      paramLabel = "PLACE",
+      description =
+          "A folder, or s3://BUCKET/FOLDER. Append ?addressing=virtual or ?addressing=path to"
+              + " choose the S3 addressing style.")
   private String place;
 
   @Option(
       names = "--s3-endpoint",
       paramLabel = "URL",
-      defaultValue = "${env:AWS_ENDPOINT_URL}",
       description =
-          "Of a store that is not AWS's (default: $AWS_ENDPOINT_URL). Credentials are found as by"
-              + " AWS's tools, such as in $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY.")
+          "The URL of an S3-compatible server (default: $AWS_ENDPOINT_URL_S3, $AWS_ENDPOINT_URL,"
+              + " then the AWS profile). Region and credentials come from the standard AWS"
+              + " settings: keys, profiles, roles or SSO.")
   private String endpoint;
 
   public Backups open() throws IOException {
+    return Backups.at(place, endpoint());
+  }
+
+  public Optional<URI> endpoint() {
     if (endpoint != null && !endpoint.matches("https?://[\\w.:\\[\\]-]+[\\w./-]*")) {
       throw new CommandFailure(
           ExitCode.USAGE, "--s3-endpoint is '" + endpoint + "'", "Give it as https://HOST:PORT.");
     }
-    return Backups.at(place, Optional.ofNullable(endpoint).map(URI::create));
+    return Optional.ofNullable(endpoint).map(URI::create);
   }
 }

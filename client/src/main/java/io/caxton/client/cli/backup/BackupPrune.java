@@ -12,11 +12,17 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "prune",
-    description = "Removes all but the newest backups, and the files that only those had.")
+    description =
+        "Verifies the newest backups, then removes the older ones. Removes nothing if a backup that"
+            + " would remain is corrupt.")
 final class BackupPrune extends StoredBackupsCommand {
   static final int KEEP_MAX = 100_000;
 
-  @Option(names = "--keep", paramLabel = "N", required = true, description = "So many stay.")
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      required = true,
+      description = "The number of backups to keep.")
   private int keep;
 
   @Override

@@ -1,6 +1,7 @@
 package io.caxton.client.cli.backup;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.backup.store.BackupObjects;
 import io.caxton.client.cli.backup.store.Backups;
 import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.cluster.Readiness;
@@ -28,7 +29,10 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Every session, epoch, fence and watch of before is refused; agents begin anew by themselves,"
-          + " and tasks that ran are granted again."
+          + " and tasks that ran are granted again.",
+      "",
+      "Relative task delays do not count the time since the backup. For a wall-clock time, use"
+          + " 'caxton task submit --at'."
     })
 final class BackupRestore extends StoredBackupsCommand {
   private static final Duration START = Duration.ofMinutes(5);
@@ -69,12 +73,26 @@ final class BackupRestore extends StoredBackupsCommand {
           "For several machines: only make this data directory, of which each node gets a copy.")
   private Path dataDir;
 
+  @Option(
+      names = "--store",
+      paramLabel = "PLACE",
+      description =
+          "Check the large objects in this folder or bucket (default: the --store that 'backup"
+              + " create' was given).")
+  private String store;
+
+  @Option(
+      names = "--skip-objects",
+      description = "Restore without checking the large objects that the backup refers to.")
+  private boolean skipObjects;
+
   @Override
   int run(Backups backups, List<String> ids) throws IOException, InterruptedException {
     check();
     String id = which == null ? ids.getLast() : named(ids, which);
     Backup backup = backups.get(id);
     Map<String, Object> object = describe(id, backup);
+    object.put("objects_unchecked", !checkObjects(backup));
     String next;
     if (dataDir == null) {
       LocalCluster cluster = cluster();
@@ -93,16 +111,31 @@ final class BackupRestore extends StoredBackupsCommand {
     print(
         object,
         "Backup %s is restored: at position %d it has the digest that the cluster had, %s.%nWhat was acknowledged after %s is not in it.%n%s"
-            .formatted(
-                id,
-                backup.getPosition(),
-                object.get("digest"),
-                Instant.ofEpochMilli(backup.getWallMillis()),
-                next));
+                .formatted(
+                    id,
+                    backup.getPosition(),
+                    object.get("digest"),
+                    Instant.ofEpochMilli(backup.getWallMillis()),
+                    next)
+            + objects(store).unchecked(backup).map(why -> "\nWarning: " + why + ".").orElse(""));
     return ExitCode.OK;
   }
 
+  /** Returns false if the large objects were not checked. */
+  private boolean checkObjects(Backup backup) throws IOException {
+    if (skipObjects) {
+      return false;
+    }
+    BackupObjects objects = objects(store);
+    objects.requireIntact(backup);
+    return objects.unchecked(backup).isEmpty();
+  }
+
   private void check() {
+    if (skipObjects && store != null) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--skip-objects does not read --store", "Leave out one of them.");
+    }
     Range.check("--nodes", nodes, 1, 9);
     if (basePort != null) {
       Range.check("--base-port", basePort, 1, 65_300);

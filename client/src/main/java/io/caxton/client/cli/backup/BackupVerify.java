@@ -1,10 +1,12 @@
 package io.caxton.client.cli.backup;
 
+import io.caxton.client.cli.backup.store.BackupObjects;
 import io.caxton.client.cli.backup.store.Backups;
 import io.caxton.client.cli.backup.store.DamagedBackupException;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
 import io.caxton.client.console.Progress;
+import io.caxton.v1.Backup;
 import io.caxton.v1.BackupPiece;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,11 +14,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "verify",
-    description = "Reads every byte of the backups, and names what is missing or damaged.",
+    description =
+        "Reads every byte of the backups and of the large objects that they refer to, and reports"
+            + " what is missing or corrupt.",
     footer = {"", "Exit code 1 if one is damaged."})
 final class BackupVerify extends StoredBackupsCommand {
   @Parameters(
@@ -26,14 +31,27 @@ final class BackupVerify extends StoredBackupsCommand {
       description = "Its id or number (default: all).")
   private String which;
 
+  @Option(
+      names = "--store",
+      paramLabel = "PLACE",
+      description =
+          "Check the large objects in this folder or bucket (default: the --store that 'backup"
+              + " create' was given).")
+  private String store;
+
   @Override
   int run(Backups backups, List<String> ids) throws IOException {
     Map<String, List<String>> damages = new LinkedHashMap<>();
+    Map<String, String> unchecked = new LinkedHashMap<>();
+    BackupObjects objects = objects(store);
     Map<BackupPiece, List<String>> sharers = new LinkedHashMap<>();
     for (String id : which == null ? ids : List.of(named(ids, which))) {
       damages.put(id, new ArrayList<>());
       try {
-        Backups.pieces(backups.get(id))
+        Backup backup = backups.get(id);
+        damages.get(id).addAll(objects.problems(backup));
+        objects.unchecked(backup).ifPresent(why -> unchecked.put(id, why));
+        Backups.pieces(backup)
             .distinct()
             .forEach(piece -> sharers.computeIfAbsent(piece, first -> new ArrayList<>()).add(id));
       } catch (DamagedBackupException e) {
@@ -45,27 +63,33 @@ final class BackupVerify extends StoredBackupsCommand {
       for (Map.Entry<BackupPiece, List<String>> piece : sharers.entrySet()) {
         try {
           backups.read(piece.getKey());
-        } catch (DamagedBackupException e) {
+        } catch (IOException e) {
           piece.getValue().forEach(id -> damages.get(id).add(e.getMessage()));
         }
         progress.at(++read);
       }
     }
-    return report(damages);
+    return report(damages, unchecked);
   }
 
-  private int report(Map<String, List<String>> damages) {
+  private int report(Map<String, List<String>> damages, Map<String, String> unchecked) {
     List<Object> all = new ArrayList<>();
     List<String> lines = new ArrayList<>();
     damages.forEach(
         (id, found) -> {
-          all.add(Json.object("id", id, "damaged", found));
+          all.add(
+              Json.object(
+                  "id", id, "damaged", found, "objects_unchecked", unchecked.containsKey(id)));
           lines.add(
-              id + (found.isEmpty() ? " is whole" : " is DAMAGED: " + String.join("; ", found)));
+              id
+                  + (found.isEmpty() ? " is whole" : " is DAMAGED: " + BackupObjects.summary(found))
+                  + (unchecked.containsKey(id) ? "; " + unchecked.get(id) : ""));
         });
     boolean whole = damages.values().stream().allMatch(List::isEmpty);
     if (!whole) {
-      lines.add("Backups share files: make the next one with 'caxton backup create --full'.");
+      lines.add(
+          "Run 'caxton backup create': it copies corrupt pieces again if the node still has them."
+              + " It cannot repair large objects.");
     }
     print(Json.object("whole", whole, "backups", all), String.join("\n", lines));
     return whole ? ExitCode.OK : ExitCode.FAILED;

@@ -1,5 +1,6 @@
 package io.caxton.client.cli.backup;
 
+import io.caxton.client.cli.backup.store.BackupObjects;
 import io.caxton.client.cli.backup.store.Backups;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
@@ -10,6 +11,7 @@ import java.io.PrintWriter;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,6 +46,13 @@ abstract class StoredBackupsCommand implements Callable<Integer> {
       }
       return run(backups, ids);
     }
+  }
+
+  /**
+   * @param store the value of {@code --store}, or null
+   */
+  final BackupObjects objects(String store) {
+    return new BackupObjects(Optional.ofNullable(store), place.endpoint());
   }
 
   /** By its whole id, or its number. */

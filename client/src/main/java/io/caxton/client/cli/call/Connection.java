@@ -12,7 +12,6 @@ import io.caxton.client.console.ExitCode;
 import io.caxton.client.store.ObjectStore;
 import io.caxton.text.Quoted;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -98,11 +97,12 @@ public final class Connection {
 
   /** Where large things lie, if that was said. */
   public Optional<ObjectStore> store() throws IOException {
-    return store == null
-        ? Optional.empty()
-        : Optional.of(
-            ObjectStore.at(
-                store, Optional.ofNullable(environment.get("AWS_ENDPOINT_URL")).map(URI::create)));
+    return store == null ? Optional.empty() : Optional.of(ObjectStore.at(store, Optional.empty()));
+  }
+
+  /** The value of {@code --store}. */
+  public Optional<String> storePlace() {
+    return Optional.ofNullable(store);
   }
 
   public boolean json() {
@@ -129,7 +129,8 @@ public final class Connection {
       store().ifPresent(large -> builder.store(large, 64 << 10));
       return builder.build();
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, e.getMessage(), "See --addresses and --tls-… .");
+      throw new CommandFailure(
+          ExitCode.USAGE, e.getMessage(), "See --addresses, --store and --tls-… .");
     }
   }
 

@@ -3,6 +3,7 @@ package io.caxton.client.cli.drill;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.backup.BackupPlace;
 import io.caxton.client.cli.backup.Restoring;
+import io.caxton.client.cli.backup.store.BackupObjects;
 import io.caxton.client.cli.backup.store.Backups;
 import io.caxton.client.cluster.Readiness;
 import io.caxton.client.cluster.TemporaryCluster;
@@ -119,7 +120,9 @@ final class RestoreDrill extends Drill {
     try (ExecutorService aside = Executors.newVirtualThreadPerTaskExecutor()) {
       Callable<String> restore =
           () -> {
-            Restoring.restore(backups, backups.get(id), Restoring.data(trial.cluster()));
+            Backup backup = backups.get(id);
+            new BackupObjects(connection.storePlace(), place.endpoint()).requireIntact(backup);
+            Restoring.restore(backups, backup, Restoring.data(trial.cluster()));
             return id;
           };
       aside.invokeAny(List.of(restore), within.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,5 +1,6 @@
 package io.caxton.client.cli.run;
 
+import com.google.common.collect.Sets;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.Pages;
@@ -7,17 +8,21 @@ import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
+import io.caxton.client.console.Text;
 import io.caxton.client.store.ObjectStore;
 import io.caxton.client.store.Pruning;
 import io.caxton.v1.ListReferencesResponse;
 import io.caxton.v1.Reference;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -31,7 +36,7 @@ public final class StoreCommand {
       description =
           "Sets aside what nobody refers to, and deletes what an earlier run has set aside. Exit"
               + " code 1 if an object is missing.",
-      footer = {"", "Example:", "  caxton store prune --store objects --yes"})
+      footer = {"", "Example:", "  caxton store prune --store objects --backups backups --yes"})
   static final class Prune extends ClientCommand {
     private static final String OWNER = "cluster";
 
@@ -39,8 +44,7 @@ public final class StoreCommand {
         names = "--grace",
         paramLabel = "DURATION",
         converter = DurationConverter.class,
-        description =
-            "Before each of the two steps; at least as long as backups are kept (default: 7d).")
+        description = "How long an object waits before each of the two steps (default: 7d).")
     private Duration grace = Duration.ofDays(7);
 
     @Option(names = "--yes", description = "Do it; without this nothing is changed.")
@@ -48,6 +52,8 @@ public final class StoreCommand {
 
     @Option(names = "--adopt", description = "The store is this cluster's, whatever it looks like.")
     private boolean adopt;
+
+    @Mixin private BackupProtection backups;
 
     @Override
     public int run(CaxtonClient client) throws IOException {
@@ -77,17 +83,33 @@ public final class StoreCommand {
               "this store is another cluster's",
               "If this cluster was restored from that one, add --adopt.");
         }
-        Pruning plan = Pruning.plan(store, referred, before);
-        if (!adopt
-            && !plan.setAside().isEmpty()
-            && plan.missing().size() == referred.size()
-            && store.get(OWNER).isEmpty()) {
+        BackupProtection.Needed needed =
+            backups.read(client, new String(owner, StandardCharsets.UTF_8));
+
+        Pruning wanted = Pruning.plan(store, Sets.union(referred, needed.hashes()), before);
+        boolean usesStore = !Set.copyOf(wanted.missing()).containsAll(referred);
+        // Objects that are set aside remain readable, so only deletion has to wait.
+        Pruning plan =
+            needed.incomplete().isEmpty()
+                ? wanted
+                : new Pruning(wanted.setAside(), wanted.broughtBack(), List.of(), wanted.missing());
+        int withheld = wanted.deleted().size() - plan.deleted().size();
+        int keptForBackups = Sets.difference(needed.hashes(), referred).size();
+        if (withheld > 0) {
+          err()
+              .println(
+                  "caxton: "
+                      + Text.plural(withheld, "unused object")
+                      + " not deleted, because "
+                      + needed.incomplete().orElseThrow());
+        }
+        if (!adopt && !plan.setAside().isEmpty() && !usesStore && store.get(OWNER).isEmpty()) {
           throw new CommandFailure(
               ExitCode.USAGE,
               "this cluster refers to nothing in this store, and has never pruned it",
               "If the store is this cluster's, add --adopt.");
         }
-        if (yes && (adopt || plan.missing().size() < referred.size())) {
+        if (yes && (adopt || usesStore)) {
           store.put(OWNER, owner);
         }
         if (yes) {
@@ -100,12 +122,16 @@ public final class StoreCommand {
                     yes,
                     "in_use",
                     referred.size(),
+                    "kept_for_backups",
+                    keptForBackups,
                     "set_aside",
                     plan.setAside().size(),
                     "brought_back",
                     plan.broughtBack().size(),
                     "deleted",
                     plan.deleted().size(),
+                    "withheld",
+                    withheld,
                     "missing",
                     plan.missing()),
             () ->
@@ -116,6 +142,7 @@ public final class StoreCommand {
                             plan.broughtBack().size(),
                             plan.deleted().size(),
                             yes ? "." : ", if you add --yes.")
+                    + (keptForBackups == 0 ? "" : "\n" + keptForBackups + " kept for backups.")
                     + plan.missing().stream()
                         .map(hash -> "\nMISSING: " + hash)
                         .collect(Collectors.joining()));

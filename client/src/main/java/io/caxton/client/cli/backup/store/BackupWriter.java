@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Writes one backup of what a node sends; runs that the one before has are not copied again. */
+/** Writes one backup of what a node sends; files of the previous backup are verified and reused. */
 public final class BackupWriter {
   private static final int PIECE_BYTES = 16 << 20;
 
@@ -25,6 +25,8 @@ public final class BackupWriter {
   private final Optional<Backup> before;
   private final Map<String, BackupFile> known = new TreeMap<>();
   private final List<BackupPiece> put = new ArrayList<>();
+  private final List<String> unusable = new ArrayList<>();
+  private String objectStore = "";
   private long copiedBytes;
 
   /** A backup that is whole in its store. */
@@ -38,10 +40,32 @@ public final class BackupWriter {
     before = backups.newest();
     if (before.isPresent() && !full) {
       // Manifests of two nodes differ under one name; runs do not.
-      backups.presentFiles(before.get()).stream()
+      before.get().getFilesList().stream()
           .filter(file -> file.getName().endsWith(".run"))
-          .forEach(file -> known.put(file.getName(), file));
+          .forEach(this::reuseIfIntact);
     }
+  }
+
+  private void reuseIfIntact(BackupFile file) {
+    try {
+      for (BackupPiece piece : file.getPiecesList()) {
+        backups.read(piece);
+      }
+      known.put(file.getName(), file);
+    } catch (IOException e) {
+      // This includes archived objects, which are listed but cannot be read.
+      unusable.add(e.getMessage());
+    }
+  }
+
+  /** Why files of the previous backup cannot be reused. */
+  public List<String> unusable() {
+    return unusable;
+  }
+
+  /** Records where the cluster's large objects are stored. */
+  public void objectStore(String place) {
+    objectStore = place;
   }
 
   /** Names of the files that need not be sent. */
@@ -77,13 +101,19 @@ public final class BackupWriter {
             .filter(file -> !known.containsKey(file.getName()))
             .mapToLong(BackupFile::getLengthBytes)
             .sum();
-    Backup.Builder backup = told.toBuilder().clearFiles();
+    Backup.Builder backup = told.toBuilder().clearFiles().setObjectStore(objectStore);
     try (Progress progress = Progress.of("bytes copied", bytes)) {
       for (BackupFile file : told.getFilesList()) {
         backup.addFiles(
             known.containsKey(file.getName())
                 ? known.get(file.getName())
                 : copy(file, parts, progress));
+      }
+    }
+    while (parts.hasNext()) {
+      ExportSnapshotResponse part = parts.next();
+      if (part.hasReferences()) {
+        backup.getReferencesBuilder().addAllSha256(part.getReferences().getSha256List());
       }
     }
     return new Written(backups.add(backup.build()), backup.build(), copiedBytes);

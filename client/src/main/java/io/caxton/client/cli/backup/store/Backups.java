@@ -1,5 +1,7 @@
 package io.caxton.client.cli.backup.store;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
@@ -46,6 +48,11 @@ public final class Backups implements AutoCloseable {
   /** A younger piece that no index names may be of a backup that is being written. */
   private static final Duration UNDER_WAY = Duration.ofDays(1);
 
+  /** How long pruning relies on an earlier read of a piece by this process. */
+  private static final Duration VERIFIED_FOR = Duration.ofDays(1);
+
+  private final Cache<BackupPiece, Boolean> verified =
+      CacheBuilder.newBuilder().expireAfterWrite(VERIFIED_FOR).build();
   private final String place;
   private final ObjectStore store;
 
@@ -104,6 +111,7 @@ public final class Backups implements AutoCloseable {
               .formatted(id, backup.getVersion(), VERSION));
     }
     if (!backup.getFilesList().stream().map(BackupFile::getName).allMatch(FILE.asMatchPredicate())
+        || !backup.getReferences().getSha256List().stream().allMatch(SHA256.asMatchPredicate())
         || !pieces(backup).map(BackupPiece::getSha256).allMatch(SHA256.asMatchPredicate())) {
       throw damaged(id + INDEX, "names a file that no backup has");
     }
@@ -161,10 +169,12 @@ public final class Backups implements AutoCloseable {
    * @throws DamagedBackupException if it is not as it was written
    */
   public byte[] read(BackupPiece piece) throws IOException {
+    verified.invalidate(piece);
     byte[] content = whole(name(piece));
     if (!Hashing.sha256().hashBytes(content).toString().equals(piece.getSha256())) {
       throw damaged(name(piece), "does not match its checksum");
     }
+    verified.put(piece, true);
     return content;
   }
 
@@ -194,7 +204,11 @@ public final class Backups implements AutoCloseable {
     }
   }
 
-  /** Removes all but the newest ones, unless one of these lacks a file; gives the ids removed. */
+  /**
+   * Removes all but the newest backups, and returns the ids removed.
+   *
+   * @throws DamagedBackupException if a backup that would remain is corrupt; nothing is removed
+   */
   public List<String> prune(int keep) throws IOException {
     List<String> ids = ids();
     List<String> removed = ids.subList(0, Math.max(0, ids.size() - keep));
@@ -220,6 +234,9 @@ public final class Backups implements AutoCloseable {
       if (presentFiles(kept).size() < kept.getFilesCount()) {
         throw damaged(id + INDEX, "names files that are missing, so no older backup is removed");
       }
+      if (!removed.isEmpty()) {
+        verifyKept(id, kept);
+      }
       pieces(kept).map(Backups::name).forEach(unwanted::remove);
     }
     for (String id : removed) {
@@ -229,6 +246,20 @@ public final class Backups implements AutoCloseable {
       store.delete(name);
     }
     return removed;
+  }
+
+  private void verifyKept(String id, Backup kept) throws DamagedBackupException {
+    try {
+      for (BackupPiece piece : pieces(kept).toList()) {
+        if (verified.getIfPresent(piece) == null) {
+          read(piece);
+        }
+      }
+    } catch (IOException e) {
+      throw new DamagedBackupException(
+          "backup %s cannot be restored, so no older backup is removed: %s. Pruning resumes when all backups within --keep are intact."
+              .formatted(id, e.getMessage()));
+    }
   }
 
   public static Stream<BackupPiece> pieces(Backup backup) {
@@ -244,7 +275,13 @@ public final class Backups implements AutoCloseable {
   }
 
   private byte[] whole(String name) throws IOException {
-    return store.get(name).orElseThrow(() -> damaged(name, "is missing"));
+    Optional<byte[]> content;
+    try {
+      content = store.get(name);
+    } catch (IOException e) {
+      throw new IOException(name + " cannot be read: " + e.getMessage(), e);
+    }
+    return content.orElseThrow(() -> damaged(name, "is missing"));
   }
 
   private DamagedBackupException damaged(String name, String how) {

@@ -128,6 +128,36 @@ class BackupsTest {
     assertThat(files()).hasSize(2);
   }
 
+  private Path firstPiece(BackupWriter.Written written) {
+    return folder.resolve(written.backup().getFiles(0).getPieces(0).getSha256() + ".piece");
+  }
+
+  @Test
+  void shouldCopyACorruptPieceAgain() throws IOException {
+    write("a.run");
+    Files.writeString(firstPiece(write("b.run")), "x.run");
+
+    write("b.run");
+    backups.prune(2);
+
+    assertThat(backups.ids()).hasSize(2).allSatisfy(this::readAll);
+  }
+
+  @Test
+  void shouldNotPruneWhileAKeptBackupIsCorrupt() throws IOException {
+    String intact = write("a.run").id();
+    Files.writeString(firstPiece(write("b.run")), "x.run");
+    open();
+
+    assertThatThrownBy(() -> backups.prune(1)).hasMessageContaining("no older backup is removed");
+    write("c.run");
+    assertThatThrownBy(() -> backups.prune(2)).hasMessageContaining("no older backup is removed");
+    readAll(intact);
+
+    write("c.run");
+    assertThat(backups.prune(2)).hasSize(2);
+  }
+
   @Test
   void shouldRefuseANewerFormat() throws IOException {
     String id = write("a.run").id();
