@@ -49,7 +49,8 @@ import picocli.CommandLine.Option;
           + " die.",
       "Each further fifth of the files is handed out when the one before is done.",
       "",
-      "Exit code 1 if a file was lost, indexed twice or differs. Ctrl-C leaves nothing running.",
+      "Exit code 1 if a file was lost, indexed twice or differs, or an agent exited without being"
+          + " killed. Ctrl-C leaves nothing running.",
       "",
       "Examples:",
       "  caxton demo",

@@ -16,8 +16,6 @@ import java.util.List;
 public final class FilesAgent {
   static final String QUEUE = "files";
 
-  private static final Duration LEASE = Duration.ofSeconds(3);
-
   private FilesAgent() {}
 
   /** The command line of an agent process. It ends when its standard input does. */
@@ -49,8 +47,6 @@ public final class FilesAgent {
             .queues(QUEUE)
             .capability(Capability.newBuilder().setName("index-file").build())
             .concurrency(Integer.parseInt(args[3]))
-            .lease(LEASE)
-            .comesBack(false)
             .handler(task -> index(task, root, workMillis))
             .start();
     System.out.println("registered " + agent.id() + " in epoch " + agent.epoch());

@@ -53,7 +53,7 @@ public record FilesReport(
 
   @Override
   public boolean good() {
-    return lost() == 0 && mismatches() == 0 && duplicates == 0;
+    return lost() == 0 && mismatches() == 0 && duplicates == 0 && agentCrashes == 0;
   }
 
   @Override

@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
@@ -37,6 +39,10 @@ final class Killer {
   private final Random random;
   private final long beganNanos;
   private final List<KilledProcess> kills = new ArrayList<>();
+
+  /** Each agent's epoch when it was last killed. Its new process holds no task of that epoch. */
+  private final Map<String, Long> killedEpochs = new HashMap<>();
+
   private KilledProcess.Kind next = KilledProcess.Kind.AGENT;
   private int hits;
 
@@ -103,14 +109,17 @@ final class Killer {
     long until = System.nanoTime() + HOLDER_WAIT_NANOS;
     while (System.nanoTime() < until) {
       agents.replaceFallen();
-      List<Task> running = new ArrayList<>(running());
+      List<Task> running = new ArrayList<>(running(TaskFilter.newBuilder()));
       Collections.shuffle(running, random);
       for (Task task : running) {
-        if (agents.runs(task.getAgentId())) {
+        if (agents.runs(task.getAgentId())
+            && task.getAgentEpoch() > killedEpochs.getOrDefault(task.getAgentId(), 0L)) {
           Optional<KilledProcess> kill = kill(task);
           if (kill.isPresent()) {
             return kill;
           }
+          // The rest of the list is out of date by now.
+          break;
         }
       }
       if (unfinished() == 0) {
@@ -121,27 +130,21 @@ final class Killer {
     return Optional.empty();
   }
 
-  /** Empty if the agent was done with the task just before it died: one more has to die then. */
+  /** Empty if the agent was done with all its tasks when it died: one more has to die then. */
   private Optional<KilledProcess> kill(Task task) throws IOException, InterruptedException {
     String victim = task.getAgentId();
     long pid = agents.pid(victim);
     long killedNanos = System.nanoTime();
     agents.kill(victim);
+    killedEpochs.put(victim, task.getAgentEpoch());
     long outage = awaitServiceMillis(killedNanos);
-    Task after = CaxtonException.join(client.tasks().get(task.getId()));
+    Optional<String> held =
+        running(TaskFilter.newBuilder().setAgentId(victim)).stream().map(Task::getId).findFirst();
     agents.restart(victim);
-    boolean held =
-        after.getFence() != task.getFence() || after.getState() != TaskState.TASK_STATE_COMPLETED;
     KilledProcess kill =
-        new KilledProcess(
-            KilledProcess.Kind.AGENT,
-            victim,
-            pid,
-            held ? Optional.of(task.getId()) : Optional.empty(),
-            since(killedNanos),
-            outage);
+        new KilledProcess(KilledProcess.Kind.AGENT, victim, pid, held, since(killedNanos), outage);
     kills.add(kill);
-    return held ? Optional.of(kill) : Optional.empty();
+    return held.map(id -> kill);
   }
 
   /** A write that is sent now; the time from the kill until it is answered. */
@@ -157,14 +160,14 @@ final class Killer {
     return (System.nanoTime() - killedNanos) / 1_000_000;
   }
 
-  private List<Task> running() {
+  private List<Task> running(TaskFilter.Builder filter) {
     return CaxtonException.join(
             client
                 .tasks()
                 .list(
                     ListTasksRequest.newBuilder()
                         .setFilter(
-                            TaskFilter.newBuilder()
+                            filter
                                 .setQueue(FilesAgent.QUEUE)
                                 .addStates(TaskState.TASK_STATE_RUNNING))
                         .setPage(Page.newBuilder().setSize(100))
