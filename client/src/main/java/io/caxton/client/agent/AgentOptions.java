@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What every kind of agent can be told. */
@@ -30,6 +31,7 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
   private Duration taskLease = Duration.ZERO;
   private Duration closeGrace = Duration.ofSeconds(10);
   private Consumer<StopReason> onStopped = reason -> {};
+  private Optional<Consumer<AttemptEnd>> onAttemptEnd = Optional.empty();
   private boolean comesBack = true;
   private NanoClock clock = System::nanoTime;
 
@@ -128,6 +130,16 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
     return self();
   }
 
+  /**
+   * Called with the outcome of each task attempt once the cluster has recorded it, for logs and
+   * metrics. Calls can be concurrent. Without a listener, the agent logs timeouts and rejected
+   * results as warnings.
+   */
+  public B onAttemptEnd(Consumer<AttemptEnd> listener) {
+    onAttemptEnd = Optional.of(listener);
+    return self();
+  }
+
   B clock(NanoClock nanoClock) {
     clock = nanoClock;
     return self();
@@ -149,6 +161,7 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
         taskLease,
         closeGrace,
         onStopped,
+        onAttemptEnd,
         comesBack,
         new Counters(),
         clock);

@@ -53,6 +53,25 @@ class AgentGrantsTest extends AgentTestBase {
   }
 
   @Test
+  void shouldReleaseWithoutAChargeWhenAnOutageStoppedTheHandler() {
+    CountDownLatch interrupted = new CountDownLatch(1);
+    AtomicInteger runs = new AtomicInteger();
+    TaskHandler first = interruptible(interrupted);
+    Agent agent = agent(task -> runs.getAndIncrement() == 0 ? first.handle(task) : DONE).start();
+    submit("a");
+    await().until(() -> runs.get() == 1);
+
+    cluster.node(0).pause();
+    pass(Duration.ofMillis(9_100));
+    await().until(() -> interrupted.getCount() == 0);
+    cluster.node(0).resume();
+
+    await().until(() -> agent.stats().released() == 1);
+    assertThat(agent.stats().failed()).isZero();
+    agent.close();
+  }
+
+  @Test
   void shouldGoOnWhileRenewalsAndExtensionsAreAccepted() {
     CountDownLatch finish = new CountDownLatch(1);
     Agent agent =

@@ -1,10 +1,12 @@
 package io.caxton.client.agent.life;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.agent.AttemptEnd;
 import io.caxton.client.agent.StopReason;
 import io.caxton.v1.RegisterAgentRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +24,7 @@ public record AgentConfig(
     Duration taskLease,
     Duration closeGrace,
     Consumer<StopReason> onStopped,
+    Optional<Consumer<AttemptEnd>> onAttemptEnd,
     boolean comesBack,
     Counters counters,
     NanoClock clock) {

@@ -1,6 +1,8 @@
 package io.caxton.client.agent.life;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Optional;
 
 /** How a handler ended. */
 public sealed interface HandlerOutcome {
@@ -9,10 +11,22 @@ public sealed interface HandlerOutcome {
 
   record Completed(ByteString result) implements Told {}
 
-  record Failed(String message, boolean last) implements Told {}
+  /** Without a delay, the task's retry policy decides when the next attempt starts. */
+  record Failed(String message, boolean last, Optional<Duration> delay) implements Told {
+    Failed(String message, boolean last) {
+      this(message, last, Optional.empty());
+    }
+  }
 
-  /** Interrupted without its own fault: the task goes back without a charge. */
-  record GivenBack() implements Told {}
+  /** The task goes back without a charge. */
+  record GivenBack(String reason, Duration delay) implements Told {
+    public GivenBack(String reason) {
+      this(reason, Duration.ZERO);
+    }
+  }
+
+  /** The handler was stopped because its lease ran out, either by a timeout or by an outage. */
+  record Expired() implements Told {}
 
   /** Completed as a part of a committed step: nothing is left to say. */
   record Settled() implements HandlerOutcome {}

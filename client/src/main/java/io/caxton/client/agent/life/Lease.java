@@ -41,6 +41,11 @@ public final class Lease {
     return leftNanos(nowNanos) <= 0;
   }
 
+  /** True when an extension is due and its response might not arrive before the lease is over. */
+  synchronized boolean nearlyOver(long nowNanos) {
+    return over(nowNanos) || (due(nowNanos) && leftNanos(nowNanos) < MARGIN_MAX_NANOS);
+  }
+
   /** True when a third of it is used up: time to extend it. */
   synchronized boolean due(long nowNanos) {
     return nowNanos - sentNanos >= lengthNanos / 3;

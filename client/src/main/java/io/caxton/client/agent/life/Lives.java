@@ -185,6 +185,8 @@ public final class Lives<L extends Life> {
     log(Level.INFO, "is back, in epoch " + next.agent().epoch());
     if (closing) {
       next.close();
+    } else if (draining) {
+      next.drain();
     }
   }
 

@@ -3,6 +3,7 @@ package io.caxton.client.agent.life;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.TaskContext;
@@ -13,6 +14,7 @@ import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.TaskState;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +26,15 @@ public final class RunningTask implements TaskContext {
   /** Why the handler was told to stop; only rises. */
   enum Stop {
     NO,
-    /** The lease is in doubt or the agent closes: the task is given back, if it is still ours. */
+    /** The agent closes: the task is given back, if it is still ours. */
     GIVE_BACK,
+    /** The lease ran out by this process's clock: the attempt may have timed out. */
+    EXPIRED,
     /** The cluster said that the grant or the agent is over: only a result may still be welcome. */
     ABANDON
   }
+
+  private static final long STOP_WARNING_MILLIS = 30_000;
 
   private final AgentLife agent;
   private final Grant grant;
@@ -91,33 +97,41 @@ public final class RunningTask implements TaskContext {
     }
     agent.runs().handlerEnded(this);
     switch (outcome) {
-      case HandlerOutcome.Settled settled -> {
-        agent.counters().completed.increment();
-        agent.runs().settled(this);
-      }
-      case HandlerOutcome.Told told when how == Stop.ABANDON -> {
-        agent.counters().lost.increment();
-        agent.runs().settled(this);
-      }
+      case HandlerOutcome.Settled settled -> AttemptEnds.completed(agent, this);
+      case HandlerOutcome.Told told when how == Stop.ABANDON -> AttemptEnds.lost(agent, this);
       case HandlerOutcome.Told told -> new TaskReport(agent, this, told).send();
     }
   }
 
   private HandlerOutcome handle() {
     if (cancelled()) {
-      return new HandlerOutcome.GivenBack();
+      return stopped();
     }
     try (CurrentTrace.Scope trace = CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent())) {
       return agent.work().on(this);
     } catch (Suspended waits) {
-      return new HandlerOutcome.GivenBack();
-    } catch (FinalFailure last) {
-      return new HandlerOutcome.Failed(TaskReport.message(last), true);
+      return new HandlerOutcome.GivenBack(waits.getMessage());
     } catch (Throwable thrown) {
-      return cancelled()
-          ? new HandlerOutcome.GivenBack()
-          : new HandlerOutcome.Failed(TaskReport.message(thrown), false);
+      // Handlers wrap an interrupt in all kinds of exceptions, including FinalFailure.
+      return cancelled() ? stopped() : failed(thrown);
     }
+  }
+
+  private synchronized HandlerOutcome stopped() {
+    return stop == Stop.EXPIRED
+        ? new HandlerOutcome.Expired()
+        : new HandlerOutcome.GivenBack("the agent is stopping");
+  }
+
+  private static HandlerOutcome failed(Throwable thrown) {
+    String message = TaskReport.message(thrown);
+    if (thrown instanceof FinalFailure) {
+      return new HandlerOutcome.Failed(message, true);
+    }
+    Optional<RetryAfter> retry = RetryAfter.in(thrown);
+    return retry.isPresent() && !retry.get().charged()
+        ? new HandlerOutcome.GivenBack(message, retry.get().delay())
+        : new HandlerOutcome.Failed(message, false, retry.map(RetryAfter::delay));
   }
 
   /** Tells the handler to stop; gives whether that is news to it. */
@@ -129,8 +143,22 @@ public final class RunningTask implements TaskContext {
     stop = how;
     if (handler != null && first) {
       handler.interrupt();
+      agent.later(STOP_WARNING_MILLIS, this::warnIfRunning);
     }
     return first && handler != null;
+  }
+
+  private synchronized void warnIfRunning() {
+    if (!ended) {
+      warn(
+          "its handler has not returned "
+              + STOP_WARNING_MILLIS / 1_000
+              + " s after being interrupted, and still occupies a concurrency slot");
+    }
+  }
+
+  void warn(String problem) {
+    AgentLife.LOG.log(Level.WARNING, "agent " + agent.id() + ", task " + taskId() + ": " + problem);
   }
 
   /** Extends the lease when it is time to, one request at a time. */

@@ -65,11 +65,11 @@ final class RunningTasks {
 
   /**
    * Nobody here knows how long it was on its way: its lease counts from a moment when it cannot
-   * have been made yet. One that may be over by that count starts when an extension is accepted.
+   * have been made yet. One that is nearly over by that count starts when an extension is accepted.
    */
   private void take(Grant grant) {
     RunningTask run = new RunningTask(agent, grant, agent.renewals().lastBefore(grant.getFence()));
-    if (!run.lease().over(agent.nanoTime())) {
+    if (!run.lease().nearlyOver(agent.nanoTime())) {
       if (hold(run)) {
         ready(run);
       }
@@ -181,9 +181,8 @@ final class RunningTasks {
       neverStarted = waiting.remove(run);
     }
     if (neverStarted) {
-      agent.counters().lost.increment();
       freed();
-      settled(run);
+      AttemptEnds.lost(agent, run);
     }
   }
 

@@ -1,9 +1,15 @@
 package io.caxton.client.agent.life;
 
 import io.caxton.client.CaxtonException;
+import io.caxton.client.GrantedTasks;
+import io.caxton.v1.Grant;
 import io.caxton.v1.TaskState;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Tells the cluster how a handler ended, until it is answered. Telling it again under another call
@@ -12,11 +18,16 @@ import java.util.concurrent.CompletableFuture;
 public final class TaskReport {
   private static final long PAUSE_MILLIS = 100;
   private static final int MESSAGE_BYTES_MAX = 1_024;
+  private static final int CAUSES_MAX = 10;
+
+  /** As long as the largest margin by which a handler is stopped ahead of its lease's end. */
+  private static final Duration PROBE = Duration.ofSeconds(2);
 
   private final AgentLife agent;
   private final RunningTask run;
   private HandlerOutcome.Told outcome;
   private boolean repeated;
+  private boolean timedOut;
 
   TaskReport(AgentLife agent, RunningTask run, HandlerOutcome.Told outcome) {
     this.agent = agent;
@@ -25,16 +36,56 @@ public final class TaskReport {
   }
 
   void send() {
-    CompletableFuture<TaskState> answer =
-        switch (outcome) {
-          case HandlerOutcome.Completed c -> agent.granted().complete(run.grant(), c.result());
-          case HandlerOutcome.Failed f -> agent.granted().fail(run.grant(), f.message(), f.last());
-          case HandlerOutcome.GivenBack g -> agent.granted().release(run.grant());
-        };
-    answer.whenComplete(
-        (state, failure) -> {
+    GrantedTasks granted = agent.granted();
+    Grant grant = run.grant();
+    switch (outcome) {
+      case HandlerOutcome.Completed c -> on(granted.complete(grant, c.result()), this::completed);
+      case HandlerOutcome.Failed f ->
+          on(
+              f.delay().isPresent()
+                  ? granted.fail(grant, f.message(), f.delay().get())
+                  : granted.fail(grant, f.message(), f.last()),
+              state -> AttemptEnds.failed(agent, run, f.message(), state));
+      case HandlerOutcome.GivenBack g ->
+          on(
+              g.delay().isZero() ? granted.release(grant) : granted.release(grant, g.delay()),
+              state -> AttemptEnds.released(agent, run, g.reason(), state));
+      case HandlerOutcome.Expired e -> on(granted.extend(grant, PROBE), this::probed);
+    }
+  }
+
+  private void sendInstead(HandlerOutcome.Told other) {
+    outcome = other;
+    send();
+  }
+
+  /**
+   * The cluster shortens an extension only at the task's timeout. Such a grant is held until the
+   * cluster ends it and charges the attempt, because a release would restart the task indefinitely.
+   */
+  private void probed(int leaseMillis) {
+    if (leaseMillis >= PROBE.toMillis()) {
+      sendInstead(new HandlerOutcome.GivenBack("the lease could not be renewed in time"));
+      return;
+    }
+    if (!timedOut) {
+      timedOut = true;
+      warnUnlessListening("attempt " + run.attempt() + " timed out");
+    }
+    agent.later(leaseMillis + PAUSE_MILLIS, this::send);
+  }
+
+  private void warnUnlessListening(String problem) {
+    if (agent.config().onAttemptEnd().isEmpty()) {
+      run.warn(problem);
+    }
+  }
+
+  private <T> void on(CompletableFuture<T> call, Consumer<T> accepted) {
+    call.whenComplete(
+        (response, failure) -> {
           if (failure == null) {
-            accepted();
+            accepted.accept(response);
           } else if (failure instanceof CaxtonException refusal) {
             refused(refusal);
           } else {
@@ -54,27 +105,21 @@ public final class TaskReport {
         .complete(run.grant(), late.result())
         .handle(
             (state, failure) -> {
-              if (state == TaskState.TASK_STATE_COMPLETED) {
-                accepted();
-              } else {
-                lost();
-              }
+              completed(state);
               return null;
             });
   }
 
-  private void accepted() {
-    switch (outcome) {
-      case HandlerOutcome.Completed c -> agent.counters().completed.increment();
-      case HandlerOutcome.Failed f -> agent.counters().failed.increment();
-      case HandlerOutcome.GivenBack g -> agent.counters().released.increment();
+  private void completed(TaskState state) {
+    if (state == TaskState.TASK_STATE_COMPLETED) {
+      AttemptEnds.completed(agent, run);
+    } else {
+      lost();
     }
-    agent.runs().settled(run);
   }
 
   private void lost() {
-    agent.counters().lost.increment();
-    agent.runs().settled(run);
+    AttemptEnds.lost(agent, run);
   }
 
   private void refused(CaxtonException refusal) {
@@ -84,8 +129,11 @@ public final class TaskReport {
     }
     switch (refusal.reason()) {
       case TASK_FINISHED -> {
-        if (repeated && outcome instanceof HandlerOutcome.Completed) {
-          accepted(); // By the report before, whose answer was lost.
+        String completed = TaskState.TASK_STATE_COMPLETED.name();
+        if (repeated
+            && outcome instanceof HandlerOutcome.Completed
+            && refusal.details().getOrDefault("state", completed).equals(completed)) {
+          AttemptEnds.completed(agent, run); // By the report before, whose answer was lost.
         } else {
           lost();
         }
@@ -93,13 +141,41 @@ public final class TaskReport {
       case LEASE_LOST, NOT_FOUND -> lost();
       case INVALID_ARGUMENT -> {
         if (outcome instanceof HandlerOutcome.Completed) {
-          outcome = new HandlerOutcome.Failed(cut("result refused: " + refusal.getMessage()), true);
-          send();
+          String message = cut("result refused: " + refusal.getMessage());
+          warnUnlessListening(message);
+          sendInstead(new HandlerOutcome.Failed(message, true));
         } else {
           lost();
         }
       }
+      case UNSUPPORTED -> sendWithoutDelay();
       default -> again();
+    }
+  }
+
+  private void sendWithoutDelay() {
+    String problem = "the cluster accepts a retry delay only after all its nodes are upgraded, so ";
+    switch (outcome) {
+      case HandlerOutcome.Failed f when f.delay().isPresent() -> {
+        run.warn(problem + "the task's own backoff applies");
+        sendInstead(new HandlerOutcome.Failed(f.message(), false));
+      }
+      case HandlerOutcome.GivenBack g when !g.delay().isZero() -> {
+        run.warn(problem + "this agent holds the task during the delay");
+        releaseAt(agent.nanoTime() + g.delay().toNanos(), g.reason());
+      }
+      default -> again();
+    }
+  }
+
+  /** An immediate release would run the handler in a tight loop. */
+  private void releaseAt(long dueNanos, String reason) {
+    long now = agent.nanoTime();
+    boolean leaseEnds = run.lease().over(now + TimeUnit.MILLISECONDS.toNanos(2 * PAUSE_MILLIS));
+    if (now - dueNanos >= 0 || leaseEnds || agent.closedToGrants()) {
+      sendInstead(new HandlerOutcome.GivenBack(reason));
+    } else {
+      agent.later(PAUSE_MILLIS, () -> releaseAt(dueNanos, reason));
     }
   }
 
@@ -112,10 +188,16 @@ public final class TaskReport {
     }
   }
 
-  /** What a handler threw, cut to what the cluster takes. */
+  /** What a handler threw and its root cause, cut to what the cluster takes. */
   public static String message(Throwable thrown) {
     try {
-      return cut(thrown.toString());
+      String text = thrown.toString();
+      Throwable root = thrown;
+      for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
+        root = root.getCause();
+      }
+      boolean named = text.contains(Objects.requireNonNullElse(root.getMessage(), root.toString()));
+      return cut(named || thrown.getCause() == null ? text : text + "; caused by " + root);
     } catch (RuntimeException | Error unreadable) {
       return thrown.getClass().getName();
     }

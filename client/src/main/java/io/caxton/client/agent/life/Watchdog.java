@@ -71,7 +71,7 @@ final class Watchdog {
     boolean agentInDoubt = agent.lease().over(now);
     for (RunningTask run : agent.runs().all()) {
       if (agentInDoubt || run.lease().over(now)) {
-        if (run.stop(RunningTask.Stop.GIVE_BACK)) {
+        if (run.stop(RunningTask.Stop.EXPIRED)) {
           agent.counters().interrupted.increment();
         }
       } else {

@@ -4,6 +4,7 @@ import io.caxton.client.AgentMessages;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.TaskReport;
@@ -13,12 +14,14 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Message;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Handles the inbox's messages, one after the other, on a thread of its own. */
 final class MessageWorker<S> implements Runnable {
   private static final long DELAY_MILLIS = 100;
   private static final long DELAY_MAX_MILLIS = 60_000;
+  private static final Duration REQUESTED_DELAY_MAX = Duration.ofHours(1);
   private static final long LOOK_MILLIS = 20;
   private static final long SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -160,7 +163,7 @@ final class MessageWorker<S> implements Runnable {
     } catch (StepRefused | EffectFailed again) {
       failed(message, again, 1);
     } catch (FinalFailure last) {
-      if (refuse(message, last)) {
+      if (!told && refuse(message, last)) {
         inbox.done(AgentMessages.id(message));
       } else {
         inbox.giveBack(message, delay(message), Inbox.Failed.NOT);
@@ -181,9 +184,25 @@ final class MessageWorker<S> implements Runnable {
       inbox.giveBack(message, delay(message), Inbox.Failed.NOT);
       return;
     }
+    Optional<RetryAfter> retry = RetryAfter.in(failure);
+    Duration delay = retry.map(asked -> limited(asked.delay(), message)).orElse(delay(message));
+    if (retry.isPresent() && !retry.get().charged()) {
+      inbox.giveBack(message, delay, Inbox.Failed.NOT);
+      return;
+    }
     AgentLife.LOG.log(
         Level.WARNING, "agent " + agent.id() + " failed to handle " + named(message), failure);
-    inbox.giveBack(message, delay(message), new Inbox.Failed(TaskReport.message(failure), max));
+    inbox.giveBack(message, delay, new Inbox.Failed(TaskReport.message(failure), max));
+  }
+
+  private static Duration limited(Duration delay, Message message) {
+    if (delay.compareTo(REQUESTED_DELAY_MAX) <= 0) {
+      return delay;
+    }
+    AgentLife.LOG.log(
+        Level.WARNING,
+        named(message) + " is retried after one hour, which is the limit, instead of " + delay);
+    return REQUESTED_DELAY_MAX;
   }
 
   private static String named(Message message) {

@@ -159,7 +159,7 @@ public final class StatefulLife<S> implements Life {
     try {
       return steps.task(config.onTask().orElseThrow(), run);
     } catch (AgentOver over) {
-      return new HandlerOutcome.GivenBack();
+      return new HandlerOutcome.GivenBack("the agent has stopped");
     }
   }
 

@@ -104,7 +104,9 @@ public final class Steps<S> {
                         .setTaskId(run.taskId())
                         .setFence(run.fence())
                         .setResult(decided[0].result())));
-    return end == End.COUNTS ? new HandlerOutcome.Settled() : new HandlerOutcome.GivenBack();
+    return end == End.COUNTS
+        ? new HandlerOutcome.Settled()
+        : new HandlerOutcome.GivenBack("the attempt had already ended");
   }
 
   void recovered(RecoveredHandler<S> handler, RecoveryPlan plan) throws Exception {

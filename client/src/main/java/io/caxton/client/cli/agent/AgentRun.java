@@ -2,13 +2,23 @@ package io.caxton.client.cli.agent;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.Agent;
+import io.caxton.client.agent.AttemptEnd;
 import io.caxton.client.agent.StopReason;
+import io.caxton.client.cli.agent.program.OrphanGuard;
+import io.caxton.client.cli.agent.program.ProgramHandler;
+import io.caxton.client.cli.agent.program.StopSignals;
 import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Programs;
 import io.caxton.client.console.Range;
+import io.caxton.client.console.Text;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,10 +28,23 @@ import picocli.CommandLine.Parameters;
     description = "Runs an agent that does each task with a program, until Ctrl-C.",
     footer = {
       "",
-      "The program reads the task's payload from standard input and writes its result, at most 64"
-          + " KiB, to standard output. If it ends with another exit code than 0 the attempt failed,"
-          + " with the last line of its standard error as the reason. CAXTON_TASK_ID,"
-          + " CAXTON_TASK_QUEUE and CAXTON_TASK_ATTEMPT say which task it is.",
+      "The program reads the task's payload from standard input and writes its result to standard"
+          + " output: at most 64 KiB, or 256 MiB with --store. An exit code other than 0 fails the"
+          + " attempt, and the last 1 KiB of standard error is recorded as the reason. The program"
+          + " gets your environment, plus CAXTON_TASK_ID, CAXTON_TASK_QUEUE, CAXTON_TASK_ATTEMPT"
+          + " and CAXTON_TASK_FENCE.",
+      "",
+      "To choose the delay before the next attempt, write one of these lines to standard error and"
+          + " exit with a code other than 0:",
+      "  caxton-retry-after: 30s     the attempt counts as failed",
+      "  caxton-release-after: 30s   the attempt does not count",
+      "",
+      "The program's exit ends the task and stops its background processes. When a task times out,"
+          + " is cancelled or loses its lease, or when the agent is killed, all processes of the"
+          + " task get SIGTERM and then SIGKILL.",
+      "",
+      "After Ctrl-C or SIGTERM, running tasks have --drain-time to finish. The rest are stopped and"
+          + " returned to their queues without using up an attempt. A second Ctrl-C ends the wait.",
       "",
       "Examples:",
       "  caxton agent run -- tr a-z A-Z",
@@ -29,18 +52,20 @@ import picocli.CommandLine.Parameters;
     })
 final class AgentRun extends ClientCommand {
   private static final int CONCURRENCY_MAX = 1_000;
+  private static final long POLL_MILLIS = 20;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "The agent's id (default: this process's own, cli-PID).")
-  private String id = "cli-" + ProcessHandle.current().pid();
+      description =
+          "The agent's id, which no other running agent may have (default: cli-PID-RANDOM).")
+  private String id;
 
   @Option(
       names = "--queue",
       paramLabel = "NAME",
       split = ",",
-      description = "The queues it works on (default: default).")
+      description = "The queues it works on, tried in this order (default: default).")
   private List<String> queues = List.of("default");
 
   @Option(
@@ -50,6 +75,26 @@ final class AgentRun extends ClientCommand {
       description = "Tasks at once (default: ${DEFAULT-VALUE}).")
   private int concurrency;
 
+  @Option(
+      names = "--drain-time",
+      paramLabel = "DURATION",
+      defaultValue = "10s",
+      converter = DurationConverter.class,
+      description =
+          "How long running tasks may continue after Ctrl-C or SIGTERM (default:"
+              + " ${DEFAULT-VALUE}).")
+  private Duration drainTime;
+
+  @Option(
+      names = "--kill-after",
+      paramLabel = "DURATION",
+      defaultValue = "2s",
+      converter = DurationConverter.class,
+      description =
+          "The time between SIGTERM and SIGKILL when a task is stopped (default:"
+              + " ${DEFAULT-VALUE}).")
+  private Duration killAfter;
+
   @Parameters(
       paramLabel = "PROGRAM",
       arity = "1..*",
@@ -57,24 +102,84 @@ final class AgentRun extends ClientCommand {
   private List<String> program;
 
   @Override
-  public int run(CaxtonClient client) {
+  public int run(CaxtonClient client) throws IOException, InterruptedException {
     Range.check("--concurrency", concurrency, 1, CONCURRENCY_MAX);
-    if (!Programs.exists(program.getFirst(), System.getenv().getOrDefault("PATH", ""))) {
+    if (!Programs.exists(
+        program.getFirst(), System.getenv().getOrDefault("PATH", "/usr/bin:/bin"))) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "there is no program '" + program.getFirst() + "'",
           "Name one that is on the PATH, or its path. For a line of a shell: sh -c 'LINE'.");
     }
-    Agent agent =
-        Agent.builder(client)
-            .id(id)
-            .queues(queues.toArray(String[]::new))
-            .concurrency(concurrency)
-            .handler(new ProgramHandler(program, err()))
-            .start();
-    Thread hook = new Thread(agent::close, "caxton-leave");
-    Runtime.getRuntime().addShutdownHook(hook);
-    err().println("agent " + id + " waits for tasks; Ctrl-C ends it");
+    if (id == null) {
+      // The process id alone is the same in every container.
+      id = "cli-%d-%08x".formatted(ProcessHandle.current().pid(), new SecureRandom().nextInt());
+    }
+    StopSignals signals = new StopSignals();
+    try (OrphanGuard guard = new OrphanGuard(killAfter)) {
+      ProgramHandler handler = new ProgramHandler(program, killAfter, guard, signals, err());
+      try (Agent agent =
+          Agent.builder(client)
+              .id(id)
+              .queues(queues.toArray(String[]::new))
+              .concurrency(concurrency)
+              .closeGrace(Duration.ZERO)
+              .handler(handler)
+              .onAttemptEnd(this::log)
+              .start()) {
+        signals.listen();
+        err().println("agent " + id + " waits for tasks; Ctrl-C ends it");
+        try {
+          return awaitEnd(agent, signals);
+        } finally {
+          // Closing the agent hands its tasks to others, so their processes must be gone first.
+          handler.stopAll();
+        }
+      }
+    }
+  }
+
+  private void log(AttemptEnd end) {
+    String outcome =
+        switch (end.kind()) {
+          case COMPLETED -> "done";
+          case FAILED -> "failed";
+          case TIMED_OUT -> "timed out";
+          case RELEASED -> "released";
+          case CANCELLED -> "cancelled";
+          case LOST -> "lost";
+        };
+    err()
+        .println(
+            end.taskId()
+                + " "
+                + outcome
+                + (end.detail().isEmpty() ? "" : ", " + Text.oneLine(end.detail())));
+  }
+
+  private void drain(Agent agent, StopSignals signals) throws InterruptedException {
+    agent.drain();
+    int running = agent.stats().running();
+    if (running > 0) {
+      err()
+          .printf(
+              "agent %s waits up to %s for %s; press Ctrl-C again to stop now%n",
+              id, Text.millis((double) drainTime.toMillis()), Text.plural(running, "running task"));
+    }
+    long began = System.nanoTime();
+    while (agent.stats().held() > 0
+        && !signals.repeated()
+        && System.nanoTime() - began < drainTime.toNanos()) {
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private int awaitEnd(Agent agent, StopSignals signals) throws InterruptedException {
+    CompletableFuture.anyOf(agent.stopped(), signals.exitCode()).join();
+    if (signals.exitCode().isDone()) {
+      drain(agent, signals);
+      return signals.exitCode().join();
+    }
     StopReason reason = agent.stopped().join();
     if (reason.kind() == StopReason.Kind.CLOSED) {
       return ExitCode.OK;
@@ -82,6 +187,8 @@ final class AgentRun extends ClientCommand {
     throw new CommandFailure(
         ExitCode.FAILED,
         "the agent " + id + " has stopped: " + reason.message(),
-        "Start it again.");
+        reason.kind() == StopReason.Kind.STALE_EPOCH
+            ? "Give each agent its own --id, or omit --id to get a unique one."
+            : "Start it again.");
   }
 }
