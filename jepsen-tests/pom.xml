@@ -18,7 +18,7 @@
     <test.jvm.flags>-Xmx1g -Xms256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseParallelGC -XX:+UseTransparentHugePages</test.jvm.flags>
     <caxton.lib>${maven.multiModuleProjectDirectory}/target/caxton/lib</caxton.lib>
     <!-- Whose Java API must go on working: the newest folder in src/released. -->
-    <caxton.released>6a4b22d</caxton.released>
+    <caxton.released>1a072859</caxton.released>
   </properties>
 
   <dependencies>
@@ -183,7 +183,7 @@
             <configuration>
               <target>
                 <untar src="src/released/${caxton.released}/build.tar.xz" dest="${project.build.directory}/released/${caxton.released}" compression="xz"/>
-                <jar destfile="${project.build.directory}/released/${caxton.released}.jar" basedir="${project.build.directory}/released/${caxton.released}" includes="io/caxton/client/**,io/caxton/v1/**" compress="false"/>
+                <jar destfile="${project.build.directory}/released/${caxton.released}.jar" basedir="${project.build.directory}/released/${caxton.released}" includes="io/caxton/client/**,io/caxton/testkit/**,io/caxton/v1/**" compress="false"/>
               </target>
             </configuration>
           </execution>
@@ -227,13 +227,31 @@
                   <include>io.caxton.client</include>
                   <include>io.caxton.client.agent</include>
                   <include>io.caxton.client.agent.state</include>
+                  <include>io.caxton.client.langchain4j</include>
+                  <include>io.caxton.client.run</include>
+                  <include>io.caxton.client.store</include>
+                  <include>io.caxton.client.value</include>
                 </includes>
-                <!-- Public only as members of package-private interfaces: no user can name them. -->
-                <excludes>
-                  <exclude>io.caxton.client.Aim$*</exclude>
-                  <exclude>io.caxton.client.agent.Outcome$*</exclude>
-                </excludes>
                 <!-- Such as one more method in an interface that users implement. -->
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              </parameter>
+            </configuration>
+          </execution>
+          <execution>
+            <id>released test kit: see docs/extending.md</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <newVersion>
+                <file>
+                  <path>${maven.multiModuleProjectDirectory}/client/testkit/target/testkit-${project.version}.jar</path>
+                </file>
+              </newVersion>
+              <parameter>
+                <includes>
+                  <include>io.caxton.testkit</include>
+                </includes>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
             </configuration>

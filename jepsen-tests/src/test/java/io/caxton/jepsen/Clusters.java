@@ -33,7 +33,8 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
         context.getRequiredTestClass().getSimpleName()
             + "."
             + context.getRequiredTestMethod().getName();
-    folder = TestFolder.fresh(name);
+    // Each invocation of a parameterized test keeps its own logs.
+    folder = TestFolder.fresh(name + context.getUniqueId().replaceFirst(".*?(?:#(\\d+)])?$", "$1"));
     Awaitility.setDefaultTimeout(PATIENCE);
     ServerCommand.quickStart().forEach(System::setProperty);
     long seed = Long.getLong("caxton.seed", ThreadLocalRandom.current().nextInt(1_000_000));

@@ -13,13 +13,14 @@ import io.caxton.v1.GetNodeResponse;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes of the released build and of this one in one cluster, on the same data. */
 @Tag("slow")
 class UpgradeTest {
-  private static final Optional<ReleasedBuild> RELEASED = Optional.of(ReleasedBuild.FIRST);
+
   private static final Optional<ReleasedBuild> TODAY = Optional.empty();
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -28,12 +29,14 @@ class UpgradeTest {
   private Ask ask;
   private int submitted;
 
-  @Test
-  void shouldTakeSnapshotsOfTheOtherBuildUntilTheLevelIsRaised() {
+  @ParameterizedTest
+  @EnumSource
+  void shouldTakeSnapshotsOfTheOtherBuildUntilTheLevelIsRaised(ReleasedBuild build) {
+    Optional<ReleasedBuild> released = Optional.of(build);
     // given a cluster of the released build
     // No log is kept for a node that is away: one segment is more than twice this.
     cluster = clusters.of(3).set("snapshot-log-bytes", 1 << 20);
-    cluster.nodes().forEach(node -> node.runOn(RELEASED));
+    cluster.nodes().forEach(node -> node.runOn(released));
     CaxtonClient client = clusters.closing(cluster.start().client());
     ask = new Ask(client);
     submit();
@@ -47,22 +50,22 @@ class UpgradeTest {
     // and gives one, as the leader, to a released one that was killed
     TestNode second = neither(first, cluster.awaitLeader());
     second.kill();
-    comesBySnapshot(second, RELEASED, first);
+    comesBySnapshot(second, released, first);
 
     // and goes back to the released build on its own data, then all are upgraded
-    restart(first, RELEASED);
+    restart(first, released);
     cluster.nodes().forEach(node -> restart(node, TODAY));
     assertThat(ask.queue("upgraded").getSubmittedTotal()).isEqualTo(submitted);
 
     // then only the raised level keeps the released build out
     int level = CaxtonException.join(client.cluster().raiseFeatureLevel(0));
-    assertThat(level).isGreaterThan(1);
+    assertThat(level).isGreaterThan(build.featureLevel());
     await()
         .until(
             () -> cluster.nodes().stream().allMatch(node -> view(node).getFeatureLevel() == level));
     agree();
     first.kill();
-    assertThat(first.runOn(RELEASED).startRefused(Map.of())).isNotZero();
+    assertThat(first.runOn(released).startRefused(Map.of())).isNotZero();
     first.runOn(TODAY).start();
     agree();
   }

@@ -1,15 +1,24 @@
 package io.caxton.state;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.testing.history.RandomHistory;
 import io.caxton.state.testing.history.RareMoves;
 import io.caxton.state.view.State;
+import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.Command;
+import io.caxton.v1.ConfirmDigest;
+import io.caxton.v1.LateResults;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.Record;
+import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.Reply;
+import io.caxton.v1.SubmitTasksRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -19,7 +28,9 @@ import java.util.Set;
  */
 final class GoldenLogWriter {
   private static final int SEEDS_MAX = 20;
-  private static final int RECORDS_MAX = 1_500;
+  private static final int RECORDS_MAX = 3_000;
+  private static final int RECORDS_MIN = 1_000;
+  private static final int RECORDS_PER_LEVEL = 40;
   private static final int RECORDS_BETWEEN_RARE_MOVES = 4;
 
   private final Set<Command.RequestCase> toSucceed = allCommands();
@@ -39,6 +50,10 @@ final class GoldenLogWriter {
     toBeRefused.remove(Command.RequestCase.RAISE_FEATURE_LEVEL);
     toBeRefused.remove(Command.RequestCase.TAKE_DIGEST);
     toBeRefused.remove(Command.RequestCase.CONFIRM_DIGEST);
+    toBeRefused.remove(Command.RequestCase.RECORD_INCIDENT);
+    toBeRefused.remove(Command.RequestCase.DEGRADE);
+    toBeRefused.remove(Command.RequestCase.NOTE_DRILL);
+    toBeRefused.remove(Command.RequestCase.MERGE_APART);
     // An unknown session is closed already.
     toBeRefused.remove(Command.RequestCase.CLOSE_SESSION);
   }
@@ -65,7 +80,7 @@ final class GoldenLogWriter {
     RareMoves rareMoves = new RareMoves(history::call);
     StateMachine machine = new StateMachine(under.limits());
     try (GoldenLog.Writer out = new GoldenLog.Writer(file)) {
-      for (int i = 0; i < RECORDS_MAX && !isComplete(); i++) {
+      for (int i = 0; i < RECORDS_MAX && (i < RECORDS_MIN || !isComplete()); i++) {
         State state = machine.freeze();
         Record.Builder record = history.next(state).toBuilder();
         if (i % RECORDS_BETWEEN_RARE_MOVES == 0) {
@@ -73,6 +88,7 @@ final class GoldenLogWriter {
               .in(state, i / RECORDS_BETWEEN_RARE_MOVES)
               .ifPresent(command -> record.addCommands(marked(command)));
         }
+        scripted(i, history).forEach(command -> record.addCommands(marked(command.build())));
         GoldenLog.Entry entry = GoldenLog.apply(machine, record.build());
         out.add(entry);
         look(entry, history);
@@ -83,6 +99,46 @@ final class GoldenLogWriter {
           "seed " + seed + ": never done " + toSucceed + ", never refused " + toBeRefused);
     }
     return isComplete();
+  }
+
+  /** Passes through every feature level, and sets up what a random history rarely reaches. */
+  private static List<Command.Builder> scripted(int index, RandomHistory history) {
+    if (index == 1) {
+      return List.of(
+          Command.newBuilder()
+              .setRegisterAgent(
+                  RegisterAgentRequest.newBuilder()
+                      .setCall(history.call())
+                      .setAgentId("late")
+                      .setLeaseMillis(30_000)),
+          Command.newBuilder()
+              .setSubmitTasks(
+                  SubmitTasksRequest.newBuilder()
+                      .setCall(history.call())
+                      .addTasks(
+                          NewTask.newBuilder()
+                              .setId("0-late")
+                              .setQueue("late")
+                              .setLateResults(LateResults.LATE_RESULTS_PARK))));
+    }
+    if (index % 20 == 2 && index < 100) {
+      return List.of(
+          Command.newBuilder()
+              .setClaimTasks(
+                  ClaimTasksRequest.newBuilder()
+                      .setCall(history.call())
+                      .setAgentId("late")
+                      .setEpoch(1)
+                      .addQueues("late")
+                      .setLeaseMillis(500)));
+    }
+    int level = 1 + index / RECORDS_PER_LEVEL;
+    if (index % RECORDS_PER_LEVEL == 0 && level > 1 && level <= FeatureLevel.NEWEST) {
+      return List.of(
+          Command.newBuilder().setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)),
+          Command.newBuilder().setConfirmDigest(ConfirmDigest.newBuilder().setPosition(1)));
+    }
+    return List.of();
   }
 
   private static Command marked(Command command) {

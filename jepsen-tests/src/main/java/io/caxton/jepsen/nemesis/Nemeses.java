@@ -1,5 +1,6 @@
 package io.caxton.jepsen.nemesis;
 
+import io.caxton.jepsen.node.ReleasedBuild;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,8 @@ public final class Nemeses {
         new HungDisk(),
         new Corrupt(),
         new Transfer(),
-        new Upgrade());
+        new Upgrade(ReleasedBuild.FIRST),
+        new Upgrade(ReleasedBuild.SECOND));
   }
 
   /** What {@link #ALL_NAME} stands for: all that hurt today's build and no other. */

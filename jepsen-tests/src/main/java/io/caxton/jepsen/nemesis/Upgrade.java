@@ -20,10 +20,6 @@ import java.util.Random;
  * upgrade.
  */
 final class Upgrade implements Nemesis {
-  private static final ReleasedBuild RELEASED = ReleasedBuild.FIRST;
-
-  /** The only one that the released build knows. */
-  private static final int RELEASED_LEVEL = 1;
 
   private static final Duration STOP = Duration.ofSeconds(30);
 
@@ -35,23 +31,28 @@ final class Upgrade implements Nemesis {
   }
 
   private final Deque<Step> ahead = new ArrayDeque<>();
+  private final ReleasedBuild released;
   private boolean planned;
+
+  Upgrade(ReleasedBuild released) {
+    this.released = released;
+  }
 
   @Override
   public String name() {
-    return "upgrade";
+    return released == ReleasedBuild.FIRST ? "upgrade" : "upgrade-" + released.commit();
   }
 
   @Override
   public String description() {
     return "nodes begin with the released build "
-        + RELEASED.commit()
+        + released.commit()
         + " and are upgraded one by one, some after going back once; then the level is raised";
   }
 
   @Override
   public Optional<ReleasedBuild> foundedBy() {
-    return Optional.of(RELEASED);
+    return Optional.of(released);
   }
 
   @Override
@@ -63,7 +64,7 @@ final class Upgrade implements Nemesis {
     Fault fault =
         switch (step) {
           case UPGRADE -> restart(stage, Optional.empty(), "upgrades", random);
-          case GO_BACK -> restart(stage, Optional.of(RELEASED), "downgrades", random);
+          case GO_BACK -> restart(stage, Optional.of(released), "downgrades", random);
           case RAISE_LEVEL -> raiseLevel(stage);
           case TRY_RELEASED -> tryReleased(stage, random);
         };
@@ -80,8 +81,7 @@ final class Upgrade implements Nemesis {
     planned = true;
   }
 
-  private static Fault restart(
-      Stage stage, Optional<ReleasedBuild> build, String counter, Random random) {
+  private Fault restart(Stage stage, Optional<ReleasedBuild> build, String counter, Random random) {
     TestNode node = next(stage, build, random);
     String what = "%s to %s".formatted(stage.name(node), called(build));
     stop(stage, node);
@@ -124,10 +124,10 @@ final class Upgrade implements Nemesis {
     return build.map(ReleasedBuild::commit).orElse("today's build");
   }
 
-  private static Fault raiseLevel(Stage stage) {
+  private Fault raiseLevel(Stage stage) {
     try {
       int level = raise(stage);
-      if (level <= RELEASED_LEVEL) {
+      if (level <= released.featureLevel()) {
         throw new IllegalStateException("still at level " + level);
       }
       stage.counters().add("level-raises");
@@ -153,13 +153,13 @@ final class Upgrade implements Nemesis {
   }
 
   /** As long as one member is of the released build, nobody can. */
-  private static void raiseTooEarly(Stage stage) {
+  private void raiseTooEarly(Stage stage) {
     if (stage.nodes().stream().noneMatch(node -> node.build().isPresent())) {
       return;
     }
     try {
       int level = raise(stage);
-      if (level > RELEASED_LEVEL) {
+      if (level > released.featureLevel()) {
         stage.findings().add("raised to level " + level + ", which not every member knows");
       }
     } catch (StatusRuntimeException | IllegalStateException refused) {
@@ -167,9 +167,9 @@ final class Upgrade implements Nemesis {
     }
   }
 
-  private static Fault tryReleased(Stage stage, Random random) {
+  private Fault tryReleased(Stage stage, Random random) {
     TestNode node = stage.anyAlive(random);
-    String what = "%s to %s, too late".formatted(stage.name(node), RELEASED.commit());
+    String what = "%s to %s, too late".formatted(stage.name(node), released.commit());
     stop(stage, node);
     return new Fault(
         what,
@@ -177,10 +177,10 @@ final class Upgrade implements Nemesis {
         Duration.ZERO,
         () -> {
           try {
-            node.runOn(Optional.of(RELEASED)).startRefused(Map.of());
+            node.runOn(Optional.of(released)).startRefused(Map.of());
             stage.counters().add("released-refused");
           } catch (AssertionError runs) {
-            stage.findings().add(RELEASED.commit() + " opened the data of a later level: " + runs);
+            stage.findings().add(released.commit() + " opened the data of a later level: " + runs);
             node.kill();
           }
           start(stage, node, Optional.empty());

@@ -19,15 +19,23 @@ import java.util.stream.Stream;
  */
 public enum ReleasedBuild {
   /** The first one, from before there were feature levels. */
-  FIRST("6a4b22d");
+  FIRST("6a4b22d", 1),
+  SECOND("1a072859", 7);
 
   private static final String OURS = "io/caxton/";
 
   private final String commit;
+  private final int featureLevel;
   private String classPath;
 
-  ReleasedBuild(String commit) {
+  ReleasedBuild(String commit, int featureLevel) {
     this.commit = commit;
+    this.featureLevel = featureLevel;
+  }
+
+  /** The highest feature level that the build supports. */
+  public int featureLevel() {
+    return featureLevel;
   }
 
   public String commit() {

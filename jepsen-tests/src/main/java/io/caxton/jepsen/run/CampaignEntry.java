@@ -5,6 +5,7 @@ import io.caxton.jepsen.bug.SeededBugs;
 import io.caxton.jepsen.disk.LoopDisk.FileSystem;
 import io.caxton.jepsen.nemesis.Nemeses;
 import io.caxton.jepsen.nemesis.Nemesis;
+import io.caxton.jepsen.node.ReleasedBuild;
 import io.caxton.jepsen.workload.Workload;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +46,9 @@ record CampaignEntry(
       all.add(of(workload, List.of(nemesis.name()), 3, FileSystem.XFS));
     }
     UPGRADED.forEach(workload -> all.add(of(workload, UPGRADE, 3, FileSystem.XFS)));
+    List<String> fromSecond = List.of("upgrade-" + ReleasedBuild.SECOND.commit());
+    UPGRADED.forEach(workload -> all.add(of(workload, fromSecond, 3, FileSystem.XFS)));
+    all.add(of("runs", fromSecond, 3, FileSystem.XFS));
     all.add(of("tasks", List.of("kill", "upgrade"), 3, FileSystem.XFS));
     all.add(of("register", List.of("disk-error"), 3, FileSystem.EXT4));
     all.add(of("tasks", POWER, 3, FileSystem.EXT4));

@@ -4,16 +4,21 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Message;
 import io.caxton.jepsen.client.RawCall;
 import io.caxton.v1.AgentsGrpc;
+import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.CommitsGrpc;
 import io.caxton.v1.ConversationsGrpc;
+import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
+import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.RoutesGrpc;
+import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SagasGrpc;
 import io.caxton.v1.SchedulesGrpc;
 import io.caxton.v1.SessionsGrpc;
 import io.caxton.v1.TasksGrpc;
+import io.caxton.v1.ValuesGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -43,7 +48,12 @@ final class Api {
           JournalsGrpc.getServiceDescriptor(),
           CheckpointsGrpc.getServiceDescriptor(),
           RecoveriesGrpc.getServiceDescriptor(),
-          CommitsGrpc.getServiceDescriptor());
+          CommitsGrpc.getServiceDescriptor(),
+          RunsGrpc.getServiceDescriptor(),
+          QuestionsGrpc.getServiceDescriptor(),
+          GroupsGrpc.getServiceDescriptor(),
+          BudgetsGrpc.getServiceDescriptor(),
+          ValuesGrpc.getServiceDescriptor());
 
   private static final Map<Class<?>, MethodDescriptor<?, ?>> METHODS = new LinkedHashMap<>();
 

@@ -33,6 +33,7 @@ final class OldClient {
   private static final Set<String> NOT_COMPARED =
       Set.of(
           "caxton.v1.ReadInfo",
+          "caxton.v1.ListTasksResponse.next_page_token",
           "caxton.v1.ExplainRecoveryResponse.remarks",
           "caxton.v1.RecoveryPlan.position",
           "caxton.v1.RecoveryPlan.estimated_millis");

@@ -12,19 +12,24 @@ import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.ExplainRecoveryRequest;
 import io.caxton.v1.GetAgentRequest;
 import io.caxton.v1.GetConversationRequest;
+import io.caxton.v1.GetGroupRequest;
 import io.caxton.v1.GetJournalRequest;
 import io.caxton.v1.GetQueueRequest;
 import io.caxton.v1.GetRouteRequest;
 import io.caxton.v1.GetSagaRequest;
 import io.caxton.v1.GetScheduleRequest;
 import io.caxton.v1.GetTaskRequest;
+import io.caxton.v1.GetValueRequest;
 import io.caxton.v1.ListAgentsRequest;
 import io.caxton.v1.ListAgentsResponse;
+import io.caxton.v1.ListBudgetsRequest;
 import io.caxton.v1.ListCheckpointsRequest;
 import io.caxton.v1.ListCheckpointsResponse;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListConversationsResponse;
+import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListObligationsRequest;
+import io.caxton.v1.ListQuestionsRequest;
 import io.caxton.v1.ListQueuesRequest;
 import io.caxton.v1.ListQueuesResponse;
 import io.caxton.v1.ListRoutesRequest;
@@ -35,6 +40,8 @@ import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListSchedulesResponse;
 import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.ListTasksResponse;
+import io.caxton.v1.ListValuesRequest;
+import io.caxton.v1.ListValuesResponse;
 import io.caxton.v1.LoadCheckpointRequest;
 import io.caxton.v1.ReadEventsRequest;
 import io.caxton.v1.ReadHistoryRequest;
@@ -68,6 +75,7 @@ final class Reads {
     reads.work();
     reads.agents();
     reads.conversations();
+    reads.runs();
     return reads.noted;
   }
 
@@ -106,6 +114,16 @@ final class Reads {
         note(LoadCheckpointRequest.newBuilder().setAgentId(id).setVersion(checkpoint.getVersion()));
       }
     }
+  }
+
+  private void runs() {
+    note(ListEffectsRequest.newBuilder());
+    note(ListBudgetsRequest.newBuilder());
+    note(ListQuestionsRequest.newBuilder().setAll(true));
+    note(GetGroupRequest.newBuilder().setGroupId(RunStory.GROUP));
+    list(ListValuesRequest.newBuilder(), ListValuesResponse.class)
+        .getValuesList()
+        .forEach(value -> note(GetValueRequest.newBuilder().setName(value.getName())));
   }
 
   private void conversations() {

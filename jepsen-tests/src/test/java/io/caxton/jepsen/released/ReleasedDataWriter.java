@@ -1,8 +1,12 @@
 package io.caxton.jepsen.released;
 
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.agent.StatefulAgent;
+import io.caxton.client.value.Fields;
 import io.caxton.jepsen.node.FixedCluster;
 import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.GetDigestResponse;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -19,6 +23,7 @@ import java.util.stream.Stream;
  */
 final class ReleasedDataWriter {
   static final String NODES = "nodes.zip";
+  static final String BACKUP = "backup.zip";
   private static final List<String> FLEETS = List.of("", "second");
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -33,19 +38,51 @@ final class ReleasedDataWriter {
       // This one forgets the log that its snapshots cover.
       cluster.node("n1").set("log-entries-kept", 0);
       cluster.start();
+      Teller.await(
+          "the newest feature level",
+          () ->
+              cluster
+                  .awaitLeader()
+                  .raw()
+                  .view()
+                  .filter(view -> view.getFeatureLevel() == FeatureLevel.NEWEST)
+                  .isPresent());
+
+      CaxtonClient client = cluster.client(builder -> builder.fleet(PartitionJournals.FLEET));
+      client.values().declare("stock", Fields.counter("sold")).join();
       live(cluster);
+      StatefulAgent<String> agent = PartitionJournals.agent(client, work);
+      backUp(cluster, work, kept);
       ReleasedAnswers answers = ask(cluster.awaitLeader());
       answers.write(kept);
       stop(cluster, answers.position());
       check(cluster, answers);
       List<Path> data = cluster.nodes().stream().map(TestNode::dataDir).toList();
       Packed.pack(work, data, kept.resolve(NODES));
+      PartitionJournals.write(cluster, agent, work, kept);
       try (Stream<Path> files = Files.list(kept)) {
         for (Path file : files.sorted().toList()) {
           System.out.println(file + ": " + Files.size(file) + " bytes");
         }
       }
     }
+    // The agent cannot close without a cluster.
+    System.exit(0);
+  }
+
+  private static void backUp(TestCluster cluster, Path work, Path kept) throws IOException {
+    Path backups = work.resolve("backups");
+    int exitCode =
+        io.caxton.client.cli.Main.commandLine()
+            .execute(
+                "backup",
+                "create",
+                backups.toString(),
+                "--addresses=" + String.join(",", cluster.clientAddresses()));
+    if (exitCode != 0) {
+      throw new IllegalStateException("backup create exited with " + exitCode);
+    }
+    Packed.pack(work, List.of(backups), kept.resolve(BACKUP));
   }
 
   /**
@@ -61,6 +98,8 @@ final class ReleasedDataWriter {
     for (String fleet : FLEETS) {
       new MemoryStory(new Teller(cluster, fleet)).tell();
     }
+    RunStory.tell(new Teller(cluster, "runs"));
+    RunStory.backlog(new Teller(cluster, "backlog"));
     snapshot(cluster, "n1", "n2");
     cluster.transferLeadershipTo(cluster.node("n3"));
     new MemoryStory(new Teller(cluster, "")).goOn();
@@ -87,7 +126,7 @@ final class ReleasedDataWriter {
   private static ReleasedAnswers ask(TestNode node) {
     GetDigestResponse state = node.raw().digest(0);
     List<ReleasedAnswers.Read> reads = new ArrayList<>();
-    for (String fleet : List.of("", "second", "third")) {
+    for (String fleet : List.of("", "second", "third", "runs", "backlog")) {
       reads.addAll(Reads.of(node.raw().channel(), fleet, state.getPosition()));
     }
     return new ReleasedAnswers(Api.files(), state.getPosition(), state.getDigest(), reads);
@@ -98,7 +137,8 @@ final class ReleasedDataWriter {
       // So that what was noted is in everybody's log.
       node.raw().digest(position);
     }
-    cluster.nodes().forEach(TestNode::terminate);
+    // A graceful stop can take a snapshot, which would leave no log to replay.
+    cluster.killAll();
     for (TestNode node : cluster.nodes()) {
       if (node.awaitEnd(PATIENCE).isEmpty()) {
         throw new IllegalStateException(node + " does not stop: " + node.lastWords(9));

@@ -50,13 +50,28 @@ class ReleasedOutputTest {
   private static final Baseline METRICS =
       new Baseline("metrics", "Export the old name too, with its labels, beside the new one.");
 
-  /** They work for minutes on clusters of their own, to show or to measure something. */
-  private static final Set<String> LONG = Set.of("caxton demo", "caxton bench");
+  private static final Baseline HTTP =
+      new Baseline("http", "Keep the route and its fields, and add new ones beside them.");
+
+  /**
+   * They run until they are stopped, or need clusters of their own. Only their flags are recorded.
+   */
+  private static final Set<String> LONG =
+      Set.of(
+          "caxton demo",
+          "caxton bench",
+          "caxton dev",
+          "caxton agent run",
+          "caxton drill",
+          "caxton cluster roll",
+          "caxton cluster replace",
+          "caxton cluster rescue");
 
   private static final Duration CLAIM = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   @TempDir private Path dir;
+  @TempDir private Path files;
 
   private Terminal caxton;
   private JsonObject started;
@@ -94,11 +109,15 @@ class ReleasedOutputTest {
     routesAndTalk();
     schedules();
     sagas();
+    runs();
+    values();
     for (String noun :
         "agent route task journal checkpoint conversation schedule saga".split(" ")) {
       caxton.run("watch --from=1 --count=1 --noun=" + noun);
     }
     METRICS.assertKeptBy(MetricFacts.of(adminAddress()).all());
+    HTTP.assertKeptBy(HttpFacts.of(adminAddress()));
+    MaintenanceCommands.run(caxton, files);
     members();
 
     if (Baseline.ADD) {
@@ -111,8 +130,9 @@ class ReleasedOutputTest {
   private void assertAllTyped() {
     SortedSet<String> commands = new TreeSet<>();
     collect(io.caxton.client.cli.Main.commandLine(), commands);
-    commands.removeIf(
-        name -> caxton.seen().keySet().stream().anyMatch(fact -> fact.startsWith(name + ".")));
+    Set<String> recorded = new TreeSet<>(caxton.seen().keySet());
+    recorded.addAll(ReleasedRecoveryTest.OUTPUT.facts().keySet());
+    commands.removeIf(name -> recorded.stream().anyMatch(fact -> fact.startsWith(name + ".")));
     assertThat(commands).as("commands to be typed in this test before a release").isEmpty();
   }
 
@@ -222,6 +242,12 @@ class ReleasedOutputTest {
     caxton.run("agent list");
     caxton.run("agent journal writer");
     caxton.run("agent checkpoints writer");
+    get(
+        client
+            .checkpoints()
+            .of(agent)
+            .save(new NewCheckpoint(2, "s1", "test", false), new byte[100]));
+    caxton.run("agent trim writer --through=1");
     caxton.run("agent explain writer");
     caxton.refused("living one without --yes", "agent recover writer");
     caxton.run("agent recover writer --yes");
@@ -321,6 +347,44 @@ class ReleasedOutputTest {
     caxton.run("saga cancel other");
   }
 
+  private void runs() {
+    caxton.run("budget put acme tokens 1000 --every=1d");
+    caxton.run("task submit hello --id=run --queue=runs --charge=acme:tokens=5");
+    try (Agent worker =
+        Agent.builder(client)
+            .id("runner")
+            .queues("runs")
+            .handler(
+                task -> {
+                  task.recorded().say("working");
+                  return task.recorded().effect("call", effect -> task.payload());
+                })
+            .start()) {
+      caxton.run("task await run");
+    }
+    caxton.run("task follow run");
+    caxton.run("effect list --task=run");
+    caxton.run("budget list");
+    caxton.run("budget delete acme tokens");
+    caxton.run("question ask ship Ship? --to=support --choices=yes,no --within=1d");
+    caxton.run("question list");
+    caxton.run("question answer ship yes --by=support");
+    caxton.run("question get ship");
+  }
+
+  private void values() {
+    caxton.run("value declare stock sold=counter tags=set notes=list price=newest");
+    caxton.run("value add stock sold 2");
+    caxton.run("value insert stock tags new");
+    caxton.run("value append stock notes first");
+    caxton.run("value set stock price 5");
+    caxton.run("value get stock");
+    caxton.run("value list");
+    caxton.run("value remove stock tags new");
+    caxton.run("value clear stock price");
+    caxton.run("value delete stock");
+  }
+
   private void members() {
     JsonObject joined = caxton.run("cluster join n2");
     JsonObject node = joined.getAsJsonArray("members").get(1).getAsJsonObject();
@@ -329,6 +393,7 @@ class ReleasedOutputTest {
             .formatted(
                 node.get("client_address").getAsString(), node.get("raft_address").getAsString()));
     caxton.run("cluster status");
+    caxton.run("cluster transfer n1");
     caxton.run("cluster remove n2");
     caxton.run("cluster kill n1");
     caxton.refused("no leader", "cluster status");
