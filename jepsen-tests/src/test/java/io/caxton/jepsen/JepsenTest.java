@@ -2,7 +2,6 @@ package io.caxton.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.caxton.jepsen.checker.Verdict.Answer;
 import io.caxton.jepsen.disk.LoopDisk.FileSystem;
 import io.caxton.jepsen.host.Shell;
 import io.caxton.jepsen.host.Tools;
@@ -15,6 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The part of the campaign that fits into every build: a few minutes. */
 @Tag("slow")
@@ -26,39 +27,41 @@ class JepsenTest {
   @Test
   void shouldStayLinearizableUnderMixedFaults() throws InterruptedException {
     ownHosts();
-    judge(run("register", List.of("kill", "pause", "partition", "clock"), 3, false));
+    assertValid("register", List.of("kill", "pause", "partition", "clock"), 3, false);
   }
 
   @Test
   void shouldLoseNothingAcknowledgedWhenPowerFails() throws InterruptedException {
     ownHosts();
-    judge(run("set", List.of("power-loss"), 3, false));
+    assertValid("set", List.of("power-loss"), 3, false);
   }
 
   @Test
   void shouldServeInTheMajorityOfFiveRefuseInTheMinorityAndAgreeSoonAfterHealing()
       throws InterruptedException {
     ownHosts();
-    judge(run("register", List.of("split"), 5, false));
+    assertValid("register", List.of("split"), 5, false);
   }
 
   @Test
   void shouldGrantNothingTwiceBehindProxies() throws InterruptedException {
-    judge(run("tasks", List.of("kill", "pause", "partition"), 3, true));
+    assertValid("tasks", List.of("kill", "pause", "partition"), 3, true);
   }
 
   @Test
   void shouldMergeOnceWhatAnIslandTookThoughItLosesPower() throws InterruptedException {
     ownHosts();
-    RunResult result = run("apart", List.of("island"), 3, false);
-    judge(result);
+    RunResult result = assertValid("apart", List.of("island"), 3, false);
+
     assertThat(result.toMap().toString()).containsPattern("kept_apart=[1-9]");
   }
 
   /** From the build that was released to this one, back, and forth again, as operators do it. */
-  @Test
-  void shouldServeAndAgreeWhileNodesAreUpgradedOneByOne() throws InterruptedException {
-    judge(run("tasks", List.of("upgrade"), 3, true));
+  @ParameterizedTest
+  @ValueSource(strings = {"upgrade", "upgrade-1a072859"})
+  void shouldServeAndAgreeWhileNodesAreUpgradedOneByOne(String nemesis)
+      throws InterruptedException {
+    assertValid("tasks", List.of(nemesis), 3, true);
   }
 
   private static void ownHosts() {
@@ -72,7 +75,12 @@ class JepsenTest {
     }
   }
 
-  private RunResult run(String workload, List<String> nemeses, int nodes, boolean plain)
+  private RunResult assertValid(String workload, List<String> nemeses, int nodes, boolean plain)
+      throws InterruptedException {
+    return ConclusiveRun.of(number -> run(workload, nemeses, nodes, plain, number));
+  }
+
+  private RunResult run(String workload, List<String> nemeses, int nodes, boolean plain, int number)
       throws InterruptedException {
     long seed = clusters.random().nextInt(1_000_000);
     RunConfig config =
@@ -83,29 +91,12 @@ class JepsenTest {
             seed,
             nodes,
             0,
-            clusters.folder().resolve("run"),
+            clusters.folder().resolve("run-" + number),
             Optional.empty(),
             plain,
             true,
             FileSystem.XFS);
     System.out.println(config.again());
     return JepsenRun.run(config, Workloads.named(workload).orElseThrow());
-  }
-
-  /**
-   * Unknown is no pass, except where the dice dealt no fault of some kind in the short time, or the
-   * machine was too slow to keep a leader.
-   */
-  private static void judge(RunResult result) {
-    if (result.line().startsWith("invalid: logs:")) {
-      // Ratis says ERROR of some harmless things: to be told apart, not to fail a build.
-      System.err.println("LOOK AT THIS, " + result.line());
-      return;
-    }
-    assertThat(result.answer()).as(result.toMap().toString()).isNotEqualTo(Answer.INVALID);
-    if (result.answer() == Answer.UNKNOWN) {
-      assertThat(result.line()).containsPattern("^unknown: (nemesis|calls):");
-      System.err.println("NOT COUNTED, " + result.line());
-    }
   }
 }

@@ -31,9 +31,7 @@ class WalkthroughTest {
     if (!runs(examples, "node", "--version") || !runs(examples, "npm", "--version")) {
       Needs.skip("node or npm is missing: the walk through of docs/api.md is in JavaScript");
     }
-    if (!runs(examples, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts")) {
-      Needs.skip("npm cannot get the packages of docs/examples/package.json");
-    }
+    output(examples, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts");
     TestCluster cluster = clusters.of(3).start();
 
     // when
