@@ -76,6 +76,21 @@ class ArchitectureTest {
         .check(CORE);
   }
 
+  @Test
+  void shouldReadNeitherTodaysDateNorTheTimeZoneDatabase() {
+    noClasses()
+        .that(DescribedPredicate.not(SNAPSHOTS))
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "now() or a time zone lookup",
+                call ->
+                    call.getTarget()
+                        .getFullName()
+                        .matches("java[.]time[.](.*[.]now|ZoneId[.]|zone[.]ZoneRulesProvider).*")))
+        .check(CORE);
+  }
+
   /** Words of refusals are stored: they must not depend on where a node was installed. */
   @Test
   void shouldFormatInNoLocaleOfTheMachine() {

@@ -79,7 +79,9 @@ final class Batch<I, Q, R, V> implements Answer<R> {
   /** The items that the refusal names, empty if it concerns them all. */
   private BitSet named(CallFailure failure) {
     BitSet named = new BitSet();
-    if (failure.definite() && failure.reason() == ErrorReason.INVALID_ARGUMENT) {
+    if (failure.definite()
+        && (failure.reason() == ErrorReason.INVALID_ARGUMENT
+            || failure.reason() == ErrorReason.UNSUPPORTED)) {
       String start = batcher.kind().itemsField() + "[";
       for (CallFailure.Violation violation : failure.violations()) {
         index(violation.field(), start, named);

@@ -32,7 +32,7 @@ final class SagaCatalogue {
                   10),
               List.of(
                   new Patch(
-                      STATE + "task.Compensations", "charge", 4, SagaBugs.FailedIsDone.class))),
+                      STATE + "task.Compensations", "charge", 5, SagaBugs.FailedIsDone.class))),
           new Catalogue.Entry(
               new SeededBug(
                   "saga-step-lost",

@@ -189,7 +189,7 @@ public final class Api implements AutoCloseable {
             new RunsService(reads, bodies),
             new QuestionsService(reads),
             new GroupsService(reads),
-            new BudgetsService(reads),
+            new BudgetsService(writes, reads),
             new ReferencesService(reads, whole),
             new WatchService(watches, streams, () -> ClusterPosition.read(node)),
             new ClusterService(

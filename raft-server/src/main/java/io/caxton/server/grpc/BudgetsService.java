@@ -1,20 +1,62 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.UnaryReplies;
+import io.caxton.server.grpc.call.Writes;
+import io.caxton.server.schedule.BadSpecException;
+import io.caxton.server.schedule.TimeZones;
+import io.caxton.state.budget.BudgetRoom;
+import io.caxton.state.budget.ZoneOffsetsCodec;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.v1.BudgetsGrpc;
+import io.caxton.v1.Command;
 import io.caxton.v1.ListBudgetsRequest;
 import io.caxton.v1.ListBudgetsResponse;
+import io.caxton.v1.PutBudgetRequest;
+import io.caxton.v1.PutBudgetResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.TreeMap;
 
 /** Budgets over gRPC. */
 final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
+  private final Writes writes;
   private final Reads reads;
 
-  BudgetsService(Reads reads) {
+  BudgetsService(Writes writes, Reads reads) {
+    this.writes = writes;
     this.reads = reads;
+  }
+
+  @Override
+  public void putBudget(PutBudgetRequest request, StreamObserver<PutBudgetResponse> call) {
+    UnaryReplies.send(
+        call,
+        () -> {
+          writes.check(Command.newBuilder().setPutBudget(request).build());
+          return writes
+              .propose(Command.newBuilder().setPutBudget(withZoneOffsets(request)).build())
+              .thenApply(result -> result.reply().getPutBudget());
+        });
+  }
+
+  private static PutBudgetRequest withZoneOffsets(PutBudgetRequest request) {
+    if (request.hasZoneOffsets()) {
+      throw RefusedException.invalid(
+          "zone_offsets", "is set by the server; name the time zone in zone instead");
+    }
+    if (request.getZone().isEmpty()) {
+      return request;
+    }
+    try {
+      return request.toBuilder()
+          .setZoneOffsets(
+              ZoneOffsetsCodec.encode(TimeZones.named("zone", request.getZone()).getRules()))
+          .build();
+    } catch (BadSpecException e) {
+      throw RefusedException.invalid(e.field(), e.getMessage());
+    }
   }
 
   @Override
@@ -31,7 +73,7 @@ final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
         slice ->
             ListBudgetsResponse.newBuilder()
                 .setInfo(slice.info())
-                .addAllBudgets(slice.items())
+                .addAllBudgets(slice.items().stream().map(BudgetRoom::shown).toList())
                 .setNextPageToken(slice.nextToken())
                 .build());
   }

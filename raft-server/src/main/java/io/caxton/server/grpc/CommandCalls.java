@@ -32,6 +32,7 @@ final class CommandCalls implements BindableService {
           RequestCase.BEGIN_RECOVERY,
           RequestCase.RENEW_AGENTS,
           RequestCase.PUT_SCHEDULE,
+          RequestCase.PUT_BUDGET,
           RequestCase.UPDATE_VALUES);
 
   private static final Map<Descriptor, FieldDescriptor> REQUESTS =

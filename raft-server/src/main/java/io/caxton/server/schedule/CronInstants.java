@@ -4,10 +4,8 @@ import io.caxton.v1.ScheduleSpec;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -29,7 +27,7 @@ final class CronInstants implements Instants {
   }
 
   static CronInstants of(ScheduleSpec.Cron spec) {
-    ZoneId zone = zone(spec.getZone());
+    ZoneId zone = TimeZones.named("cron.zone", spec.getZone());
     try {
       return new CronInstants(CronExpression.parse(spec.getExpression()), zone);
     } catch (IllegalArgumentException e) {
@@ -37,26 +35,6 @@ final class CronInstants implements Instants {
           "cron.expression",
           "\"" + spec.getExpression() + "\" is no cron expression: " + e.getMessage());
     }
-  }
-
-  private static ZoneId zone(String name) {
-    if (name.isEmpty()) {
-      return ZoneOffset.UTC;
-    }
-    if (!ZoneId.getAvailableZoneIds().contains(name)) {
-      throw new BadSpecException(
-          "cron.zone", "\"" + name + "\" is no time zone known here" + meant(name));
-    }
-    return ZoneId.of(name);
-  }
-
-  private static String meant(String name) {
-    String written = name.strip().replace(' ', '_');
-    return ZoneId.getAvailableZoneIds().stream()
-        .filter(id -> id.equalsIgnoreCase(written) || id.endsWith("/" + written))
-        .min(Comparator.naturalOrder())
-        .map(id -> "; did you mean \"" + id + "\"?")
-        .orElse(": write it as Europe/Berlin or UTC");
   }
 
   @Override

@@ -11,9 +11,11 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Room;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.Budget;
+import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.Charge;
 import io.caxton.v1.Command;
 import io.caxton.v1.DeleteBudgetRequest;
@@ -28,6 +30,8 @@ public final class BudgetRoom implements Room {
   public static final List<CommandKind<BudgetRoom, ?>> COMMANDS =
       List.of(
           ordinary(Command::getPutBudget, PutBudgetRequest::getCall)
+              // A retry may reach a leader with another time zone database.
+              .comparedAs(request -> request.toBuilder().clearZoneOffsets().build())
               .with(
                   BudgetRoom::check,
                   room ->
@@ -38,6 +42,7 @@ public final class BudgetRoom implements Room {
               .with(BudgetRoom::check, room -> room::delete));
 
   private static final int BUDGETS_MAX = 100_000;
+  private static final int ZONE_BYTES_MAX = 64;
 
   private final Replica replica;
   private final BudgetStore budgets;
@@ -52,12 +57,42 @@ public final class BudgetRoom implements Room {
     CommonChecks.fleet(checks, request.getFleet());
     ChargeChecks.charge(checks, Path.ROOT.in("limit"), request.getLimit());
     CommonChecks.spanOrZero(checks, Path.ROOT, "period_millis", request.getPeriodMillis());
+    checks.range(
+        Path.ROOT,
+        "calendar",
+        request.getCalendarValue(),
+        0,
+        CalendarPeriod.CALENDAR_PERIOD_MONTH_VALUE);
+    checks.textMax(Path.ROOT, "zone", request.getZone(), ZONE_BYTES_MAX);
+    if (hasCalendar(request) && request.getPeriodMillis() != 0) {
+      checks.fail(
+          Path.ROOT,
+          "period_millis",
+          Long.toString(request.getPeriodMillis()),
+          "set either it or calendar, not both");
+    }
+    if (!hasCalendar(request) && !request.getZone().isEmpty()) {
+      checks.fail(
+          Path.ROOT,
+          "zone",
+          Checks.shown(request.getZone()),
+          "it needs calendar to be a day, week or month");
+    }
   }
 
   private static void check(Checks checks, DeleteBudgetRequest request) {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
     ChargeChecks.budget(checks, Path.ROOT, request.getKey(), request.getUnit());
+  }
+
+  private static boolean hasCalendar(PutBudgetRequest request) {
+    return request.getCalendar() != CalendarPeriod.CALENDAR_PERIOD_UNSPECIFIED;
+  }
+
+  /** The budget as clients see it. */
+  public static Budget shown(Budget budget) {
+    return budget.toBuilder().clearZoneOffsets().build();
   }
 
   private Reply put(Fleet fleet, PutBudgetRequest request) {
@@ -73,13 +108,26 @@ public final class BudgetRoom implements Room {
                 .setKey(limit.getKey())
                 .setUnit(limit.getUnit())
                 .setOrder(replica.progress().nextOrder());
-    budget.setLimit(limit.getAmount()).setPeriodMillis(request.getPeriodMillis());
-    return Reply.newBuilder()
-        .setPutBudget(
-            PutBudgetResponse.newBuilder()
-                .setApplied(replica.applied())
-                .setBudget(budgets.put(fleet, budget)))
-        .build();
+    budget
+        .setLimit(limit.getAmount())
+        .setPeriodMillis(request.getPeriodMillis())
+        .setCalendar(request.getCalendar())
+        .clearPeriodEndWallMillis();
+    if (hasCalendar(request)) {
+      budget
+          .setZone(request.getZone().isEmpty() ? "UTC" : request.getZone())
+          .setZoneOffsets(request.getZoneOffsets());
+    } else {
+      budget.clearZone().clearZoneOffsets();
+    }
+    PutBudgetResponse.Builder response =
+        PutBudgetResponse.newBuilder()
+            .setApplied(replica.applied())
+            .setBudget(shown(budgets.put(fleet, budget)));
+    if (before != null && replica.progress().featureLevel() >= FeatureLevel.TIMING) {
+      response.setPrevious(shown(before));
+    }
+    return Reply.newBuilder().setPutBudget(response).build();
   }
 
   private Reply delete(DeleteBudgetRequest request) {

@@ -8,6 +8,7 @@ import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.Budget;
+import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.Charge;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
@@ -146,16 +147,24 @@ public final class BudgetStore implements TaskFollower {
 
   /** Stores it, and wakes those for whom it has room. */
   Budget put(Fleet fleet, Budget.Builder budget) {
-    long period = budget.getPeriodMillis();
-    budget.setPeriodEndWallMillis(
-        period == 0 || budget.getSpent() == 0
-            ? 0
-            : (replica.progress().wallMillis() / period + 1) * period);
+    budget.setPeriodEndWallMillis(periodEnd(budget));
     Budget stored = rows.put(fleet, budget.clearLookWallMillis().build());
     if (changed.add(stored.getOrder())) {
       replica.afterwards(() -> wake(fleet, rows.get(fleet, id(stored))));
     }
     return stored;
+  }
+
+  private long periodEnd(Budget.Builder budget) {
+    long now = replica.progress().wallMillis();
+    if (budget.getCalendar() != CalendarPeriod.CALENDAR_PERIOD_UNSPECIFIED) {
+      // A known end stays, so that a leader whose clock is behind does not repeat a reset.
+      return budget.getPeriodEndWallMillis() != 0
+          ? budget.getPeriodEndWallMillis()
+          : CalendarResets.after(now, budget.getCalendar(), budget.getZoneOffsets());
+    }
+    long period = budget.getPeriodMillis();
+    return period == 0 || budget.getSpent() == 0 ? 0 : (now / period + 1) * period;
   }
 
   private void wake(Fleet fleet, Budget budget) {

@@ -107,6 +107,9 @@ final class RedriveTasks {
       task.setDeadlineWallMillis(dead.getDeadlineWallMillis());
     }
     TimeOuts.begin(task, dead.getStartTimeoutMillis(), dead.getTotalTimeoutMillis(), 0, now.tick());
+    if (dead.getDueWallMillis() > now.wallMillis()) {
+      TimeOuts.dueAt(task, dead.getDueWallMillis(), now);
+    }
     return task.build();
   }
 }

@@ -37,4 +37,12 @@ public final class TaskPhase {
         && task.getSagaId().isEmpty()
         && task.getCompensationTaskId().isEmpty();
   }
+
+  /** Whether the wall clock, rather than the tick, ends this task's delay. */
+  public static boolean awaitsDueTime(Task task) {
+    return task.getDueWallMillis() != 0
+        && task.getNotBeforeTick() != 0
+        && task.getAttempt() == 0
+        && task.getWaitsFor().isEmpty();
+  }
 }

@@ -22,6 +22,19 @@ final class PutQueue {
 
   Reply apply(PutQueueRequest request) {
     Fleet fleet = replica.fleets().get(request.getFleet());
+    String name = QueueDefaults.nameOf(request.getQueue().getName());
+    if (request.hasExpectedRevision()) {
+      QueueState before = fleet == null ? null : FleetQueues.of(fleet).get(name);
+      Optional<Refusal> refusal =
+          Refusals.unlessRevision(
+              "queue",
+              name,
+              before == null ? 0 : before.toQueue().getRevision(),
+              request.getExpectedRevision());
+      if (refusal.isPresent()) {
+        return Refusals.reply(refusal.get());
+      }
+    }
     if (fleet == null) {
       Optional<Refusal> refusal = replica.checkFleets();
       if (refusal.isPresent()) {
@@ -29,7 +42,6 @@ final class PutQueue {
       }
       fleet = replica.fleets().add(request.getFleet());
     }
-    String name = QueueDefaults.nameOf(request.getQueue().getName());
     QueueState queue = FleetQueues.of(fleet).get(name);
     if (queue == null) {
       Optional<Refusal> refusal = queues.check(fleet);

@@ -35,6 +35,9 @@ public final class TaskIndex {
   /** Pending tasks by their wall deadline; tie: the task's order. */
   public final TimerHeap<TaskTimer> wallDeadlines;
 
+  /** Delayed tasks by their wall-clock due time; tie: the task's order. */
+  public final TimerHeap<TaskTimer> dueTimes;
+
   TaskIndex(Replica replica, QueueStore queues) {
     this.replica = replica;
     this.queues = queues;
@@ -43,6 +46,7 @@ public final class TaskIndex {
     expiries = replica.deadlines().work();
     holds = replica.deadlines().work();
     wallDeadlines = replica.deadlines().wall();
+    dueTimes = replica.deadlines().wall();
   }
 
   /** Pending, and it waits for nothing of its own. */
@@ -141,7 +145,11 @@ public final class TaskIndex {
     if (!ready) {
       TaskTimer timer = new TaskTimer(queue.fleet(), task.getId());
       queue.delayed.put(task.getOrder(), timer);
-      delays.set(timer, task.getNotBeforeTick(), task.getOrder());
+      if (TaskPhase.awaitsDueTime(task)) {
+        dueTimes.set(timer, task.getDueWallMillis(), task.getOrder());
+      } else {
+        delays.set(timer, task.getNotBeforeTick(), task.getOrder());
+      }
     }
     if (!task.getOrderingKey().isEmpty()) {
       queue.lanes.add(task);
@@ -216,7 +224,8 @@ public final class TaskIndex {
     }
     boolean ready = task.getNotBeforeTick() == 0;
     if (!ready) {
-      delays.clear(indexed(queue.delayed.remove(task.getOrder()), task));
+      TimerHeap<TaskTimer> timers = TaskPhase.awaitsDueTime(task) ? dueTimes : delays;
+      timers.clear(indexed(queue.delayed.remove(task.getOrder()), task));
     }
     if (!task.getOrderingKey().isEmpty()) {
       queue.lanes.remove(task);

@@ -55,6 +55,12 @@ public final class TaskMaker {
         task.getTotalTimeoutMillis(),
         task.getDelayMillis(),
         now.tick());
+    if (task.getDueWallMillis() != 0) {
+      TimeOuts.dueAt(builder, task.getDueWallMillis(), now);
+    }
+    if (task.getDeadlineAfterMillis() != 0) {
+      builder.setDeadlineWallMillis(now.wallMillis() + task.getDeadlineAfterMillis());
+    }
     if (task.hasCompensation()) {
       builder.setCompensation(task.getCompensation());
     }

@@ -1,5 +1,6 @@
 package io.caxton.state.queue;
 
+import io.caxton.state.replica.Progress;
 import io.caxton.v1.Task;
 
 /** The time-outs of a task as it is submitted. */
@@ -14,6 +15,17 @@ public final class TimeOuts {
     }
     if (totalMillis != 0) {
       task.setTotalTimeoutMillis(totalMillis).setEndByTick(tick + totalMillis);
+    }
+  }
+
+  /**
+   * Delays a new task, and its start timeout, until a wall-clock time. Call it after {@link
+   * #begin}.
+   */
+  public static void dueAt(Task.Builder task, long dueWallMillis, Progress now) {
+    task.setDueWallMillis(dueWallMillis);
+    if (dueWallMillis > now.wallMillis()) {
+      task.setNotBeforeTick(now.tick() + dueWallMillis - now.wallMillis()).clearStartByTick();
     }
   }
 }

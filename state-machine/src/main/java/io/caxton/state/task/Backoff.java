@@ -1,6 +1,7 @@
 package io.caxton.state.task;
 
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.QueueDefaults;
 import io.caxton.v1.RetryPolicy;
 
@@ -12,6 +13,23 @@ public final class Backoff {
   public Backoff(RetryPolicy ofTask, RetryPolicy ofQueue) {
     this.ofTask = ofTask;
     this.ofQueue = ofQueue;
+  }
+
+  /** From level 8 on, an inherited maximum does not cap an explicit initial backoff. */
+  static Backoff atLevel(int level, RetryPolicy ofTask, RetryPolicy ofQueue) {
+    if (level < FeatureLevel.TIMING) {
+      return new Backoff(ofTask, ofQueue);
+    }
+    RetryPolicy queue = withMax(ofQueue, QueueDefaults.BACKOFF_MAX_MILLIS);
+    return new Backoff(withMax(ofTask, queue.getBackoffMaxMillis()), queue);
+  }
+
+  private static RetryPolicy withMax(RetryPolicy policy, int inherited) {
+    return policy.getBackoffMaxMillis() != 0
+        ? policy
+        : policy.toBuilder()
+            .setBackoffMaxMillis(Math.max(inherited, policy.getBackoffInitialMillis()))
+            .build();
   }
 
   public int attemptsMax() {

@@ -33,22 +33,20 @@ public final class Compensations {
    * An attempt failed; {@code failed} is the task with that failure. An agent that says it never
    * will succeed holds it at once.
    */
-  TaskState charge(QueueState queue, Task task, Task failed, boolean isFinal) {
+  TaskState charge(QueueState queue, Task task, Task failed, boolean isFinal, long notBeforeTick) {
     int charged = task.getAttemptsCharged() + 1;
     Task.Builder after = failed.toBuilder().setAttemptsCharged(charged);
     if (isFinal || charged >= attemptsMax(task) || isOverdue(task)) {
       hold(queue, task, after);
     } else {
-      long backoff =
-          new Backoff(task.getRetry(), queue.policy().retry()).millis(task.getId(), charged);
-      put(queue, task, after.setNotBeforeTick(replica.progress().tick() + backoff));
+      put(queue, task, after.setNotBeforeTick(notBeforeTick));
     }
     return TaskState.TASK_STATE_COMPENSATING;
   }
 
   /** The attempt did not end by a fault. */
-  TaskState release(QueueState queue, Task task) {
-    put(queue, task, task.toBuilder().setNotBeforeTick(0));
+  TaskState release(QueueState queue, Task task, long notBeforeTick) {
+    put(queue, task, task.toBuilder().setNotBeforeTick(notBeforeTick));
     return TaskState.TASK_STATE_COMPENSATING;
   }
 

@@ -58,6 +58,7 @@ final class FailTasks {
             task,
             FailureCause.FAILED,
             item.getMessage(),
-            item.getFinal()));
+            item.getFinal(),
+            item.getDelayMillis()));
   }
 }

@@ -2,7 +2,9 @@ package io.caxton.state.task;
 
 import io.caxton.state.epoch.AgentGuard;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.QueueState;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.ItemResult;
@@ -14,8 +16,13 @@ import io.caxton.v1.Reply;
 import io.caxton.v1.Task;
 import java.util.Optional;
 
-/** Gives tasks back without a charge: they are ready again at once, behind the others. */
+/**
+ * Gives tasks back without a charge: after their delay, if any, they are ready behind the others.
+ */
 final class ReleaseTasks {
+  private static final long MARGIN_MILLIS_MIN = 150;
+  private static final long MARGIN_MILLIS_MAX = 500;
+
   private final Replica replica;
   private final TaskReturns returns;
 
@@ -52,6 +59,26 @@ final class ReleaseTasks {
     if (refusal.isPresent()) {
       return ItemResults.of(refusal.get());
     }
-    return ItemResults.of(returns.release(FleetQueues.of(fleet).get(task.getQueue()), task));
+    QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
+    if (item.getDelayMillis() == 0 && hasTimedOut(task)) {
+      FailureCause cause = Leases.cause(task);
+      return ItemResults.of(
+          returns.charge(queue, task, cause, "", cause == FailureCause.TOTAL_TIMEOUT));
+    }
+    return ItemResults.of(returns.release(queue, task, item.getDelayMillis()));
+  }
+
+  /**
+   * Older clients release an attempt just before its timeout. Without a charge, a task that hangs
+   * would restart forever.
+   */
+  private boolean hasTimedOut(Task task) {
+    long end = task.getLeaseUntilTick();
+    long margin =
+        Math.clamp((end - task.getGrantedTick()) / 4, MARGIN_MILLIS_MIN, MARGIN_MILLIS_MAX);
+    return replica.progress().featureLevel() >= FeatureLevel.TIMING
+        && task.getWaitsFor().isEmpty()
+        && Leases.cause(task) != FailureCause.LEASE_ENDED
+        && end - replica.progress().tick() <= margin;
   }
 }

@@ -7,6 +7,7 @@ import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.PageChecks;
 import io.caxton.state.check.Path;
+import io.caxton.state.check.WallTimes;
 import io.caxton.state.queue.QueueChecks;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.ChangeTasksRequest;
@@ -38,6 +39,9 @@ public final class TaskChecks {
   private static final int PROGRESS_BYTES_MAX = 1 << 10;
   private static final int PRIORITY_MAX = 9;
   private static final long DELAY_MILLIS_MAX = 31_536_000_000L;
+  private static final long DEADLINE_AFTER_MILLIS_MAX = 100_000 * 86_400_000L;
+  // The end of the year 9999.
+  private static final long DUE_WALL_MILLIS_MAX = 253_402_300_799_999L;
   private static final int ORDERING_KEY_CHARACTERS_MAX = 128;
   private static final int QUEUES_MAX = 16;
   private static final int WAIT_MILLIS_MAX = 60_000;
@@ -66,7 +70,7 @@ public final class TaskChecks {
     checks.range(item, "delay_millis", task.getDelayMillis(), 0, DELAY_MILLIS_MAX);
     checks.range(
         item, "attempt_timeout_millis", task.getAttemptTimeoutMillis(), 0, Integer.MAX_VALUE);
-    checks.range(item, "deadline_wall_millis", task.getDeadlineWallMillis(), 0, Long.MAX_VALUE);
+    wallTimes(checks, item, task);
     CommonChecks.lease(checks, item, task.getLeaseMillis());
     checks.nameOrEmpty(
         item, "ordering_key", task.getOrderingKey(), Characters.ID, ORDERING_KEY_CHARACTERS_MAX);
@@ -84,6 +88,34 @@ public final class TaskChecks {
     if (task.hasCompensation()) {
       checks.nameOrEmpty(item, "id", task.getId(), Characters.ID, UNDOABLE_ID_CHARACTERS_MAX);
       compensation(checks, item.in("compensation"), task.getCompensation());
+    }
+  }
+
+  private static void wallTimes(Checks checks, Path item, NewTask task) {
+    long due = task.getDueWallMillis();
+    long deadline = task.getDeadlineWallMillis();
+    long after = task.getDeadlineAfterMillis();
+    WallTimes.check(checks, item, "deadline_wall_millis", deadline);
+    WallTimes.check(checks, item, "due_wall_millis", due);
+    checks.range(item, "due_wall_millis", due, 0, DUE_WALL_MILLIS_MAX);
+    checks.range(item, "deadline_after_millis", after, 0, DEADLINE_AFTER_MILLIS_MAX);
+    if (due != 0 && task.getDelayMillis() != 0) {
+      checks.fail(
+          item, "due_wall_millis", Long.toString(due), "set either it or delay_millis, not both");
+    }
+    if (deadline != 0 && after != 0) {
+      checks.fail(
+          item,
+          "deadline_after_millis",
+          Long.toString(after),
+          "set either it or deadline_wall_millis, not both");
+    }
+    if (deadline != 0 && due >= deadline) {
+      checks.fail(
+          item,
+          "due_wall_millis",
+          Long.toString(due),
+          "it must be before deadline_wall_millis (" + deadline + "), or the task could never run");
     }
   }
 
@@ -151,6 +183,15 @@ public final class TaskChecks {
       Path item = Path.ROOT.in("failures", i);
       CommonChecks.taskId(checks, item, request.getFailures(i).getTaskId());
       checks.textMax(item, "message", request.getFailures(i).getMessage(), MESSAGE_BYTES_MAX);
+      long delay = request.getFailures(i).getDelayMillis();
+      checks.range(item, "delay_millis", delay, 0, DELAY_MILLIS_MAX);
+      if (delay != 0 && request.getFailures(i).getFinal()) {
+        checks.fail(
+            item,
+            "delay_millis",
+            Long.toString(delay),
+            "a final failure is not retried, so set either it or final, not both");
+      }
     }
   }
 
@@ -158,7 +199,10 @@ public final class TaskChecks {
     CommonChecks.agentCall(checks, request.getCall(), request.getFleet(), request.getAgentId());
     checks.items(Path.ROOT, "releases", request.getReleasesCount());
     for (int i = 0; i < request.getReleasesCount() && !checks.failed(); i++) {
-      CommonChecks.taskId(checks, Path.ROOT.in("releases", i), request.getReleases(i).getTaskId());
+      Path item = Path.ROOT.in("releases", i);
+      CommonChecks.taskId(checks, item, request.getReleases(i).getTaskId());
+      checks.range(
+          item, "delay_millis", request.getReleases(i).getDelayMillis(), 0, DELAY_MILLIS_MAX);
     }
   }
 

@@ -64,21 +64,24 @@ public final class TaskReturns {
   public int releaseAll(Fleet fleet, Agent agent) {
     List<Task> running = FleetTasks.of(fleet).at(agent.getId()).running();
     for (Task task : running) {
-      release(FleetQueues.of(fleet).get(task.getQueue()), task);
+      release(FleetQueues.of(fleet).get(task.getQueue()), task, 0);
     }
     return running.size();
   }
 
-  /** The attempt did not end by a fault: the task is ready again at once. */
-  TaskState release(QueueState queue, Task task) {
+  /**
+   * The attempt did not end by a fault: the task is ready again after the delay, which may be 0.
+   */
+  TaskState release(QueueState queue, Task task, long delayMillis) {
+    long notBeforeTick = delayMillis == 0 ? 0 : replica.progress().tick() + delayMillis;
     if (TaskPhase.isCompensating(task)) {
-      return compensations.release(queue, task);
+      return compensations.release(queue, task, notBeforeTick);
     }
     Optional<FailureCause> late = late(task);
     if (late.isPresent()) {
       return endLate(queue, task, late.get());
     }
-    return put(queue, task, back(task).setNotBeforeTick(0));
+    return put(queue, task, back(task).setNotBeforeTick(notBeforeTick));
   }
 
   /** Takes back the charge of an attempt that did not fail by itself, unless the task has ended. */
@@ -107,11 +110,27 @@ public final class TaskReturns {
   /** The attempt failed: the task waits for the next one, or is dead. */
   TaskState charge(
       QueueState queue, Task task, FailureCause cause, String message, boolean isFinal) {
-    if (TaskPhase.isCompensating(task)) {
-      return compensations.charge(queue, task, withFailure(task, cause, message).build(), isFinal);
-    }
-    Backoff backoff = new Backoff(task.getRetry(), queue.policy().retry());
+    return charge(queue, task, cause, message, isFinal, 0);
+  }
+
+  /** A delay other than 0 replaces the backoff. */
+  TaskState charge(
+      QueueState queue,
+      Task task,
+      FailureCause cause,
+      String message,
+      boolean isFinal,
+      long delayMillis) {
+    Backoff backoff =
+        Backoff.atLevel(replica.progress().featureLevel(), task.getRetry(), queue.policy().retry());
     int charged = task.getAttemptsCharged() + 1;
+    long notBeforeTick =
+        replica.progress().tick()
+            + (delayMillis != 0 ? delayMillis : backoff.millis(task.getId(), charged));
+    if (TaskPhase.isCompensating(task)) {
+      return compensations.charge(
+          queue, task, withFailure(task, cause, message).build(), isFinal, notBeforeTick);
+    }
     Task.Builder failed = withFailure(task, cause, message);
     if (isFinal || charged >= backoff.attemptsMax()) {
       return die(queue, task, failed, charged);
@@ -130,7 +149,7 @@ public final class TaskReturns {
             .setState(TaskState.TASK_STATE_PENDING)
             .setLeaseUntilTick(0)
             .setAttemptsCharged(charged)
-            .setNotBeforeTick(replica.progress().tick() + backoff.millis(task.getId(), charged)));
+            .setNotBeforeTick(notBeforeTick));
   }
 
   /** A deadline of its own has passed: no further attempt. */

@@ -1,6 +1,7 @@
 package io.caxton.state.task;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.QueueGate;
 import io.caxton.state.queue.QueueState;
@@ -40,7 +41,8 @@ final class TaskSweep {
         || sweepWallDeadline()
         || sweepExpiry()
         || sweepHold()
-        || sweepDelay()
+        || sweepDelay(tasks.index().delays, replica.progress().tick())
+        || sweepDelay(tasks.index().dueTimes, replica.progress().wallMillis())
         || sweepGate()
         || sweepRetention();
   }
@@ -57,20 +59,18 @@ final class TaskSweep {
   }
 
   /** The delayed task that is due first becomes ready. */
-  private boolean sweepDelay() {
-    TimerHeap<TaskTimer> delays = tasks.index().delays;
+  private boolean sweepDelay(TimerHeap<TaskTimer> delays, long time) {
     Progress now = replica.progress();
-    if (!delays.isDue(now.tick())) {
+    if (!delays.isDue(time)) {
       return false;
     }
     Task task = task(delays.first());
-    Task ready =
-        task.toBuilder()
-            .setNotBeforeTick(0)
-            .setOrder(now.nextOrder())
-            .setRevision(now.position())
-            .build();
-    tasks.replace(queue(delays.first().fleet(), task), task, ready);
+    Task.Builder ready =
+        task.toBuilder().setNotBeforeTick(0).setOrder(now.nextOrder()).setRevision(now.position());
+    if (TaskPhase.awaitsDueTime(task) && task.getStartTimeoutMillis() != 0) {
+      ready.setStartByTick(now.tick() + task.getStartTimeoutMillis());
+    }
+    tasks.replace(queue(delays.first().fleet(), task), task, ready.build());
     return true;
   }
 

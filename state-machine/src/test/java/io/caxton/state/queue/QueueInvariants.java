@@ -44,7 +44,7 @@ public final class QueueInvariants {
     }
     TaskIndex index = tasks.index();
     assertThat(index.grants.size()).as("grant timers").isEqualTo(running);
-    assertThat(index.delays.size()).as("delay timers").isEqualTo(delayed);
+    assertThat(index.delays.size() + index.dueTimes.size()).as("delay timers").isEqualTo(delayed);
     assertThat(index.wallDeadlines.size() + index.holds.size())
         .as("wall timers and holds")
         .isEqualTo(deadlines);
@@ -113,7 +113,11 @@ public final class QueueInvariants {
           delayed.merge(task.getQueue(), 1, Integer::sum);
           TaskTimer timer = FleetQueues.of(fleet).get(task.getQueue()).delayed.get(task.getOrder());
           assertThat(timer.isSet()).isTrue();
-          assertThat(timer.at()).isEqualTo(task.getNotBeforeTick());
+          assertThat(timer.at())
+              .isEqualTo(
+                  TaskPhase.awaitsDueTime(task)
+                      ? task.getDueWallMillis()
+                      : task.getNotBeforeTick());
           assertThat(timer.tie()).isEqualTo(task.getOrder());
         }
         if (task.getDeadlineWallMillis() != 0) {

@@ -3,8 +3,8 @@ package io.caxton.client.cli.run;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.Pages;
-import io.caxton.client.cli.text.Names;
-import io.caxton.client.console.DurationConverter;
+import io.caxton.client.cli.text.Resets;
+import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
 import io.caxton.client.console.Range;
@@ -12,10 +12,12 @@ import io.caxton.client.console.Table;
 import io.caxton.client.console.Text;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.Budget;
+import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.DeleteBudgetResponse;
 import io.caxton.v1.ListBudgetsRequest;
 import io.caxton.v1.ListBudgetsResponse;
-import java.time.Duration;
+import io.caxton.v1.PutBudgetRequest;
+import io.caxton.v1.PutBudgetResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,8 +35,15 @@ public final class BudgetCommand {
   @Command(
       name = "put",
       description = "Sets a limit; what was spent stays. At the limit work waits.",
-      footer = {"", "Example:", "  caxton budget put acme tokens 1000000 --every 1d"})
+      footer = {
+        "",
+        "Examples:",
+        "  caxton budget put acme tokens 1000000 --every 1d",
+        "  caxton budget put acme cents 50000 --every month --zone Europe/Berlin"
+      })
   static final class Put extends ClientCommand {
+    private static final long LIMIT_MAX = 1_000_000_000_000_000L;
+
     @Parameters(
         index = "0",
         paramLabel = "KEY",
@@ -52,26 +61,65 @@ public final class BudgetCommand {
 
     @Option(
         names = "--every",
-        paramLabel = "DURATION",
-        converter = DurationConverter.class,
-        description = "It begins anew so often, days at midnight UTC (default: never).")
-    private Duration period = Duration.ZERO;
+        paramLabel = "PERIOD",
+        converter = BudgetPeriod.Converter.class,
+        description =
+            "When the spent amount resets (default: never). 'day', 'week' (from Monday) and 'month'"
+                + " follow the calendar in --zone. A duration such as 1h or 7d has a fixed length"
+                + " and counts from 1970-01-01 UTC.")
+    private PutBudgetRequest period;
+
+    @Option(
+        names = "--zone",
+        paramLabel = "ZONE",
+        description =
+            "The time zone of a day, week or month, such as Europe/Berlin (default: UTC).")
+    private String zone;
 
     @Override
     public int run(CaxtonClient client) {
-      Budget budget =
-          join(client.budgets().put(Budgets.charge(key, unit, limit), period)).getBudget();
+      Range.check("LIMIT", limit, 0, LIMIT_MAX);
+      PutBudgetRequest.Builder request =
+          period == null ? PutBudgetRequest.newBuilder() : period.toBuilder();
+      if (zone != null) {
+        if (request.getCalendar() == CalendarPeriod.CALENDAR_PERIOD_UNSPECIFIED) {
+          throw new CommandFailure(
+              ExitCode.USAGE, "--zone needs --every day, --every week or --every month", "");
+        }
+        request.setZone(zone);
+      }
+      PutBudgetResponse response =
+          join(client.budgets().put(request.setLimit(Budgets.charge(key, unit, limit)).build()));
+      Budget budget = response.getBudget();
+      Resets resets = omitted(response);
+      String next = BudgetPeriod.nextReset(budget);
       print(
-          () -> ProtoJson.of(budget),
+          () -> resets.object(budget),
           () ->
-              key
-                  + " has spent "
-                  + Text.count(budget.getSpent())
-                  + " of "
-                  + Text.count(limit)
-                  + " "
-                  + unit);
+              "%s has spent %s of %s %s; resets %s%s%s"
+                  .formatted(
+                      key,
+                      Text.count(budget.getSpent()),
+                      Text.count(limit),
+                      unit,
+                      BudgetPeriod.describe(budget),
+                      next.isEmpty() ? "" : ", next at " + next,
+                      resets.text(
+                          "A put replaces all settings. Repeat --every and --zone to keep them.")));
       return ExitCode.OK;
+    }
+
+    /** The previous settings that were lost because their options were omitted. */
+    private Resets omitted(PutBudgetResponse response) {
+      Budget previous = response.getPrevious();
+      Budget.Builder lost = Budget.newBuilder();
+      if (period == null) {
+        lost.setPeriodMillis(previous.getPeriodMillis()).setCalendar(previous.getCalendar());
+      }
+      if (zone == null && !previous.getZone().equals("UTC")) {
+        lost.setZone(previous.getZone());
+      }
+      return new Resets(lost.build(), Budget.getDefaultInstance());
     }
   }
 
@@ -94,7 +142,8 @@ public final class BudgetCommand {
                       client.budgets().list(ListBudgetsRequest.newBuilder().setPage(page).build())),
               ListBudgetsResponse::getBudgetsList,
               ListBudgetsResponse::getNextPageToken);
-      Table table = new Table("KEY", "UNIT", ">LIMIT", ">SPENT", ">RESERVED", "ANEW AT");
+      Table table =
+          new Table("KEY", "UNIT", ">LIMIT", ">SPENT", ">RESERVED", "NEXT RESET", "RESETS");
       all.items()
           .forEach(
               one ->
@@ -104,7 +153,8 @@ public final class BudgetCommand {
                       one.getLimit(),
                       one.getSpent(),
                       one.getReserved(),
-                      Names.wall(one.getPeriodEndWallMillis())));
+                      BudgetPeriod.nextReset(one),
+                      BudgetPeriod.describe(one)));
       print(() -> all.object("budgets"), () -> table.isEmpty() ? "no budgets" : table + all.note());
       return ExitCode.OK;
     }

@@ -103,7 +103,8 @@ public final class WaitingClaims {
     NewTask first = request.getTasks(0);
     String queue = first.getQueue().isEmpty() ? DEFAULT_QUEUE : first.getQueue();
     WaitingLines.Key place = key(Fleets.nameOf(request.getFleet()), queue, first.getCapability());
-    boolean awaited = first.getDelayMillis() == 0 && lines.waitingAt(place) > 0;
+    boolean awaited =
+        first.getDelayMillis() == 0 && first.getDueWallMillis() == 0 && lines.waitingAt(place) > 0;
     return (awaited
             ? writes.proposeBefore(command, () -> lines.expect(place))
             : writes.propose(command))

@@ -46,11 +46,15 @@ public final class StuckTasks {
     QUEUE_PAUSED,
     /** A compensation that is held: somebody has to resolve it. No fault of the cluster. */
     HELD,
+    /**
+     * Its charge can never fit its budget, or the budget does not exist. No fault of the cluster.
+     */
+    NEVER_FITS_BUDGET,
     /** The queue counts more or fewer unfinished tasks than there are. */
     MISCOUNTED;
 
     boolean isFault() {
-      return this != QUEUE_PAUSED && this != HELD;
+      return this != QUEUE_PAUSED && this != HELD && this != NEVER_FITS_BUDGET;
     }
 
     /** As in metrics. */
@@ -170,12 +174,18 @@ public final class StuckTasks {
   }
 
   private void pending(Task task) {
-    if (isPast(task.getNotBeforeTick(), state.tick())
+    boolean delayOverdue =
+        TaskPhase.awaitsDueTime(task)
+            ? isPast(task.getDueWallMillis(), state.wallMillis())
+            : isPast(task.getNotBeforeTick(), state.tick());
+    if (delayOverdue
         || (task.getAttempt() == 0 && isPast(task.getStartByTick(), state.tick()))
         || isPast(task.getEndByTick(), state.tick())
         || isPast(task.getHoldAtTick(), state.tick())
         || isPast(task.getDeadlineWallMillis(), state.wallMillis())) {
       stuck(task.getId(), Cause.OVERDUE);
+    } else if (UnfitCharge.of(state.fleet(fleet), task).isPresent()) {
+      stuck(task.getId(), Cause.NEVER_FITS_BUDGET);
     } else if (task.getNotBeforeTick() == 0 && isPaused(task.getQueue())) {
       stuck(task.getId(), Cause.QUEUE_PAUSED);
     }

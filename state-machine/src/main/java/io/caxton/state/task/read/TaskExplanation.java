@@ -89,7 +89,10 @@ public final class TaskExplanation {
   }
 
   private static void next(ExplainTaskResponse.Builder answer, State state, Task task) {
-    long tick = Math.max(task.getNotBeforeTick(), task.getLeaseUntilTick());
+    boolean awaitsDueTime = TaskPhase.awaitsDueTime(task);
+    // In these two cases, reaching not_before_tick does not make the task ready.
+    long delay = awaitsDueTime || !task.getWaitsFor().isEmpty() ? 0 : task.getNotBeforeTick();
+    long tick = Math.max(delay, task.getLeaseUntilTick());
     if (task.getState() == TaskState.TASK_STATE_PENDING) {
       tick = sooner(tick, task.getAttempt() == 0 ? task.getStartByTick() : 0);
     }
@@ -103,7 +106,9 @@ public final class TaskExplanation {
     if (deadline != 0 && (wall == 0 || deadline < wall)) {
       wall = deadline;
     }
-    answer.setNextTick(tick).setNextWallMillis(wall);
+    answer
+        .setNextTick(tick)
+        .setNextWallMillis(sooner(wall, awaitsDueTime ? task.getDueWallMillis() : 0));
   }
 
   /** The smaller one; 0 is none. */

@@ -50,6 +50,7 @@ final class TaskRemarks {
           "It waits for %s%s.",
           task.getWaitsFor(),
           WaitWords.of(state.fleet(fleet), task.getWaitsFor()));
+      unfitCharge();
     } else {
       pending();
       takers(ableAgents, allFull, waitingClaims);
@@ -95,14 +96,31 @@ final class TaskRemarks {
         task.getHoldAtTick());
   }
 
+  /** Reports a charge that can never be reserved, and returns whether there is one. */
+  private boolean unfitCharge() {
+    Optional<UnfitCharge> unfit = UnfitCharge.of(state.fleet(fleet), task);
+    unfit.ifPresent(charge -> add(Kind.KIND_NEVER_FITS_BUDGET, charge.explanation(), 0));
+    return unfit.isPresent();
+  }
+
   private void pending() {
     long until = task.getNotBeforeTick();
-    if (until == 0 && gate()) {
+    boolean unfit = unfitCharge();
+    if (until == 0 && (gate() || unfit)) {
       others();
     } else if (until == 0) {
       say(Kind.KIND_READY, "It is ready: it waits for a claim of queue \"%s\".", task.getQueue());
       others();
-    } else if (task.getAttemptsCharged() > 0) {
+    } else if (TaskPhase.awaitsDueTime(task)) {
+      long due = task.getDueWallMillis();
+      remarks.add(
+          TaskRemark.newBuilder()
+              .setKind(Kind.KIND_DELAYED)
+              .setText("It is due at " + WaitWords.time(due) + ".")
+              .setUntilWallMillis(due)
+              .build());
+    } else if (task.getFailuresCount() > 0
+        && task.getFailuresList().getLast().getFence() == task.getFence()) {
       add(
           Kind.KIND_BACKOFF,
           String.format(

@@ -6,6 +6,9 @@ import io.caxton.state.fleet.FleetView;
 import io.caxton.v1.Budget;
 import io.caxton.v1.Question;
 import io.caxton.v1.TaskGroup;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 
 /** How it stands with the question, group or budget that a task waits for. */
 final class WaitWords {
@@ -44,6 +47,15 @@ final class WaitWords {
             + budget.getSpent()
             + " are spent and "
             + budget.getReserved()
-            + " reserved";
+            + " reserved"
+            + (budget.getPeriodEndWallMillis() == 0
+                ? ""
+                : "; it resets at " + time(budget.getPeriodEndWallMillis()));
+  }
+
+  static String time(long wallMillis) {
+    return LocalDateTime.ofEpochSecond(wallMillis / 1_000, 0, ZoneOffset.UTC)
+            .format(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+        + "Z";
   }
 }

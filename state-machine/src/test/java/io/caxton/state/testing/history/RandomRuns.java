@@ -2,7 +2,9 @@ package io.caxton.state.testing.history;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.caxton.state.budget.ZoneOffsetsCodec;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AnswerQuestionRequest;
@@ -26,6 +28,7 @@ import io.caxton.v1.Spending;
 import io.caxton.v1.SubmitGroupRequest;
 import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.Task;
+import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -44,12 +47,7 @@ final class RandomRuns {
   void fill(Command.Builder command) {
     Call call = history.call();
     switch (random.nextInt(16)) {
-      case 0, 1 ->
-          command.setPutBudget(
-              PutBudgetRequest.newBuilder()
-                  .setCall(call)
-                  .setLimit(charge(20))
-                  .setPeriodMillis(random.nextInt(2) * 5_000L));
+      case 0, 1 -> command.setPutBudget(budget().setCall(call));
       case 2 ->
           command.setDeleteBudget(
               DeleteBudgetRequest.newBuilder()
@@ -85,6 +83,18 @@ final class RandomRuns {
   private <V extends Message> Optional<V> one(FleetTable<V> table) {
     Map<String, V> rows = new TreeMap<>(history.state().fleet("").rows(table));
     return rows.values().stream().skip(random.nextInt(rows.size() + 1)).findFirst();
+  }
+
+  private PutBudgetRequest.Builder budget() {
+    PutBudgetRequest.Builder request = PutBudgetRequest.newBuilder().setLimit(charge(20));
+    if (history.state().header().getFeatureLevel() < FeatureLevel.TIMING || random.nextBoolean()) {
+      return request.setPeriodMillis(random.nextInt(2) * 5_000L);
+    }
+    ZoneId zone = ZoneId.of(random.nextBoolean() ? "Europe/Berlin" : "America/Havana");
+    return request
+        .setCalendarValue(1 + random.nextInt(3))
+        .setZone(zone.getId())
+        .setZoneOffsets(ZoneOffsetsCodec.encode(zone.getRules()));
   }
 
   private Charge charge(int below) {

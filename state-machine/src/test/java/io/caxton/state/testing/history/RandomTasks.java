@@ -1,6 +1,7 @@
 package io.caxton.state.testing.history;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.Agent;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.ClaimTasksRequest;
@@ -65,6 +66,13 @@ final class RandomTasks {
                 .setAttemptsMax(1 + random.nextInt(3))
                 .setBackoffInitialMillis(1 + random.nextInt(500))
                 .setBackoffPercent(100 + random.nextInt(200)));
+      }
+      if (task.getDeadlineWallMillis() == 0) {
+        task.setDeadlineAfterMillis(timingMillis());
+        long dueIn = timingMillis();
+        if (dueIn != 0) {
+          task.clearDelayMillis().setDueWallMillis(history.wallMillis() + dueIn - 500);
+        }
       }
       history.queues().spice(task);
       request.addTasks(task);
@@ -135,12 +143,14 @@ final class RandomTasks {
             .setAgentId(agent.getId())
             .setEpoch(agent.getEpoch());
     for (Task task : history.someOf(agent)) {
+      long delay = timingMillis();
       request.addFailures(
           Failure.newBuilder()
               .setTaskId(task.getId())
               .setFence(task.getFence())
               .setMessage("no")
-              .setFinal(random.nextInt(6) == 0));
+              .setDelayMillis(delay)
+              .setFinal(random.nextInt(6) == 0 && delay == 0));
     }
     command.setFailTasks(request);
   }
@@ -154,7 +164,11 @@ final class RandomTasks {
             .setAgentId(agent.getId())
             .setEpoch(agent.getEpoch());
     for (Task task : history.someOf(agent)) {
-      request.addReleases(Release.newBuilder().setTaskId(task.getId()).setFence(task.getFence()));
+      request.addReleases(
+          Release.newBuilder()
+              .setTaskId(task.getId())
+              .setFence(task.getFence())
+              .setDelayMillis(timingMillis()));
     }
     command.setReleaseTasks(request);
   }
@@ -166,5 +180,13 @@ final class RandomTasks {
             .setFleet(history.fleet())
             .addTaskIds(history.taskId())
             .addTaskIds(history.taskId()));
+  }
+
+  /** A value for a field of level 8: often 0, and always 0 below that level. */
+  private long timingMillis() {
+    return history.state().header().getFeatureLevel() >= FeatureLevel.TIMING
+            && random.nextInt(3) == 0
+        ? random.nextInt(4_000)
+        : 0;
   }
 }

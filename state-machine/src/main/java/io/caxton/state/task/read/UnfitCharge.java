@@ -1,0 +1,75 @@
+package io.caxton.state.task.read;
+
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.v1.Budget;
+import io.caxton.v1.CalendarPeriod;
+import io.caxton.v1.Charge;
+import io.caxton.v1.Task;
+import java.util.Optional;
+
+/**
+ * A charge that cannot be reserved until an operator changes its budget.
+ *
+ * @param budgetId key and unit, separated by a space
+ * @param budget null if it does not exist
+ */
+record UnfitCharge(String budgetId, long amount, Budget budget) {
+  private static final String BUDGET = "budget ";
+
+  /** Looks at a waiting task's own charges, and at the charge of the effect that suspended it. */
+  static Optional<UnfitCharge> of(FleetView fleet, Task task) {
+    for (Charge charge : task.getChargesList()) {
+      Optional<UnfitCharge> unfit =
+          of(fleet, charge.getKey() + ' ' + charge.getUnit(), charge.getAmount());
+      if (unfit.isPresent()) {
+        return unfit;
+      }
+    }
+    if (!task.getWaitsFor().startsWith(BUDGET)) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(fleet.rows(FleetTable.WAITS).get(task.getId()))
+        .flatMap(
+            wait -> of(fleet, task.getWaitsFor().substring(BUDGET.length()), wait.getAmount()));
+  }
+
+  private static Optional<UnfitCharge> of(FleetView fleet, String id, long amount) {
+    Budget budget = fleet.rows(FleetTable.BUDGETS).get(id);
+    return budget != null && amount <= availableAtBest(budget)
+        ? Optional.empty()
+        : Optional.of(new UnfitCharge(id, amount, budget));
+  }
+
+  /** Reservations may be returned, but only a reset returns what was spent. */
+  private static long availableAtBest(Budget budget) {
+    boolean resets =
+        budget.getPeriodMillis() != 0
+            || budget.getCalendar() != CalendarPeriod.CALENDAR_PERIOD_UNSPECIFIED;
+    return budget.getLimit() - (resets ? 0 : budget.getSpent());
+  }
+
+  String explanation() {
+    String action = " with 'caxton budget put', or cancel the task.";
+    if (budget == null) {
+      return "Its charge of "
+          + amount
+          + " needs budget "
+          + budgetId
+          + ", which does not exist. Create the budget"
+          + action;
+    }
+    String reason =
+        amount > budget.getLimit()
+            ? "whose limit is " + budget.getLimit()
+            : "which never resets and has spent " + budget.getSpent() + " of " + budget.getLimit();
+    return "Its charge of "
+        + amount
+        + " can never fit budget "
+        + budgetId
+        + ", "
+        + reason
+        + ". Raise the limit"
+        + action;
+  }
+}

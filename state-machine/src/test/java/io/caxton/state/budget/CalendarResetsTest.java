@@ -1,0 +1,45 @@
+package io.caxton.state.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.caxton.v1.CalendarPeriod;
+import io.caxton.v1.ZoneOffsets;
+import java.time.DayOfWeek;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
+
+class CalendarResetsTest {
+  @Test
+  void shouldAgreeWithTheJdkOnEveryDayInEveryZone() {
+    for (String name : ZoneId.getAvailableZoneIds()) {
+      ZoneId zone = ZoneId.of(name);
+      ZoneOffsets offsets = ZoneOffsetsCodec.encode(zone.getRules());
+      for (int year : new int[] {2024, 2100}) {
+        for (LocalDate day = LocalDate.of(year, 1, 1);
+            day.getYear() == year;
+            day = day.plusDays(1)) {
+          assertPeriod(CalendarPeriod.CALENDAR_PERIOD_DAY, day, day.plusDays(1), zone, offsets);
+          if (day.getDayOfWeek() == DayOfWeek.MONDAY) {
+            assertPeriod(CalendarPeriod.CALENDAR_PERIOD_WEEK, day, day.plusWeeks(1), zone, offsets);
+          }
+          if (day.getDayOfMonth() == 1) {
+            assertPeriod(
+                CalendarPeriod.CALENDAR_PERIOD_MONTH, day, day.plusMonths(1), zone, offsets);
+          }
+        }
+      }
+    }
+  }
+
+  private static void assertPeriod(
+      CalendarPeriod period, LocalDate first, LocalDate next, ZoneId zone, ZoneOffsets offsets) {
+    long start = first.atStartOfDay(zone).toInstant().toEpochMilli();
+    long end = next.atStartOfDay(zone).toInstant().toEpochMilli();
+    for (long now : new long[] {start, end - 1}) {
+      assertThat(CalendarResets.after(now, period, offsets))
+          .as("%s %s %s", period, first, zone)
+          .isEqualTo(end);
+    }
+  }
+}
