@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** By the fingerprint a retry is told from another request under the same sequence. */
 class FingerprintTest {
-  private static final Set<String> NOT_CONTENT = Set.of("call", "wait_millis");
+  private static final Set<String> NOT_CONTENT = Set.of("call", "wait_millis", "zone_offsets");
 
   /** The requests that carry a call. */
   private static List<FieldDescriptor> kinds() {

@@ -7,6 +7,7 @@ import io.caxton.server.grpc.apart.CommitsService;
 import io.caxton.server.grpc.apart.ConflictsService;
 import io.caxton.server.grpc.apart.ValuesService;
 import io.caxton.v1.AgentsGrpc;
+import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.Command;
 import io.caxton.v1.Command.RequestCase;
@@ -46,6 +47,7 @@ class CommandCallsTest {
           RecoveriesGrpc.getServiceDescriptor(),
           SchedulesGrpc.getServiceDescriptor(),
           SagasGrpc.getServiceDescriptor(),
+          BudgetsGrpc.getServiceDescriptor(),
           ValuesGrpc.getServiceDescriptor(),
           ConflictsGrpc.getServiceDescriptor());
 
@@ -60,6 +62,7 @@ class CommandCallsTest {
           RecoveriesService.class,
           SchedulesService.class,
           SagasService.class,
+          BudgetsService.class,
           ValuesService.class,
           ConflictsService.class,
           CommitsService.class);
