@@ -35,6 +35,11 @@ public interface TaskContext {
     return "";
   }
 
+  /** The W3C tracestate that accompanies {@link #traceparent}; empty if there is none. */
+  default String tracestate() {
+    return "";
+  }
+
   /**
    * How long the handler may go on unless the lease is extended further, which happens by itself.
    * Zero when it must have stopped.

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,7 +57,9 @@ class AttemptEndingsTest extends AttemptTestBase {
           "large",
           "head -c 70000 /dev/zero",
           "hang",
-          "sleep 100");
+          "sleep 100",
+          "swallow",
+          "trap 'exit 0' TERM; sleep 100");
 
   private final Map<String, Integer> starts = new ConcurrentHashMap<>();
   private final AtomicInteger hanging = new AtomicInteger();
@@ -113,6 +116,11 @@ class AttemptEndingsTest extends AttemptTestBase {
       case "ask" ->
           task.recorded().ask("approval", NewQuestion.newBuilder().setText("Continue?").build());
       case "hang" -> hang(kind);
+      case "swallow" -> {
+        while (!task.cancelled()) {
+          LockSupport.park();
+        }
+      }
       case "large" -> {
         return ByteString.copyFrom(new byte[70_000]);
       }
@@ -208,9 +216,21 @@ class AttemptEndingsTest extends AttemptTestBase {
 
   @Test
   void shouldChargeEachAttemptTimeout() throws IOException {
-    submitAll(ALL, "slow", "hang", task -> task.setAttemptTimeoutMillis(2_000));
+    submitAll(ALL, "slow", "hang", task -> task.setAttemptTimeoutMillis(3_000));
     expectAll(ALL, "slow", TASK_STATE_DEAD, 2, 2, "attempt_timeout", "attempt_timeout");
     program.awaitLog("slowPROGRAM timed out, attempt_timeout (the task is DEAD)");
+  }
+
+  @Test
+  void shouldNotAcceptAResultThatTheTimeoutCutShort() throws IOException {
+    submitAll(
+        ALL,
+        "partial",
+        "swallow",
+        task ->
+            task.setAttemptTimeoutMillis(3_000)
+                .setRetry(RetryPolicy.newBuilder().setAttemptsMax(1)));
+    expectAll(ALL, "partial", TASK_STATE_DEAD, 1, 1, "attempt_timeout");
   }
 
   @Test

@@ -65,9 +65,7 @@ abstract class AttemptTestBase {
   }
 
   static ConditionFactory soon() {
-    return Awaitility.await()
-        .atMost(Duration.ofSeconds(Long.getLong("wait", 60)))
-        .pollInterval(Duration.ofMillis(50));
+    return Awaitility.await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(50));
   }
 
   final WorkerProcess worker(String queue, Map<String, String> environment, String... options)
@@ -75,9 +73,7 @@ abstract class AttemptTestBase {
     List<String> all = new ArrayList<>(List.of("--addresses", node.address(), "--queue", queue));
     all.addAll(List.of(options));
     WorkerProcess worker = closing(WorkerProcess.start(dir, environment, all));
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
-        .untilAsserted(() -> assertThat(worker.log()).contains("waits for tasks"));
+    worker.awaitLog("waits for tasks");
     return worker;
   }
 

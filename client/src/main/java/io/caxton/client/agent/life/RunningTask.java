@@ -20,6 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** One grant and the handler that works on it, if it has been started. */
 public final class RunningTask implements TaskContext {
@@ -107,7 +110,8 @@ public final class RunningTask implements TaskContext {
     if (cancelled()) {
       return stopped();
     }
-    try (CurrentTrace.Scope trace = CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent())) {
+    try (CurrentTrace.Scope trace =
+        CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent(), grant.getTracestate())) {
       return agent.work().on(this);
     } catch (Suspended waits) {
       return new HandlerOutcome.GivenBack(waits.getMessage());
@@ -117,8 +121,8 @@ public final class RunningTask implements TaskContext {
     }
   }
 
-  private synchronized HandlerOutcome stopped() {
-    return stop == Stop.EXPIRED
+  private HandlerOutcome stopped() {
+    return expired()
         ? new HandlerOutcome.Expired()
         : new HandlerOutcome.GivenBack("the agent is stopping");
   }
@@ -188,13 +192,17 @@ public final class RunningTask implements TaskContext {
       lease.accepted(sentNanos, millis);
       return true;
     }
+    notExtended(failure);
+    return false;
+  }
+
+  private void notExtended(Throwable failure) {
     if (failure instanceof CaxtonException refusal && !agent.endsWith(refusal)) {
       switch (refusal.reason()) {
         case LEASE_LOST, TASK_FINISHED, NOT_FOUND -> agent.runs().lost(key);
         default -> {}
       }
     }
-    return false;
   }
 
   @Override
@@ -273,7 +281,38 @@ public final class RunningTask implements TaskContext {
     synchronized (this) {
       live = Optional.empty();
     }
-    return LiveRun.around(call, this::live);
+    T result = LiveRun.around(call, this::live);
+    awaitTimeout();
+    return result;
+  }
+
+  /**
+   * A handler is interrupted shortly before its timeout, and may then return incomplete work.
+   * Waiting for the timeout makes that a late result, to which the task's late-results policy
+   * applies.
+   */
+  private void awaitTimeout() throws InterruptedException {
+    long probeMillis = TaskReport.PROBE.toMillis();
+    while (expired()) {
+      Thread.interrupted();
+      try {
+        int leftMillis =
+            agent.granted().extend(grant, TaskReport.PROBE).get(probeMillis, TimeUnit.MILLISECONDS);
+        if (leftMillis >= probeMillis) {
+          return;
+        }
+        Thread.sleep(leftMillis + TaskReport.PAUSE_MILLIS);
+      } catch (ExecutionException rejected) {
+        notExtended(rejected.getCause());
+        return;
+      } catch (TimeoutException outage) {
+        return;
+      }
+    }
+  }
+
+  private synchronized boolean expired() {
+    return stop == Stop.EXPIRED;
   }
 
   private synchronized Optional<LiveRun> live() {
@@ -298,6 +337,11 @@ public final class RunningTask implements TaskContext {
   @Override
   public String traceparent() {
     return grant.getTraceparent();
+  }
+
+  @Override
+  public String tracestate() {
+    return grant.getTracestate();
   }
 
   @Override

@@ -16,12 +16,12 @@ import java.util.function.Consumer;
  * is harmless: the fence lets only one report through.
  */
 public final class TaskReport {
-  private static final long PAUSE_MILLIS = 100;
+  static final long PAUSE_MILLIS = 100;
   private static final int MESSAGE_BYTES_MAX = 1_024;
   private static final int CAUSES_MAX = 10;
 
   /** As long as the largest margin by which a handler is stopped ahead of its lease's end. */
-  private static final Duration PROBE = Duration.ofSeconds(2);
+  static final Duration PROBE = Duration.ofSeconds(2);
 
   private final AgentLife agent;
   private final RunningTask run;

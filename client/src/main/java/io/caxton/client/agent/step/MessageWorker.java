@@ -151,7 +151,8 @@ final class MessageWorker<S> implements Runnable {
   }
 
   private void work(Message message) throws InterruptedException {
-    try (CurrentTrace.Scope trace = CurrentTrace.OF_PROGRAM.enter(message.getTraceparent())) {
+    try (CurrentTrace.Scope trace =
+        CurrentTrace.OF_PROGRAM.enter(message.getTraceparent(), message.getTracestate())) {
       handling(true);
       handled = named(message);
       steps.message(handler, message, () -> told);

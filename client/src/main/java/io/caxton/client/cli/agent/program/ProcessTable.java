@@ -89,7 +89,7 @@ final class ProcessTable {
     return entries;
   }
 
-  static List<Entry> fromPs() {
+  private static List<Entry> fromPs() {
     ProcessBuilder ps = ProgramLauncher.script("exec ps -A -o pid= -o ppid= -o pgid= -o stat=");
     try (BufferedReader lines = ps.start().inputReader()) {
       return lines

@@ -65,6 +65,8 @@ final class ProgramLauncher {
     environment.put(ProcessTable.MARKER_VARIABLE, marker);
     if (!task.traceparent().isEmpty()) {
       environment.put("TRACEPARENT", task.traceparent());
+      environment.put("TRACESTATE", task.tracestate());
+      environment.remove("TRACESTATE", "");
     }
     return builder;
   }
