@@ -1,17 +1,17 @@
 import {call, HERE} from './api.js';
 import {h, link} from './dom.js';
-import {duration} from './format.js';
+import {duration, time} from './format.js';
 
 /** Of all that can be said about a task that waits, what holds it up comes first. */
-const TELLING = ['HELD', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGRADED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
+const TELLING = ['HELD', 'NEVER_FITS_BUDGET', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGRADED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
 
 /** So many different reasons are asked for. */
 const ASKED_MAX = 8;
 
 /** Tasks with the same one wait for the same. */
-const kind = task => JSON.stringify([task.queue, task.capability, task.ordering_key, Number(task.held_tick) > 0]);
+const kind = task => JSON.stringify([task.queue, task.capability, task.ordering_key, Number(task.held_tick) > 0, task.charges, task.waits_for]);
 
-const isWaiting = (task, tick) => /PENDING|COMPENSATING/.test(task.state) && Number(task.lease_until_tick) === 0 && Number(task.not_before_tick) <= tick;
+const isWaiting = (task, tick) => /PENDING|COMPENSATING/.test(task.state) && Number(task.lease_until_tick) === 0 && (Number(task.not_before_tick) <= tick || task.waits_for.startsWith('budget'));
 
 /**
  * Asks why tasks wait: once for all that are alike.
@@ -47,7 +47,7 @@ export function strongest(remarks) {
 export const isDeadLetter = task => task.state.endsWith('DEAD') && !task.redriven_to && !task.saga_id && !task.compensation_task_id;
 
 /** True if nothing but somebody's help lets it go on. @param {any} remark */
-export const isStuck = remark => remark !== null && remark !== undefined && /HELD|QUEUE_PAUSED|NO_AGENT/.test(remark.kind);
+export const isStuck = remark => remark !== null && remark !== undefined && /HELD|NEVER_FITS_BUDGET|QUEUE_PAUSED|NO_AGENT/.test(remark.kind);
 
 /** In these a user's words may stand, which stay as typed. */
 const QUOTING = /LAST_FAILURE|PROGRESS/;
@@ -80,10 +80,11 @@ export function why(fleet, info, task, known) {
   if (Number(task.finished_tick) > 0) {
     return Number(task.granted_tick) > 0 ? 'took ' + duration(Number(task.finished_tick) - Number(task.granted_tick)) : '';
   }
-  if (task.waits_for) return 'waits for ' + task.waits_for;
+  const remark = known[kind(task)];
+  if (task.waits_for) return isStuck(remark) ? h('span.bad', {}, told(fleet, remark)) : 'waits for ' + task.waits_for;
+  if (Number(task.due_wall_millis) > 0 && task.attempt === 0 && Number(task.not_before_tick) > tick) return 'due at ' + time(task.due_wall_millis);
   if (Number(task.not_before_tick) > tick) {
     return (failed ? 'tried again in ' : 'begins in ') + duration(Number(task.not_before_tick) - tick) + (failed ? ': ' + failed : '');
   }
-  const remark = known[kind(task)];
   return remark ? h('span' + (isStuck(remark) ? '.bad' : ''), {}, told(fleet, remark)) : link('task', {fleet, id: task.id}, 'why?');
 }

@@ -69,7 +69,7 @@ function view({info, remarks, able_agents, attempts_left, task}, {fleet}) {
         ['Queue', link('queue', {fleet, id: task.queue}, task.queue)],
         ['Attempts left', attempts_left], ['Could be done by', able_agents.join(', ') || (Number(task.finished_tick) > 0 ? '' : h('span.bad', {}, 'nobody who runs now'))],
         ['Needs', task.capability], ['Progress', task.progress], ['Priority', task.priority], ['Labels', task.labels.length > 0 && labels(task.labels)],
-        ['Ordering key', task.ordering_key], ['Dies at', time(task.deadline_wall_millis)],
+        ['Ordering key', task.ordering_key], ['Due at', time(task.due_wall_millis ?? 0)], ['Dies at', time(task.deadline_wall_millis)],
         ['Saga', task.saga_id && link('saga', {fleet, id: task.saga_id}, task.saga_id)], ['Undoes', other(task.compensates_task_id)],
         ['Undone by', other(task.compensation_task_id)], ['Trace', (task.traceparent ?? '').split('-')[1]], ['Submitted again as', other(task.redriven_to)], ['In place of', other(task.redriven_from)],
       ]))),
