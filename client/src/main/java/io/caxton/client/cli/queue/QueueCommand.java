@@ -1,5 +1,6 @@
 package io.caxton.client.cli.queue;
 
+import io.caxton.client.console.Text;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.ListOptions;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       QueueCommand.ListAll.class,
       QueueCommand.Get.class,
-      QueuePut.class,
+      QueuePut.class, QueueUpdate.class,
       QueueSteer.Pause.class,
       QueueSteer.Resume.class,
       QueueSteer.Drain.class,
@@ -159,14 +160,15 @@ public final class QueueCommand {
         .line("purged", queue.getPurgedTotal())
         .line("redriven", queue.getRedrivenTotal())
         .line("revived", queue.getRevivedTotal())
-        .line("lease millis", queue.getLeaseMillis())
-        .line("retention millis", queue.getRetentionMillis())
+        .line("lease millis", millis(queue.getLeaseMillis()))
+        .line("retention millis", millis(queue.getRetentionMillis()))
         .line("retention tasks", queue.getRetentionTasks())
         .line("tasks max", queue.getTasksMax())
-        .line("dead retention millis", queue.getDeadRetentionMillis())
+        .line("dead retention millis", millis(queue.getDeadRetentionMillis()))
         .line("dead tasks max", queue.getDeadTasksMax())
-        .line("running max", queue.getRunningMax())
+        .line("running max", queue.getRunningMax() == 0 ? "no limit" : queue.getRunningMax())
         .line("rate", queue.getRateTasks())
-        .line("rate period millis", queue.getRatePeriodMillis());
-  }
+        .line("rate period millis", millis(queue.getRatePeriodMillis())).retry(queue.getRetry()); }
+
+private static String millis(long millis) { return millis == 0 ? "" : millis + " (" + Text.duration(millis) + ")"; }
 }

@@ -44,7 +44,7 @@ public final class TaskText {
             .line("payload", Names.bytes(task.getPayload()))
             .line("result", Names.bytes(task.getResult()))
             .line("submitted", Names.wall(task.getSubmittedWallMillis()))
-            .line("deadline", Names.wall(task.getDeadlineWallMillis()))
+            .line("due", Names.wall(task.getDueWallMillis())).line("deadline", Names.wall(task.getDeadlineWallMillis()))
             .retry(task.getRetry())
             .duration("attempt timeout", task.getAttemptTimeoutMillis())
             .line("progress", task.getProgress())

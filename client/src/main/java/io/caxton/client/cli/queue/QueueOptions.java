@@ -1,0 +1,106 @@
+package io.caxton.client.cli.queue;
+
+import io.caxton.client.console.CommandFailure;
+import io.caxton.v1.Criticality;
+import java.time.Duration;
+import io.caxton.client.console.DurationConverter;
+import io.caxton.client.console.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import java.util.Optional;
+import io.caxton.client.console.Range;
+import io.caxton.client.cli.call.RetryOptions;
+import io.caxton.v1.RetryPolicy;
+import io.caxton.v1.Queue;
+/** The settings that {@code queue put} and {@code queue update} accept. */
+final class QueueOptions {
+  @Option(
+      names = "--lease",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "How long a grant lasts unless extended (built in: 30s).")
+  private Duration lease = Duration.ZERO;
+
+  @Option(
+      names = "--retention",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "How long finished tasks are kept (built in: 1h).")
+  private Duration retention = Duration.ZERO;
+
+  @Option(
+      names = "--retention-tasks",
+      paramLabel = "N",
+      description = "How many finished tasks are kept (built in: 100000).")
+  private int retentionTasks;
+
+  @Option(
+      names = "--dead-retention",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "How long dead letters are kept (built in: 7d).")
+  private Duration deadRetention = Duration.ZERO;
+
+  @Option(
+      names = "--dead-tasks-max",
+      paramLabel = "N",
+      description = "How many dead letters are kept (built in: 10000).")
+  private int deadTasksMax;
+
+  @Option(
+      names = "--tasks-max",
+      paramLabel = "N",
+      description = "Unfinished tasks it may hold (built in: 10000000).")
+  private int tasksMax;
+
+  @Option(
+      names = "--running-max",
+      paramLabel = "N",
+      description = "Tasks that may run at once (built in: 0, which means no limit).")
+  private Integer runningMax;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description = "At most so many grants in each --rate-period (built in: 0, which means no limit).")
+  private Integer rate;
+
+  @Option(
+      names = "--rate-period",
+      paramLabel = "DURATION",
+      converter = DurationConverter.class,
+      description = "The period of --rate (default: 1s).")
+  private Duration ratePeriod = Duration.ZERO;
+
+  /** As it is typed. */
+  enum Level {
+    LOW,
+    NORMAL,
+    HIGH
+  }
+
+  @Option(
+      names = "--criticality",
+      paramLabel = "LEVEL",
+      description = "low, normal or high: a low one waits under overload (built in: normal).")
+  private Level criticality;
+
+@Mixin private RetryOptions retry;
+
+/** Overwrites the settings that were given, and keeps the others. */
+Queue applyTo(Queue.Builder queue) {
+ // Merging skips fields that are 0, which these options have only when they are omitted.
+ queue.mergeFrom(Queue.newBuilder().setLeaseMillis(Range.millis("--lease", lease, Duration.ofHours(1))).setRetentionMillis(retention.toMillis()).setRetentionTasks(retentionTasks).setTasksMax(tasksMax).setDeadRetentionMillis(deadRetention.toMillis()).setDeadTasksMax(deadTasksMax).setRatePeriodMillis(Range.millis("--rate-period", ratePeriod, Duration.ofDays(1))).build());
+ Optional.ofNullable(runningMax).ifPresent(queue::setRunningMax);
+ Optional.ofNullable(rate).ifPresent(queue::setRateTasks);
+ if (criticality != null) { queue.setCriticality(Criticality.valueOf("CRITICALITY_" + criticality)); }
+ retry.given().ifPresent(queue::mergeRetry);
+ RetryOptions.check(queue.getRetry());
+ if (queue.getRetry().equals(RetryPolicy.getDefaultInstance())) { queue.clearRetry(); }
+ if (queue.getRateTasks() == 0) {
+  if (rate == null && !ratePeriod.isZero()) { throw new CommandFailure(ExitCode.USAGE, "--rate-period has no effect without --rate", "Add --rate, or omit --rate-period."); }
+  queue.clearRatePeriodMillis();
+ } else if (queue.getRatePeriodMillis() == 0) { queue.setRatePeriodMillis(1_000); }
+ return queue.build();
+}
+}
