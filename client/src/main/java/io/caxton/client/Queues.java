@@ -31,23 +31,50 @@ public final class Queues {
   }
 
   /** Replaces all settings of a queue. Fields that are 0 return to their built-in values. */
-public CompletableFuture<Queue> put(Queue queue) { return send(PutQueueRequest.newBuilder().setQueue(queue).build()); }
+  public CompletableFuture<Queue> put(Queue queue) {
+    return send(PutQueueRequest.newBuilder().setQueue(queue).build());
+  }
 
-/**
- * Replaces the settings only if the queue has this revision, and fails with REVISION_MISMATCH otherwise. Revision 0 means that the queue must not exist. Requires feature level 8.
- */
-public CompletableFuture<Queue> put(Queue queue, long expectedRevision) { return send(PutQueueRequest.newBuilder().setQueue(queue).setExpectedRevision(expectedRevision).build()); }
+  /**
+   * Replaces the settings only if the queue has this revision, and fails with REVISION_MISMATCH
+   * otherwise. Revision 0 means that the queue must not exist. Requires feature level 8.
+   */
+  public CompletableFuture<Queue> put(Queue queue, long expectedRevision) {
+    return send(
+        PutQueueRequest.newBuilder().setQueue(queue).setExpectedRevision(expectedRevision).build());
+  }
 
-private CompletableFuture<Queue> send(PutQueueRequest request) {
- return calls.mutate(TasksGrpc.getPutQueueMethod(), call -> request.toBuilder().setCall(call).setFleet(fleet).build(), 0).thenApply(PutQueueResponse::getQueue);
-}
+  private CompletableFuture<Queue> send(PutQueueRequest request) {
+    return calls
+        .mutate(
+            TasksGrpc.getPutQueueMethod(),
+            call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+            0)
+        .thenApply(PutQueueResponse::getQueue);
+  }
 
-/** The name and settings of a queue without its counters, in the form that {@code put} accepts. */
-public static Queue settings(Queue queue) {
- Queue.Builder settings = Queue.newBuilder().setName(queue.getName()).setLeaseMillis(queue.getLeaseMillis()).setRetentionMillis(queue.getRetentionMillis()).setRetentionTasks(queue.getRetentionTasks()).setTasksMax(queue.getTasksMax()).setRunningMax(queue.getRunningMax()).setRateTasks(queue.getRateTasks()).setRatePeriodMillis(queue.getRatePeriodMillis()).setDeadRetentionMillis(queue.getDeadRetentionMillis()).setDeadTasksMax(queue.getDeadTasksMax()).setCriticalityValue(queue.getCriticalityValue());
- if (queue.hasRetry()) { settings.setRetry(queue.getRetry()); }
- return settings.build();
-}
+  /**
+   * The name and settings of a queue without its counters, in the form that {@code put} accepts.
+   */
+  public static Queue settings(Queue queue) {
+    Queue.Builder settings =
+        Queue.newBuilder()
+            .setName(queue.getName())
+            .setLeaseMillis(queue.getLeaseMillis())
+            .setRetentionMillis(queue.getRetentionMillis())
+            .setRetentionTasks(queue.getRetentionTasks())
+            .setTasksMax(queue.getTasksMax())
+            .setRunningMax(queue.getRunningMax())
+            .setRateTasks(queue.getRateTasks())
+            .setRatePeriodMillis(queue.getRatePeriodMillis())
+            .setDeadRetentionMillis(queue.getDeadRetentionMillis())
+            .setDeadTasksMax(queue.getDeadTasksMax())
+            .setCriticalityValue(queue.getCriticalityValue());
+    if (queue.hasRetry()) {
+      settings.setRetry(queue.getRetry());
+    }
+    return settings.build();
+  }
 
   /** Grants of the queue stop until {@link #resume}; it takes new tasks, and claims wait. */
   public CompletableFuture<Queue> pause(String name) {

@@ -1,8 +1,5 @@
 package io.caxton.jepsen;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +17,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -133,10 +133,16 @@ class CommandInputTest {
         "task bulk purge --state completed --queue= | --queue is empty",
         "task list --state , | empty item",
         "queue put z --retention 0 | --retention is 0",
-        "queue put z --rate-period 1m | without --rate", "queue update z | no setting", "queue update z --rate 1 --reset rate | contradicts", "task submit x --at 2040-01-01T00:00 | offset", "task submit x --at 2040-01-01T00:00Z --delay 1s | exclude each other","queue list --limit 0 | --limit is 0",
+        "queue put z --rate-period 1m | without --rate",
+        "queue update z | no setting",
+        "queue update z --rate 1 --reset rate | contradicts",
+        "task submit x --at 2040-01-01T00:00 | offset",
+        "task submit x --at 2040-01-01T00:00Z --delay 1s | exclude each other",
+        "queue list --limit 0 | --limit is 0",
         "schedule put z --every 1h --runs-max 0 | --runs-max is 0",
         "schedule put z --every 1h --catch-up-max 3 | without --catch-up all",
         "saga submit --step a=b --undo-attempts 3 | without --undo",
+        "saga submit --step a=b --undo a=c --undo a=d --step c=d | no --step of its own",
         "watch --noun agent --queue q --for 1ms | without --noun task"
       })
   void shouldRejectWhatItWouldIgnoreOrReinterpret(String line, String message) {
@@ -176,7 +182,9 @@ class CommandInputTest {
         List.of(
             "task get " + ok("task submit x" + options),
             "saga get " + ok("saga submit --step a=b" + options),
-            "queue put retried" + options, "queue update default" + options, "schedule put retried --every 1h" + options)) {
+            "queue put retried" + options,
+            "queue update default" + options,
+            "schedule put retried --every 1h" + options)) {
       assertThat(ok(shown, "--json"))
           .contains(
               "\"attempts_max\":3,\"backoff_initial_millis\":30000,\"backoff_max_millis\":600000,\"backoff_percent\":150,\"jitter_percent\":5");
@@ -194,40 +202,58 @@ class CommandInputTest {
     assertThat(ok("route put r --to capability:r")).contains("reset routing strategy");
   }
 
-  @Test void shouldReportWhatAQueuePutReset() {
- assertThat(ok("queue put q --retention 31d")).doesNotContain("reset");
- assertThat(ok("queue put q --running-max 5")).contains("reset retention to its default (was 31d)");
- assertThat(ok("queue put q --json")).contains("\"reset\":[{\"field\":\"running_max\",\"previous\":5}]");
-}
+  @Test
+  void shouldReportWhatAQueuePutReset() {
+    assertThat(ok("queue put q --retention 31d")).doesNotContain("reset");
+    assertThat(ok("queue put q --running-max 5"))
+        .contains("reset retention to its default (was 31d)");
+    assertThat(ok("queue put q --json"))
+        .contains("\"reset\":[{\"field\":\"running_max\",\"previous\":5}]");
+  }
 
-@Test void shouldKeepAllConcurrentQueueUpdates() {
- ok("queue put shared --retention 31d --rate 3 --backoff 2s");
- List<String> fields = List.of("running_max", "tasks_max", "retention_tasks", "dead_tasks_max");
- try (ExecutorService threads = Executors.newCachedThreadPool()) {
-  fields.stream().map(field -> CompletableFuture.runAsync(() -> ok("queue update shared --" + field.replace('_', '-') + " 7"), threads)).toList().forEach(CompletableFuture::join);
- }
- JsonObject queue = json("queue update shared --reset rate --attempts 2");
- assertThat(fields).allMatch(field -> queue.get(field).getAsInt() == 7);
- assertThat(queue.toString()).contains("\"retention_millis\":2678400000", "\"rate_tasks\":0", "\"attempts_max\":2,\"backoff_initial_millis\":2000");
- assertThat(run("queue update mistyped --rate 1").exitCode()).isEqualTo(3);
-}
+  @Test
+  void shouldKeepAllConcurrentQueueUpdates() {
+    ok("queue put shared --retention 31d --rate 3 --backoff 2s");
+    List<String> fields = List.of("running_max", "tasks_max", "retention_tasks", "dead_tasks_max");
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      fields.stream()
+          .map(
+              field ->
+                  CompletableFuture.runAsync(
+                      () -> ok("queue update shared --" + field.replace('_', '-') + " 7"), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    JsonObject queue = json("queue update shared --reset rate --attempts 2");
+    assertThat(fields).allMatch(field -> queue.get(field).getAsInt() == 7);
+    assertThat(queue.toString())
+        .contains(
+            "\"retention_millis\":2678400000",
+            "\"rate_tasks\":0",
+            "\"attempts_max\":2,\"backoff_initial_millis\":2000");
+    assertThat(run("queue update mistyped --rate 1").exitCode()).isEqualTo(3);
+  }
 
-@Test void shouldRepeatASubmitWithARelativeDeadline() {
- ok("task submit x --id urgent --deadline 1h");
- assertThat(ok("task submit x --id urgent --deadline 1h")).contains("was there already");
- assertThat(run("task submit x --id urgent --deadline 61m").output()).contains("other content");
- JsonObject task = json("task get urgent");
- assertThat(task.get("deadline_wall_millis").getAsLong()).isEqualTo(task.get("submitted_wall_millis").getAsLong() + 3_600_000);
-}
+  @Test
+  void shouldRepeatASubmitWithARelativeDeadline() {
+    ok("task submit x --id urgent --deadline 1h");
+    assertThat(ok("task submit x --id urgent --deadline 1h")).contains("was there already");
+    assertThat(run("task submit x --id urgent --deadline 61m").output()).contains("other content");
+    JsonObject task = json("task get urgent");
+    assertThat(task.get("deadline_wall_millis").getAsLong())
+        .isEqualTo(task.get("submitted_wall_millis").getAsLong() + 3_600_000);
+  }
 
-@Test void shouldSubmitATaskForAWallClockTime() {
- String submit = "task submit x --id later --at 2040-06-15T14:00+02:00";
- assertThat(ok(submit)).contains("due 2040-06-1");
- ok(submit);
- assertThat(json("task get later").get("due_wall_millis").getAsLong()).isEqualTo(Instant.parse("2040-06-15T12:00:00Z").toEpochMilli());
-}
+  @Test
+  void shouldSubmitATaskForAWallClockTime() {
+    String submit = "task submit x --id later --at 2040-06-15T14:00+02:00";
+    assertThat(ok(submit)).contains("due 2040-06-1");
+    ok(submit);
+    assertThat(json("task get later").get("due_wall_millis").getAsLong())
+        .isEqualTo(Instant.parse("2040-06-15T12:00:00Z").toEpochMilli());
+  }
 
-@Test
+  @Test
   void shouldRepeatAScheduleAfterItsTime() {
     String put = "schedule put once x --queue once --at " + node.now().plusSeconds(60);
     ok(put);
@@ -239,7 +265,7 @@ class CommandInputTest {
   @Test
   void shouldRepeatSagasQuestionsAndAnswers() {
     for (int i = 0; i < 2; i++) {
-      ok("saga submit --id trip --step a=b --undo a=c");
+      ok("saga submit --id trip --step a=b --undo a=c --step d=e --step f=g --undo f=h");
       ok("question ask ship Ship? --choices yes,no --within 1d");
       ok("question answer ship yes --by ann");
     }

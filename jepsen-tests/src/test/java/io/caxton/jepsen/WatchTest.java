@@ -144,16 +144,22 @@ class WatchTest {
     assertThat(next.getPosition()).isGreaterThanOrEqualTo(first);
   }
 
-  @Test void shouldRejectAFuturePositionAtEveryNode() {
- TestCluster cluster = clusters.of(2).start();
- cluster.awaitAllReady();
- for (TestNode node : cluster.nodes()) {
-  Iterator<WatchResponse> watch = node.raw().watches().withDeadlineAfter(30, TimeUnit.SECONDS).watch(WatchRequest.newBuilder().setFromPosition(999_999_999).build());
-  assertThatThrownBy(() -> watch.forEachRemaining(progress -> {})).hasMessageContaining("this cluster is at position");
- }
-}
+  @Test
+  void shouldRejectAFuturePositionAtEveryNode() {
+    TestCluster cluster = clusters.of(2).start();
+    cluster.awaitAllReady();
+    for (TestNode node : cluster.nodes()) {
+      Iterator<WatchResponse> watch =
+          node.raw()
+              .watches()
+              .withDeadlineAfter(30, TimeUnit.SECONDS)
+              .watch(WatchRequest.newBuilder().setFromPosition(999_999_999).build());
+      assertThatThrownBy(() -> watch.forEachRemaining(progress -> {}))
+          .hasMessageContaining("this cluster is at position");
+    }
+  }
 
-/** Checks order as changes come; one thread at a time calls it. */
+  /** Checks order as changes come; one thread at a time calls it. */
   private static final class Seen implements WatchListener {
     private final List<String> faults = Collections.synchronizedList(new ArrayList<>());
     private final Map<String, List<Task>> lives = new HashMap<>();

@@ -1,11 +1,11 @@
 package io.caxton.server.config;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,16 +119,23 @@ class ConfigTest {
     }
   }
 
-  @Test void shouldWarnOfLinesThatAreNotTakenAsWritten() throws IOException {
- Path file = Files.writeString(directory.resolve("twice.conf"), "data-dir = a\ndata-dir = b\\data\n");
- ByteArrayOutputStream warnings = new ByteArrayOutputStream();
- PrintStream err = System.err;
- System.setErr(new PrintStream(warnings, true, StandardCharsets.UTF_8));
- try { Config.read(Optional.of(file), Map.of(), Map.of()); } finally { System.setErr(err); }
- assertThat(warnings.toString(StandardCharsets.UTF_8)).contains("data-dir is set twice", "backslash in line 2");
-}
+  @Test
+  void shouldWarnOfLinesThatAreNotTakenAsWritten() throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("twice.conf"), "data-dir = a\ndata-dir = b\\data\n");
+    ByteArrayOutputStream warnings = new ByteArrayOutputStream();
+    PrintStream err = System.err;
+    System.setErr(new PrintStream(warnings, true, StandardCharsets.UTF_8));
+    try {
+      Config.read(Optional.of(file), Map.of(), Map.of());
+    } finally {
+      System.setErr(err);
+    }
+    assertThat(warnings.toString(StandardCharsets.UTF_8))
+        .contains("data-dir is set twice", "backslash in line 2");
+  }
 
-@Test
+  @Test
   void shouldRefuseAFileThatIsNotClear() throws IOException {
     refuse("data-dir = \"/data\n", "data-dir", "not closed");
     refuse("node-id = n1\nNODE_ID = n2\n", "node-id", "twice");

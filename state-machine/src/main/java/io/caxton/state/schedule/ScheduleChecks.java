@@ -117,8 +117,14 @@ public final class ScheduleChecks {
       checks.fail(
           path, "deadline_wall_millis", "given", "it must be 0: it holds for one time only");
     }
-    if (schedule.getTask().getDueWallMillis() != 0) { checks.fail(path, "due_wall_millis", "given", "it must be 0: the schedule decides when its tasks are due"); }
-checks.bytesMax(path, "payload", schedule.getTask().getPayload().size(), PAYLOAD_BYTES_MAX);
+    if (schedule.getTask().getDueWallMillis() != 0) {
+      checks.fail(
+          path,
+          "due_wall_millis",
+          "given",
+          "it must be 0: the schedule decides when its tasks are due");
+    }
+    checks.bytesMax(path, "payload", schedule.getTask().getPayload().size(), PAYLOAD_BYTES_MAX);
     TaskChecks.newTask(checks, path, schedule.getTask());
   }
 

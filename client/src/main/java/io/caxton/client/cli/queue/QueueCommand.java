@@ -1,6 +1,5 @@
 package io.caxton.client.cli.queue;
 
-import io.caxton.client.console.Text;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.ListOptions;
@@ -11,6 +10,7 @@ import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
 import io.caxton.client.console.Range;
 import io.caxton.client.console.Table;
+import io.caxton.client.console.Text;
 import io.caxton.v1.ListQueuesRequest;
 import io.caxton.v1.ListQueuesResponse;
 import io.caxton.v1.Queue;
@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       QueueCommand.ListAll.class,
       QueueCommand.Get.class,
-      QueuePut.class, QueueUpdate.class,
+      QueuePut.class,
+      QueueUpdate.class,
       QueueSteer.Pause.class,
       QueueSteer.Resume.class,
       QueueSteer.Drain.class,
@@ -168,7 +169,11 @@ public final class QueueCommand {
         .line("dead tasks max", queue.getDeadTasksMax())
         .line("running max", queue.getRunningMax() == 0 ? "no limit" : queue.getRunningMax())
         .line("rate", queue.getRateTasks())
-        .line("rate period millis", millis(queue.getRatePeriodMillis())).retry(queue.getRetry()); }
+        .line("rate period millis", millis(queue.getRatePeriodMillis()))
+        .retry(queue.getRetry());
+  }
 
-private static String millis(long millis) { return millis == 0 ? "" : millis + " (" + Text.duration(millis) + ")"; }
+  private static String millis(long millis) {
+    return millis == 0 ? "" : millis + " (" + Text.duration(millis) + ")";
+  }
 }

@@ -1,17 +1,18 @@
 package io.caxton.client.cli.queue;
 
+import io.caxton.client.cli.call.RetryOptions;
 import io.caxton.client.console.CommandFailure;
-import io.caxton.v1.Criticality;
-import java.time.Duration;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.Range;
+import io.caxton.v1.Criticality;
+import io.caxton.v1.Queue;
+import io.caxton.v1.RetryPolicy;
+import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import java.util.Optional;
-import io.caxton.client.console.Range;
-import io.caxton.client.cli.call.RetryOptions;
-import io.caxton.v1.RetryPolicy;
-import io.caxton.v1.Queue;
+
 /** The settings that {@code queue put} and {@code queue update} accept. */
 final class QueueOptions {
   @Option(
@@ -62,7 +63,8 @@ final class QueueOptions {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "At most so many grants in each --rate-period (built in: 0, which means no limit).")
+      description =
+          "At most so many grants in each --rate-period (built in: 0, which means no limit).")
   private Integer rate;
 
   @Option(
@@ -85,22 +87,42 @@ final class QueueOptions {
       description = "low, normal or high: a low one waits under overload (built in: normal).")
   private Level criticality;
 
-@Mixin private RetryOptions retry;
+  @Mixin private RetryOptions retry;
 
-/** Overwrites the settings that were given, and keeps the others. */
-Queue applyTo(Queue.Builder queue) {
- // Merging skips fields that are 0, which these options have only when they are omitted.
- queue.mergeFrom(Queue.newBuilder().setLeaseMillis(Range.millis("--lease", lease, Duration.ofHours(1))).setRetentionMillis(retention.toMillis()).setRetentionTasks(retentionTasks).setTasksMax(tasksMax).setDeadRetentionMillis(deadRetention.toMillis()).setDeadTasksMax(deadTasksMax).setRatePeriodMillis(Range.millis("--rate-period", ratePeriod, Duration.ofDays(1))).build());
- Optional.ofNullable(runningMax).ifPresent(queue::setRunningMax);
- Optional.ofNullable(rate).ifPresent(queue::setRateTasks);
- if (criticality != null) { queue.setCriticality(Criticality.valueOf("CRITICALITY_" + criticality)); }
- retry.given().ifPresent(queue::mergeRetry);
- RetryOptions.check(queue.getRetry());
- if (queue.getRetry().equals(RetryPolicy.getDefaultInstance())) { queue.clearRetry(); }
- if (queue.getRateTasks() == 0) {
-  if (rate == null && !ratePeriod.isZero()) { throw new CommandFailure(ExitCode.USAGE, "--rate-period has no effect without --rate", "Add --rate, or omit --rate-period."); }
-  queue.clearRatePeriodMillis();
- } else if (queue.getRatePeriodMillis() == 0) { queue.setRatePeriodMillis(1_000); }
- return queue.build();
-}
+  /** Overwrites the settings that were given, and keeps the others. */
+  Queue applyTo(Queue.Builder queue) {
+    // Merging skips fields that are 0, which these options have only when they are omitted.
+    queue.mergeFrom(
+        Queue.newBuilder()
+            .setLeaseMillis(Range.millis("--lease", lease, Duration.ofHours(1)))
+            .setRetentionMillis(retention.toMillis())
+            .setRetentionTasks(retentionTasks)
+            .setTasksMax(tasksMax)
+            .setDeadRetentionMillis(deadRetention.toMillis())
+            .setDeadTasksMax(deadTasksMax)
+            .setRatePeriodMillis(Range.millis("--rate-period", ratePeriod, Duration.ofDays(1)))
+            .build());
+    Optional.ofNullable(runningMax).ifPresent(queue::setRunningMax);
+    Optional.ofNullable(rate).ifPresent(queue::setRateTasks);
+    if (criticality != null) {
+      queue.setCriticality(Criticality.valueOf("CRITICALITY_" + criticality));
+    }
+    retry.given().ifPresent(queue::mergeRetry);
+    RetryOptions.check(queue.getRetry());
+    if (queue.getRetry().equals(RetryPolicy.getDefaultInstance())) {
+      queue.clearRetry();
+    }
+    if (queue.getRateTasks() == 0) {
+      if (rate == null && !ratePeriod.isZero()) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--rate-period has no effect without --rate",
+            "Add --rate, or omit --rate-period.");
+      }
+      queue.clearRatePeriodMillis();
+    } else if (queue.getRatePeriodMillis() == 0) {
+      queue.setRatePeriodMillis(1_000);
+    }
+    return queue.build();
+  }
 }

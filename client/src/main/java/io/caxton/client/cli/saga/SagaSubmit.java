@@ -19,6 +19,7 @@ import java.util.Map;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -73,6 +74,7 @@ final class SagaSubmit extends ClientCommand {
 
   @Override
   public int run(CaxtonClient client) {
+    checkUndoOrder();
     requireFor("--undo-attempts", steps.stream().anyMatch(step -> step.undo != null), "--undo");
     SubmitSagaRequest.Builder request =
         SubmitSagaRequest.newBuilder().setSagaId(id).addAllLabels(Names.labels(labels));
@@ -82,6 +84,24 @@ final class SagaSubmit extends ClientCommand {
         () -> ProtoJson.of(begun),
         () -> begun.getSagaId() + (begun.getCreated() ? "" : " (was there already)"));
     return ExitCode.OK;
+  }
+
+  /** The parser would attach a leading or second --undo to the step that follows it. */
+  private void checkUndoOrder() {
+    boolean afterStep = false;
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (option.longestName().equals("--step")) {
+        afterStep = true;
+      } else if (option.longestName().equals("--undo")) {
+        if (!afterStep) {
+          throw new CommandFailure(
+              ExitCode.USAGE,
+              "an --undo has no --step of its own before it",
+              "Give at most one --undo after each --step.");
+        }
+        afterStep = false;
+      }
+    }
   }
 
   private NewSagaStep step(StepOptions options) {

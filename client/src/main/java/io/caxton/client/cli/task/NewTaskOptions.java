@@ -1,21 +1,22 @@
 package io.caxton.client.cli.task;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.caxton.client.console.Text;
-import io.caxton.client.console.WallConverter;
 import io.caxton.client.cli.call.RetryOptions;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Range;
+import io.caxton.client.console.Text;
+import io.caxton.client.console.WallConverter;
 import io.caxton.client.run.Budgets;
 import io.caxton.text.Traceparent;
+import io.caxton.text.Tracestate;
 import io.caxton.v1.Charge;
 import io.caxton.v1.LateResults;
 import io.caxton.v1.NewTask;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Mixin;
@@ -59,17 +60,30 @@ final class NewTaskOptions {
       names = "--delay",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Wait this long before the task may start. The delay pauses while the cluster is down or has no leader, and resumes from the backup after a restore. For a wall-clock time, use --at or 'caxton schedule put --at'.")
+      description =
+          "Wait this long before the task may start. The delay pauses while the cluster is down or"
+              + " has no leader, and resumes from the backup after a restore. For a wall-clock"
+              + " time, use --at or 'caxton schedule put --at'.")
   private Duration delay = Duration.ZERO;
 
-@Option(names = "--at", paramLabel = "TIME", converter = WallConverter.class, description = "Do not start before this wall-clock time, written with its offset, such as 2030-12-24T18:00:00+01:00. A task that becomes due while the cluster is down is ready as soon as the cluster is back. A past time means immediately.")
-private long at;
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      converter = WallConverter.class,
+      description =
+          "Do not start before this wall-clock time, written with its offset, such as"
+              + " 2030-12-24T18:00:00+01:00. A task that becomes due while the cluster is down is"
+              + " ready as soon as the cluster is back. A past time means immediately. Requires"
+              + " feature level 8.")
+  private long at;
 
   @Option(
       names = "--deadline",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "DEAD instead of granted once this time has passed, counted by the wall clock from the first submit.")
+      description =
+          "DEAD instead of granted once this time has passed, counted by the wall clock from the"
+              + " first submit.")
   private Duration deadline = Duration.ZERO;
 
   @Option(
@@ -156,26 +170,46 @@ private long at;
   }
 
   /** How the options about time were understood; empty if there are none. */
-String timing() {
- List<String> parts = new ArrayList<>();
- if (at != 0) { parts.add("due " + Names.wall(at) + (at < System.currentTimeMillis() ? ", which has already passed" : "")); }
- if (!delay.isZero()) { parts.add("delayed by " + Text.duration(delay.toMillis())); }
- if (!deadline.isZero()) { parts.add("deadline in " + Text.duration(deadline.toMillis())); }
- return String.join("; ", parts);
-}
+  String timing() {
+    List<String> parts = new ArrayList<>();
+    if (at != 0) {
+      parts.add(
+          "due "
+              + Names.wall(at)
+              + (at < System.currentTimeMillis() ? ", which has already passed" : ""));
+    }
+    if (!delay.isZero()) {
+      parts.add("delayed by " + Text.duration(delay.toMillis()));
+    }
+    if (!deadline.isZero()) {
+      parts.add("deadline in " + Text.duration(deadline.toMillis()));
+    }
+    return String.join("; ", parts);
+  }
 
-long deadlineMillis() { return deadline.toMillis(); }
+  long deadlineMillis() {
+    return deadline.toMillis();
+  }
 
-NewTask.Builder template() {
-if (at != 0 && !delay.isZero()) { throw new CommandFailure(ExitCode.USAGE, "--at and --delay exclude each other", "Give one of the two."); }
-if (!deadline.isZero() && at >= System.currentTimeMillis() + deadline.toMillis()) { throw new CommandFailure(ExitCode.USAGE, "the task could never run: " + timing(), "--deadline counts from now. To count from --at, use --start-timeout."); }
+  NewTask.Builder template() {
+    if (at != 0 && !delay.isZero()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--at and --delay exclude each other", "Give one of the two.");
+    }
+    if (!deadline.isZero() && at >= System.currentTimeMillis() + deadline.toMillis()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the task could never run: " + timing(),
+          "--deadline counts from now. To count from --at, use --start-timeout.");
+    }
 
     NewTask.Builder task =
         NewTask.newBuilder()
             .setQueue(queue)
             .addAllLabels(Names.labels(labels))
             .setPriority(priority)
-            .setDueWallMillis(at).setDelayMillis(delay.toMillis())
+            .setDueWallMillis(at)
+            .setDelayMillis(delay.toMillis())
             .setAttemptTimeoutMillis(
                 Range.millis("--attempt-timeout", attemptTimeout, ATTEMPT_TIMEOUT_MAX))
             .setStartTimeoutMillis(startTimeout.toMillis())
@@ -185,6 +219,9 @@ if (!deadline.isZero() && at >= System.currentTimeMillis() + deadline.toMillis()
             .setNeedsProvider(needsProvider)
             .setTraceparent(trace())
             .setLateResults(late.policy);
+    if (traceparent == null && !task.getTraceparent().isEmpty()) {
+      task.setTracestate(Tracestate.fit(System.getenv().getOrDefault("TRACESTATE", "")));
+    }
     task.setOutcomeTo(outcomeTo);
     charges.forEach((budget, amount) -> task.addCharges(charge(budget, amount)));
     retry.given().ifPresent(task::setRetry);

@@ -1,7 +1,5 @@
 package io.caxton.client.cli.task;
 
-import io.caxton.v1.ErrorReason;
-import io.caxton.v1.NewTask;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
@@ -11,6 +9,8 @@ import io.caxton.client.cli.text.Encoding;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Text;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.NewTask;
 import io.caxton.v1.Submitted;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "  caxton task submit 'hello' --queue greetings",
       "  caxton task submit --id order-17 --payload-file order.json --attempts 3",
       "  caxton task submit 'remind' --at 2030-12-24T18:00:00Z --backoff 30s",
-"  find . -type f | caxton task submit --lines - --queue files"
+      "  find . -type f | caxton task submit --lines - --queue files"
     })
 final class TaskSubmit extends ClientCommand {
   @Parameters(paramLabel = "PAYLOAD", arity = "0..1", description = "The payload as text.")
@@ -81,32 +81,48 @@ final class TaskSubmit extends ClientCommand {
     if (payload != null && payloadFile.given()) {
       throw usage("PAYLOAD and --payload-file exclude each other");
     }
-    NewTask task = options.template().setId(id).setPayload(payload()).build(); Submitted submitted = submit(client, task);
+    NewTask task = options.template().setId(id).setPayload(payload()).build();
+    Submitted submitted = submit(client, task);
     String taskId = submitted.getTaskId().isEmpty() ? id : submitted.getTaskId();
     print(
         () -> {
           Map<String, Object> object = new LinkedHashMap<>();
           object.put("task_id", taskId);
-          object.put("created", submitted.getCreated()); object.put("delay_millis", task.getDelayMillis()); object.put("due_wall_millis", task.getDueWallMillis()); object.put("deadline_after_millis", options.deadlineMillis());
+          object.put("created", submitted.getCreated());
+          object.put("delay_millis", task.getDelayMillis());
+          object.put("due_wall_millis", task.getDueWallMillis());
+          object.put("deadline_after_millis", options.deadlineMillis());
           return object;
         },
         () -> taskId + (submitted.getCreated() ? "" : "  (was there already)"));
     if (submitted.getCreated() && !connection.json() && !options.timing().isEmpty()) {
-// Scripts read the id from standard output.
-err().println(options.timing()); }
-return ExitCode.OK;
+      // Scripts read the id from standard output.
+      err().println(options.timing());
+    }
+    return ExitCode.OK;
   }
 
-/** With an id the deadline is sent as a duration, so that a repeat has the same content. */
-private Submitted submit(CaxtonClient client, NewTask task) {
- if (!id.isEmpty() && options.deadlineMillis() != 0) {
-  try { return join(client.tasks().submit(task.toBuilder().clearDeadlineWallMillis().setDeadlineAfterMillis(options.deadlineMillis()).build())); } catch (CaxtonException failure) {
-   // Clusters below feature level 8 accept only the absolute deadline.
-   if (failure.reason() != ErrorReason.UNSUPPORTED) { throw failure; }
+  /** With an id the deadline is sent as a duration, so that a repeat has the same content. */
+  private Submitted submit(CaxtonClient client, NewTask task) {
+    if (!id.isEmpty() && options.deadlineMillis() != 0) {
+      try {
+        return join(
+            client
+                .tasks()
+                .submit(
+                    task.toBuilder()
+                        .clearDeadlineWallMillis()
+                        .setDeadlineAfterMillis(options.deadlineMillis())
+                        .build()));
+      } catch (CaxtonException failure) {
+        // Clusters below feature level 8 accept only the absolute deadline.
+        if (failure.reason() != ErrorReason.UNSUPPORTED) {
+          throw failure;
+        }
+      }
+    }
+    return join(client.tasks().submit(task));
   }
- }
- return join(client.tasks().submit(task));
-}
 
   private int submitLines(CaxtonClient client) throws IOException {
     if (Files.isRegularFile(Path.of(lines))) {
