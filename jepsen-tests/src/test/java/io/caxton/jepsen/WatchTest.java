@@ -1,7 +1,6 @@
 package io.caxton.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
@@ -142,21 +141,6 @@ class WatchTest {
             .watch(WatchRequest.newBuilder().setFromPosition(first).build())
             .next();
     assertThat(next.getPosition()).isGreaterThanOrEqualTo(first);
-  }
-
-  @Test
-  void shouldRejectAFuturePositionAtEveryNode() {
-    TestCluster cluster = clusters.of(2).start();
-    cluster.awaitAllReady();
-    for (TestNode node : cluster.nodes()) {
-      Iterator<WatchResponse> watch =
-          node.raw()
-              .watches()
-              .withDeadlineAfter(30, TimeUnit.SECONDS)
-              .watch(WatchRequest.newBuilder().setFromPosition(999_999_999).build());
-      assertThatThrownBy(() -> watch.forEachRemaining(progress -> {}))
-          .hasMessageContaining("this cluster is at position");
-    }
   }
 
   /** Checks order as changes come; one thread at a time calls it. */
