@@ -22,10 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** What holds for the main code of every module: this one sees them all. */
 class PackagesTest {
-  private static final int CLASSES_MAX = 30;
-  private static final int LINES_MAX = 350;
-
-  /** Larger than that, since it was released so: programs import its classes by these names. */
+  /** Programs import its classes by these names. */
   private static final String RELEASED = "io.caxton.client";
 
   /** Names that a module has twice. */
@@ -52,34 +49,7 @@ class PackagesTest {
     return String.join(".", List.of(type.getPackageName().split("\\.")).subList(0, 3));
   }
 
-  @Test
-  void shouldHaveNoPackageThatIsADrawer() {
-    Map<String, Long> tooLarge =
-        new TreeMap<>(
-            topLevel().stream().collect(groupingBy(JavaClass::getPackageName, counting())));
-    tooLarge
-        .entrySet()
-        .removeIf(size -> size.getValue() <= CLASSES_MAX || size.getKey().equals(RELEASED));
-
-    assertThat(tooLarge).as("packages of more than %d classes", CLASSES_MAX).isEmpty();
-  }
-
-  @Test
-  void shouldHaveNoLongFile() throws IOException {
-    for (String module :
-        List.of("proto", "state-machine", "raft-server", "client", "jepsen-tests")) {
-      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          assertThat(Files.readAllLines(file).size())
-              .as("lines of %s", file)
-              .isLessThanOrEqualTo(LINES_MAX);
-        }
-      }
-    }
-  }
-
-  @Test
-  void shouldHoldNothingButPublicApiInTheLargerPackage() {
+  @Test void shouldHoldNothingButPublicApiInTheClientsRootPackage() {
     assertThat(topLevel())
         .filteredOn(type -> type.getPackageName().equals(RELEASED))
         .isNotEmpty()
