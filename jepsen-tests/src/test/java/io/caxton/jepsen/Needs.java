@@ -22,7 +22,7 @@ public final class Needs {
     }
   }
 
-  static NodeShim nodeShim(Path folder) {
+  public static NodeShim nodeShim(Path folder) {
     Optional<NodeShim> shim = NodeShim.compile(folder);
     if (shim.isEmpty()) {
       skip("gcc is missing or does not work: it moves one process's wall clock");

@@ -10,14 +10,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What holds for the main code of every module: this one sees them all. */
@@ -49,7 +45,8 @@ class PackagesTest {
     return String.join(".", List.of(type.getPackageName().split("\\.")).subList(0, 3));
   }
 
-  @Test void shouldHoldNothingButPublicApiInTheClientsRootPackage() {
+  @Test
+  void shouldHoldNothingButPublicApiInTheClientsRootPackage() {
     assertThat(topLevel())
         .filteredOn(type -> type.getPackageName().equals(RELEASED))
         .isNotEmpty()

@@ -5,15 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.StatefulAgent;
+import io.caxton.jepsen.Needs;
 import io.caxton.jepsen.node.FixedCluster;
+import io.caxton.jepsen.node.NodeShim;
 import io.caxton.jepsen.node.ReleasedBuild;
 import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +89,7 @@ class ReleasedRecoveryTest {
       String addresses = "--addresses=" + String.join(",", cluster.clientAddresses());
       Terminal caxton =
           new Terminal(addresses, "--timeout=60s", "--fleet=" + PartitionJournals.FLEET);
+      setClocksToDayAfter(build.resolve(PartitionJournals.FILE), cluster);
       cluster.node("n2").start();
       cluster.node("n3").start();
       cluster.awaitAllReady();
@@ -102,6 +107,18 @@ class ReleasedRecoveryTest {
       caxton.run("conflict resolve stock/owner --side=2");
       assertThat(client.values().get("stock").join().text("owner")).contains("minority");
       OUTPUT.assertKeptBy(caxton.seen());
+    }
+  }
+
+  /** A buffered step that is older than 14 days becomes a conflict instead of being merged. */
+  private void setClocksToDayAfter(Path archive, TestCluster cluster) throws IOException {
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
+      Instant written = zip.entries().nextElement().getLastModifiedTime().toInstant();
+      Duration offset = Duration.between(Instant.now(), written).plusDays(1);
+      NodeShim shim = Needs.nodeShim(folder);
+      cluster
+          .nodes()
+          .forEach(node -> node.withShim(shim.controlFor(node.id())).shim().jumpTo(offset));
     }
   }
 }
