@@ -9,7 +9,7 @@ const TELLING = ['HELD', 'NEVER_FITS_BUDGET', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGR
 const ASKED_MAX = 8;
 
 /** Tasks with the same one wait for the same. */
-const kind = task => JSON.stringify([task.queue, task.capability, task.ordering_key, Number(task.held_tick) > 0, task.charges, task.waits_for]);
+export const kind = task => JSON.stringify([task.queue, task.capability, task.ordering_key, Number(task.held_tick) > 0, task.charges, task.waits_for]);
 
 const isWaiting = (task, tick) => /PENDING|COMPENSATING/.test(task.state) && Number(task.lease_until_tick) === 0 && (Number(task.not_before_tick) <= tick || task.waits_for.startsWith('budget'));
 

@@ -5,7 +5,7 @@ import {area} from '../draw.js';
 import {ago, count, duration, plural, state} from '../format.js';
 import {heading} from '../parts.js';
 import {look, rate} from '../past.js';
-import {isStuck, reasons, told} from '../why.js';
+import {isStuck, kind, reasons, told} from '../why.js';
 
 const TROUBLED = ['LOST', 'QUARANTINED', 'RECOVERING'];
 
@@ -64,7 +64,7 @@ async function stuck(fleet) {
     if (isStuck(remark)) found.set(alike, remark);
   }
   return tasks.flatMap(task => {
-    const alike = JSON.stringify([task.queue, task.capability, task.ordering_key, Number(task.held_tick) > 0]);
+    const alike = kind(task);
     const remark = found.get(alike);
     found.delete(alike);
     return remark ? [{id: task.id, since: task.submitted_wall_millis, remark}] : [];
