@@ -67,7 +67,7 @@ public final class SnapshotExport {
           }
         }
         if (reads) {
-          sendReferences(saved, reader);
+          sendReferences(saved, known, reader);
         }
       }
     } catch (IOException | UncheckedIOException e) {
@@ -107,9 +107,16 @@ public final class SnapshotExport {
     return backup;
   }
 
-  private static void sendReferences(Engine.Saved saved, Predicate<ExportSnapshotResponse> reader) {
+  private static void sendReferences(
+      Engine.Saved saved, Set<String> known, Predicate<ExportSnapshotResponse> reader) {
     List<String> hashes;
     try {
+      // Reading a corrupt task would take this node out of service, which a backup must not cause.
+      for (Path file : saved.snapshot().files()) {
+        if (known.contains(file.getFileName().toString())) {
+          saved.snapshot().verify(file);
+        }
+      }
       hashes =
           Lists.transform(
               new ReferenceScan(saved.snapshot().bodies()).of(saved.state()), Reference::getSha256);
