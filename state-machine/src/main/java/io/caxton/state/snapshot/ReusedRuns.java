@@ -18,15 +18,41 @@ import java.util.stream.Stream;
  * Verifies the files that a new snapshot takes over from earlier ones. Publishing the snapshot
  * allows older snapshots, merged files and the log to be deleted, so this comes first.
  */
-record ReusedRuns(SnapshotFiles files) {
+final class ReusedRuns {
   /** A start can replay the log from either of the two newest snapshots. */
   private static final int RECOVERABLE = 2;
 
-  /** Corruption in the base or a delta. Those rows are still in memory and can be written again. */
+  /** The average number of bytes of older rows that one snapshot reads again. */
+  private static final long REREAD_BYTES = 32 << 20;
+
+  private final SnapshotFiles files;
+
+  // Guarded by the store's lock for publishing.
+  private long allowanceBytes;
+
+  ReusedRuns(SnapshotFiles files) {
+    this.files = files;
+  }
+
+  /**
+   * Corruption in the base or a delta. Those rows are still in memory and can be written again. The
+   * newest file replaces older data and is always read. A large state is read in full only every
+   * few snapshots, so that the cost of a snapshot does not grow with the state.
+   */
   Optional<Damage> damageInRows(SnapshotManifest parent) throws IOException {
+    List<SnapshotRun> runs = parent.getRunsList();
+    allowanceBytes += REREAD_BYTES;
+    boolean all = allowanceBytes >= runs.stream().mapToLong(SnapshotRun::getLengthBytes).sum();
     try {
-      for (SnapshotRun run : parent.getRunsList()) {
-        files.verify(run);
+      for (SnapshotRun run : runs) {
+        if (all
+            || run.equals(runs.getLast())
+            || files.of(run).toFile().length() != run.getLengthBytes()) {
+          files.verify(run);
+        }
+      }
+      if (all) {
+        allowanceBytes = 0;
       }
       return Optional.empty();
     } catch (DamagedFileException e) {

@@ -37,6 +37,7 @@ public final class SnapshotStore {
   private final Catalogue catalogue;
   private final RunLayout layout;
   private final MissingRuns missing;
+  private final ReusedRuns reused;
   private final Object publishing = new Object();
 
   private SnapshotStore(SnapshotFiles files, RunLayout layout) {
@@ -44,6 +45,7 @@ public final class SnapshotStore {
     this.catalogue = files.catalogue();
     this.layout = layout;
     this.missing = new MissingRuns(files);
+    this.reused = new ReusedRuns(files);
   }
 
   /**
@@ -112,7 +114,6 @@ public final class SnapshotStore {
               : Optional.empty();
       Optional<Pin> pin = parent.flatMap(catalogue::pin);
       try {
-        ReusedRuns reused = new ReusedRuns(files);
         reused.verifyReplacements(source);
         Optional<Damage> damage =
             parent.isPresent() ? reused.damageInRows(parent.get()) : Optional.empty();
