@@ -212,7 +212,7 @@ groups:
           manual: docs/api.md#tasks-and-queues
 
       - alert: CaxtonTasksForgotten
-        expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused"}) > 0
+        expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused|never_fits_budget"}) > 0
         for: 2m
         labels: {severity: page}
         annotations:
@@ -221,6 +221,15 @@ groups:
             This is a fault of Caxton. Keep the logs and a copy of the data; the leader's log names the
             tasks. Cancel and submit them again.
           manual: docs/reference.md#metrics
+
+      - alert: CaxtonChargeNeverFits
+        expr: max by (job) (caxton_stuck_tasks{cause="never_fits_budget"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: In {{ $labels.job }}, {{ $value }} tasks need more than their budget can ever provide
+          action: Run 'caxton task explain' to find the budget, and raise it with 'caxton budget put'.
+          manual: docs/timing.md#find-a-charge-that-can-never-fit
 
       - alert: CaxtonCompensationHeld
         expr: max by (job) (caxton_compensations_stuck) > 0

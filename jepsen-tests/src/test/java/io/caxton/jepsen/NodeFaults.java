@@ -74,6 +74,7 @@ final class NodeFaults {
                 List.of(
                     fault(this::replaySlowly, "CaxtonRecoveriesSlow", "CaxtonAgentMissedObjective"),
                     fault(() -> ask.submit("waits", "nobody"), "CaxtonQueueStuck"),
+                    fault(this::lowerABudgetBelowACharge, "CaxtonChargeNeverFits"),
                     fault(this::failInANewQueue, "CaxtonDeadLetters"),
                     fault(this::failACompensation, "CaxtonCompensationHeld"),
                     fault(this::dieOfAnEvent, "CaxtonAgentQuarantined", "CaxtonRecoveriesFail"),
@@ -115,15 +116,7 @@ final class NodeFaults {
     client = clusters.closing(client(builder -> {}));
     ask = new Ask(client);
     clusters.closing(new SteadyWork(client(builder -> {})));
-    Cli.run(
-            "backup",
-            "create",
-            folder.resolve("backups").toString(),
-            "--addresses=" + node.addresses().client(),
-            "--tls-ca=" + certificates.authority(),
-            "--tls-certificate=" + certificates.certificate(),
-            "--tls-key=" + certificates.key())
-        .succeeded();
+    cli("backup", "create", folder.resolve("backups").toString());
     join(
         client
             .questions()
@@ -132,6 +125,22 @@ final class NodeFaults {
                     .setQuestionId("open")
                     .setQuestion(NewQuestion.newBuilder().setText("Go?"))
                     .build()));
+  }
+
+  private void cli(String... arguments) {
+    Stream<String> connection =
+        Stream.of(
+            "--addresses=" + node.addresses().client(),
+            "--tls-ca=" + certificates.authority(),
+            "--tls-certificate=" + certificates.certificate(),
+            "--tls-key=" + certificates.key());
+    Cli.run(Stream.concat(Stream.of(arguments), connection).toList()).succeeded();
+  }
+
+  private void lowerABudgetBelowACharge() {
+    cli("budget", "put", "acme", "tokens", "10");
+    cli("task", "submit", "x", "--queue=costly", "--charge=acme:tokens=5");
+    cli("budget", "put", "acme", "tokens", "1");
   }
 
   /** An agent leaves and comes back, as it should. */
