@@ -98,6 +98,19 @@ class CommandInputTest {
   }
 
   @Test
+  void shouldAcceptZeroWhereItMeansNoLimit() {
+    run("schedule put endless --every 1h --runs-max 0").succeeded();
+    run("question ask patient Ship? --to support --within 0").succeeded();
+  }
+
+  @Test
+  void shouldReadServerOptionsFromAnArgumentFile() throws IOException {
+    Path file = Files.writeString(dir.resolve("options"), "--node-id n7");
+    var server = io.caxton.server.Main.commandLine().parseArgs("config", "@" + file).subcommand();
+    assertThat(server.matchedOptionValue("--node-id", "")).isEqualTo("n7");
+  }
+
+  @Test
   void shouldNotReadAFileNamedByAnAtSign() throws IOException {
     String text = "@" + Files.writeString(dir.resolve("alice"), "contents");
     assertThat(payload(text)).isEqualTo(text);
@@ -139,7 +152,6 @@ class CommandInputTest {
         "task submit x --at 2040-01-01T00:00 | offset",
         "task submit x --at 2040-01-01T00:00Z --delay 1s | exclude each other",
         "queue list --limit 0 | --limit is 0",
-        "schedule put z --every 1h --runs-max 0 | --runs-max is 0",
         "schedule put z --every 1h --catch-up-max 3 | without --catch-up all",
         "saga submit --step a=b --undo-attempts 3 | without --undo",
         "saga submit --step a=b --undo a=c --undo a=d --step c=d | no --step of its own",

@@ -42,6 +42,8 @@ final class Subcommands {
     root.addSubcommand("seed", new CommandLine(new SeedCommand()));
 
     CommandLine line = LiteralArguments.configure(new CommandLine(root));
+    // These commands take no user text, and a service may keep its options in an @file.
+    line.setExpandAtFiles(true);
     line.setExecutionStrategy(Subcommands::run);
     line.setParameterExceptionHandler(Subcommands::refuse);
     return line;

@@ -40,12 +40,9 @@ final class CheckedValues implements IExecutionStrategy {
           "--rate-period",
           "--retention",
           "--retention-tasks",
-          "--runs-max",
           "--tasks-max",
-          "--to",
           "--undo-attempts",
-          "--until",
-          "--within");
+          "--until");
 
   /** Labels of values that name something. An empty one would select the default, or everything. */
   private static final Set<String> NAMING =
