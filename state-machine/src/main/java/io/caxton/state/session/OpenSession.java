@@ -23,7 +23,7 @@ final class OpenSession {
   Reply apply(OpenSessionRequest request) {
     long tick = replica.progress().tick();
     int sessionsMax = replica.limits().sessionsMax();
-    while (sessions.size() >= sessionsMax) {
+    while (sessions.counted(replica.progress().featureLevel()) >= sessionsMax) {
       if (!sessions.expireFirst(tick)) {
         return Refusals.reply(Refusals.limit("sessions", sessionsMax));
       }

@@ -1,5 +1,6 @@
 package io.caxton.state.session;
 
+import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.time.Timer;
 import io.caxton.v1.IdempotencyRecord;
 import io.caxton.v1.Session;
@@ -39,6 +40,10 @@ public final class SessionState extends Timer {
   /** The lowest sequence that may still be asked for. */
   long firstOpen() {
     return firstOpen;
+  }
+
+  boolean isKey() {
+    return clientName.startsWith(IdempotencyKeys.PREFIX);
   }
 
   int outcomes() {

@@ -1,5 +1,7 @@
 package io.caxton.state.session;
 
+import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.table.Table;
 import io.caxton.state.time.TimerHeap;
@@ -17,6 +19,11 @@ public final class Sessions {
   // What one takes of the heap beside its content, as it was measured.
   private static final int SESSION_BYTES = 320;
   private static final int OUTCOME_BYTES = 400;
+
+  // The HTTP gateway has an index of the keys.
+  private static final int KEY_INDEX_BYTES = 160;
+
+  private int keys;
 
   private final Table<Long, Session> rows = new Table<>();
   private final Table<OutcomeKey, Outcome> outcomes = new Table<>();
@@ -43,6 +50,17 @@ public final class Sessions {
     return states.size();
   }
 
+  /** How many count against the limit of sessions. */
+  int counted(int featureLevel) {
+    return size()
+        - (featureLevel >= FeatureLevel.TIMING ? Math.min(keys, IdempotencyKeys.SESSIONS_MAX) : 0);
+  }
+
+  private void add(SessionState session) {
+    states.put(session.id(), session);
+    keys += session.isKey() ? 1 : 0;
+  }
+
   /** Null if it is unknown. */
   SessionState get(long id) {
     return states.get(id);
@@ -50,7 +68,7 @@ public final class Sessions {
 
   void open(Session session, long tick) {
     SessionState state = new SessionState(session);
-    states.put(state.id(), state);
+    add(state);
     use(state, tick);
     touch(state);
     expiries.set(state, state.expiresTick(), state.id());
@@ -59,6 +77,7 @@ public final class Sessions {
   void close(SessionState session) {
     trim(session, session.highestSequence + 1);
     states.remove(session.id());
+    keys -= session.isKey() ? 1 : 0;
     expiries.clear(session);
     touch(session);
   }
@@ -146,14 +165,16 @@ public final class Sessions {
 
   /** About what of the heap sessions and outcomes take. */
   public long heapBytes() {
-    return rows.heapBytes(SESSION_BYTES) + outcomes.heapBytes(OUTCOME_BYTES);
+    return rows.heapBytes(SESSION_BYTES)
+        + outcomes.heapBytes(OUTCOME_BYTES)
+        + (long) keys * KEY_INDEX_BYTES;
   }
 
   /** Builds the states from the loaded tables. */
   public void rebuild() {
     for (Session row : rows.rows().values()) {
       SessionState state = new SessionState(row);
-      states.put(state.id(), state);
+      add(state);
       expiries.set(state, state.expiresTick(), state.id());
     }
     for (OutcomeKey key : outcomes.rows().keySet()) {

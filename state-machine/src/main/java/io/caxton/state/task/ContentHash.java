@@ -5,6 +5,7 @@ import io.caxton.state.hash.Hash64;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.Task;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -27,6 +28,18 @@ final class ContentHash {
     boolean strip =
         progress.featureLevel() >= FeatureLevel.TIMING && !task.getTraceparent().isEmpty();
     return hash(strip ? task.toBuilder().clearTraceparent().clearTracestate().build() : task);
+  }
+
+  /** A task that was stored before level 8 may have part of its own trace in its hash. */
+  boolean matches(Task existing, NewTask task) {
+    return existing.getContentHash() == of(task)
+        || (progress.featureLevel() >= FeatureLevel.TIMING
+            && existing.getContentHash()
+                == hash(
+                    task.toBuilder()
+                        .setTraceparent(existing.getTraceparent())
+                        .clearTracestate()
+                        .build()));
   }
 
   private long hash(NewTask task) {

@@ -162,7 +162,7 @@ public final class SubmitTasks {
   }
 
   private SubmitResult again(Task existing, NewTask task) {
-    return existing.getContentHash() == contentHash.of(task)
+    return contentHash.matches(existing, task)
         ? EXISTED
         : refused(alreadyExists(existing.getId(), existing.getState()));
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import io.caxton.state.Commands;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.result.Effect;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.Agent;
@@ -12,7 +13,9 @@ import io.caxton.v1.Command;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.NewSagaStep;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.Reply;
+import io.caxton.v1.SubmitResult;
 import io.caxton.v1.SubmitSagaRequest;
 import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.TaskState;
@@ -35,6 +38,25 @@ class TraceTest {
 
   private static NewTask.Builder task(String traceparent) {
     return NewTask.newBuilder().setId("x").setTraceparent(traceparent);
+  }
+
+  @Test
+  void shouldRecognizeATaskThatWasSubmittedBeforeAnUpgrade() {
+    TestReplica upgraded = new TestReplica();
+    upgraded.apply(
+        Command.newBuilder()
+            .setRaiseFeatureLevel(
+                RaiseFeatureLevel.newBuilder().setLevel(FeatureLevel.TIMING - 1)));
+    upgraded.register("a");
+    upgraded.submit(task(TRACE).setOutcomeTo("a"));
+    upgraded.raiseLevel();
+    assertThat(
+            upgraded.submit(
+                task(TRACE).setOutcomeTo("a"),
+                task(OTHER).setOutcomeTo("a"),
+                task(TRACE).setOutcomeTo("a").setPriority(1)))
+        .extracting(SubmitResult::hasRefusal)
+        .containsExactly(false, false, true);
   }
 
   @Test

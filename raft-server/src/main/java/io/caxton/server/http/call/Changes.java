@@ -4,8 +4,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.http.call.KeyedSessions.Retention;
 import io.caxton.state.Fingerprint;
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.view.State;
 import io.caxton.v1.Call;
 import io.caxton.v1.ChangeTasksRequest;
@@ -37,11 +39,15 @@ public final class Changes {
 
   private static final int KEY_TIMEOUT_MILLIS = 3_600_000;
 
-  /** Above this number, keys that have had their minimum lifetime are deleted. */
-  private static final int KEYS_KEPT = 50_000;
+  private static final Retention USUAL = new Retention(50_000, 300_000);
 
-  /** The cluster's other sessions are reserved for clients that open their own. */
-  private static final int KEYS_MAX = 75_000;
+  /** Allows 1,300 new keys a second. A key takes about 1 KB of heap. */
+  private static final Retention GUARANTEED = new Retention(IdempotencyKeys.SESSIONS_MAX, 120_000);
+
+  /** The same rate while keys still share the limit of sessions with all other clients. */
+  private static final Retention GUARANTEED_BEFORE_UPGRADE = new Retention(80_000, 60_000);
+
+  private static final int DELETIONS_PER_KEY_MAX = 8;
 
   private static final long VIEW_MILLIS_MAX = 5_000;
 
@@ -309,14 +315,20 @@ public final class Changes {
 
   /** Another node may open one at the same time: both then find the one that came first. */
   private long sessionOf(String key, IdempotencyRecord record) throws InterruptedException {
-    // Two are deleted for each new one, so that the number falls again after a burst.
-    for (int i = 0; i < 2; i++) {
-      OptionalLong oldest = keyed.above(KEYS_KEPT);
-      if (oldest.isPresent()) {
-        close(oldest.getAsLong());
+    Retention guaranteed = storesRecords() ? GUARANTEED : GUARANTEED_BEFORE_UPGRADE;
+    // Several, because other nodes may delete the same ones, and the number must fall after a
+    // burst.
+    for (int i = 0; i < DELETIONS_PER_KEY_MAX; i++) {
+      OptionalLong oldest = keyed.above(USUAL);
+      if (oldest.isEmpty()) {
+        oldest = keyed.above(guaranteed);
       }
+      if (oldest.isEmpty()) {
+        break;
+      }
+      close(oldest.getAsLong());
     }
-    keyed.requireFewerThan(KEYS_MAX);
+    keyed.requireSpace(guaranteed);
     OpenSessionRequest.Builder request =
         OpenSessionRequest.newBuilder()
             .setClientName(KeyedSessions.name(key))

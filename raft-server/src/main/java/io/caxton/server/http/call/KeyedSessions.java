@@ -1,6 +1,7 @@
 package io.caxton.server.http.call;
 
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.view.State;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Session;
@@ -17,13 +18,10 @@ import java.util.function.Supplier;
  * every node finds the same one: of several with a name, that with the lowest id. Thread-safe.
  */
 final class KeyedSessions {
-  /** No name that a client gives begins so by chance. */
-  private static final String PREFIX = "Idempotency-Key: ";
+  /** Above {@code keys}, those that were first used at least {@code millis} ago are deleted. */
+  record Retention(int keys, long millis) {}
 
-  /** No key is deleted sooner after its first use, whatever the load. */
-  private static final long LIFETIME_MILLIS_MIN = 300_000;
-
-  private record Key(String name, long keptUntilTick) {}
+  private record Key(String name, long usedTick) {}
 
   private final Supplier<State> newest;
   private final Map<String, Long> byName = new HashMap<>();
@@ -38,7 +36,7 @@ final class KeyedSessions {
   }
 
   static String name(String key) {
-    return PREFIX + key;
+    return IdempotencyKeys.PREFIX + key;
   }
 
   synchronized OptionalLong find(String key) {
@@ -53,24 +51,24 @@ final class KeyedSessions {
   }
 
   /** Rejects a new key instead of deleting one that a client may still retry with. */
-  synchronized void requireFewerThan(int keysMax) {
-    if (byId.size() >= keysMax) {
+  synchronized void requireSpace(Retention limit) {
+    if (byId.size() > limit.keys() && oldestKeptMillis(limit) > 0) {
       throw RefusedException.retryLater(
           ErrorReason.OVERLOADED,
           "the cluster holds its limit of "
-              + keysMax
+              + limit.keys()
               + " recent idempotency keys: retry later, and put more items in each request",
-          Math.max(1, oldestKeptMillis()));
+          Math.max(1, oldestKeptMillis(limit)));
     }
   }
 
-  private long oldestKeptMillis() {
-    return byId.firstEntry().getValue().keptUntilTick() - newest.get().tick();
+  private long oldestKeptMillis(Retention retention) {
+    return byId.firstEntry().getValue().usedTick() + retention.millis() - newest.get().tick();
   }
 
   /** Removes the oldest key if there are too many and it has had its minimum lifetime. */
-  synchronized OptionalLong above(int sessionsMax) {
-    if (byId.size() <= sessionsMax || oldestKeptMillis() > 0) {
+  synchronized OptionalLong above(Retention retention) {
+    if (byId.size() <= retention.keys() || oldestKeptMillis(retention) > 0) {
       return OptionalLong.empty();
     }
     long oldest = byId.firstKey();
@@ -105,11 +103,12 @@ final class KeyedSessions {
     if (earlier != null && !state.sessions().containsKey(earlier)) {
       forget(earlier);
     }
-    if (name.startsWith(PREFIX) && byName.putIfAbsent(name, session.getId()) == null) {
+    if (name.startsWith(IdempotencyKeys.PREFIX)
+        && byName.putIfAbsent(name, session.getId()) == null) {
       // The stored tick is rounded down to a hundredth of the timeout.
       long usedTick =
           Math.min(state.tick(), session.getUsedTick() + session.getTimeoutMillis() / 100);
-      byId.put(session.getId(), new Key(name, usedTick + LIFETIME_MILLIS_MIN));
+      byId.put(session.getId(), new Key(name, usedTick));
     }
   }
 

@@ -155,7 +155,12 @@ public final class NettyExchange extends HttpExchange {
       HttpUtil.setTransferEncodingChunked(response, true);
     }
     response.headers().set("Connection", keepAlive ? "keep-alive" : "close");
-    send(response);
+    // The head of a stream goes out immediately; any other goes out with its body.
+    if (length == 0) {
+      send(response);
+    } else {
+      channel.write(response);
+    }
   }
 
   private boolean isHead() {

@@ -3,8 +3,10 @@ package io.caxton.server.http.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.caxton.server.http.call.KeyedSessions.Retention;
 import io.caxton.state.StateMachine;
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.limit.Limits;
 import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.Command;
@@ -103,13 +105,14 @@ class KeyedSessionsTest {
   }
 
   @Test
-  void shouldKeepAKeyForFiveMinutesUnderAnyLoad() {
+  void shouldKeepAKeyForItsLifetimeUnderAnyLoad() {
     long first = open(KeyedSessions.name("a"));
     tick += 299_000;
     open(KeyedSessions.name("b"));
     sessions.find("b");
-    assertThat(sessions.above(1)).isEmpty();
-    assertThatThrownBy(() -> sessions.requireFewerThan(2)).hasMessageContaining("limit of 2");
+    assertThat(sessions.above(new Retention(1, 300_000))).isEmpty();
+    assertThatThrownBy(() -> sessions.requireSpace(new Retention(1, 300_000)))
+        .hasMessageContaining("limit of 1");
     assertThat(sessions.find("a")).hasValue(first);
   }
 
@@ -124,14 +127,30 @@ class KeyedSessionsTest {
   }
 
   @Test
+  void shouldLeaveAllOrdinarySessionsToClients() {
+    apply(
+        Command.newBuilder()
+            .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevel.NEWEST))
+            .build());
+    for (int i = 0; i < IdempotencyKeys.SESSIONS_MAX; i++) {
+      open(KeyedSessions.name("k" + i));
+    }
+    for (int i = 0; i <= Limits.BUILT_IN.sessionsMax(); i++) {
+      open("client");
+    }
+    assertThat(machine.freeze().sessions().size())
+        .isEqualTo(IdempotencyKeys.SESSIONS_MAX + Limits.BUILT_IN.sessionsMax());
+  }
+
+  @Test
   void shouldNameTheOldestAboveTheBound() {
     long oldest = open(KeyedSessions.name("a"));
     open(KeyedSessions.name("b"));
     sessions.find("a");
     tick += 300_000;
     open("somebody");
-    assertThat(sessions.above(2)).isEmpty();
-    assertThat(sessions.above(1)).hasValue(oldest);
-    assertThat(sessions.above(1)).isEmpty();
+    assertThat(sessions.above(new Retention(2, 300_000))).isEmpty();
+    assertThat(sessions.above(new Retention(1, 300_000))).hasValue(oldest);
+    assertThat(sessions.above(new Retention(1, 300_000))).isEmpty();
   }
 }
