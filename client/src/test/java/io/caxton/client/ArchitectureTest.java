@@ -76,6 +76,7 @@ class ArchitectureTest {
               EffectFailed.class,
               EffectPolicy.class,
               FinalFailure.class,
+              OutcomeUnknown.class,
               Run.class,
               Suspended.class,
               RecoveryReport.class,

@@ -20,6 +20,9 @@ public interface EffectCall<T> {
     void spent(Charge used);
   }
 
-  /** An exception says that it failed; one caused by any …TimeoutException, that nobody knows. */
+  /**
+   * An exception means that the call failed. If it is caused by a timeout, an interrupt, a broken
+   * connection or {@link OutcomeUnknown}, the outcome is unknown instead.
+   */
   T call(Try effect) throws Exception;
 }

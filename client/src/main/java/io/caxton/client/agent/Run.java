@@ -27,6 +27,8 @@ public interface Run {
    *
    * @throws EffectFailed if the call threw as often as the policy allows, now or in an earlier
    *     attempt
+   * @throws OutcomeUnknown if the call may have happened; the attempt then fails even if this is
+   *     caught
    */
   ByteString effect(String key, EffectPolicy policy, EffectCall<ByteString> call);
 
@@ -44,7 +46,10 @@ public interface Run {
         .toStringUtf8();
   }
 
-  /** Beside others, and recorded in batches with them. The handler's end waits for it. */
+  /**
+   * Runs the effect concurrently. The handler, or the enclosing effect, does not complete until it
+   * has finished.
+   */
   CompletableFuture<ByteString> effectAsync(
       String key, EffectPolicy policy, EffectCall<ByteString> call);
 

@@ -5,6 +5,8 @@ import io.caxton.client.batch.Batcher;
 import io.caxton.client.call.Calls;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AdvanceRunsResponse;
+import io.caxton.v1.DiscardEffectRequest;
+import io.caxton.v1.DiscardEffectResponse;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListEffectsResponse;
 import io.caxton.v1.Part;
@@ -36,6 +38,17 @@ public final class Runs {
         RunsGrpc.getListEffectsMethod(),
         request.toBuilder().setFleet(fleet).build(),
         request.getRead());
+  }
+
+  /**
+   * Discards the last recorded result of a dead task or message, such as an unusable model
+   * response, so that a redrive makes the call again. Sets the fleet.
+   */
+  public CompletableFuture<DiscardEffectResponse> discard(DiscardEffectRequest request) {
+    return calls.mutate(
+        RunsGrpc.getDiscardEffectMethod(),
+        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        0);
   }
 
   /**

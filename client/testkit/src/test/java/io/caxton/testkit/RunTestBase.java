@@ -14,6 +14,7 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.Question;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.time.Duration;
@@ -64,6 +65,11 @@ abstract class RunTestBase {
 
   static NewTask.Builder task(String queue, String payload) {
     return NewTask.newBuilder().setQueue(queue).setPayload(bytes(payload));
+  }
+
+  static NewTask.Builder retried(String queue, int attempts) {
+    return task(queue, "")
+        .setRetry(RetryPolicy.newBuilder().setAttemptsMax(attempts).setBackoffMaxMillis(100));
   }
 
   final String submit(NewTask.Builder task) {

@@ -8,6 +8,7 @@ import io.caxton.v1.AskQuestionRequest;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.DeleteBudgetRequest;
+import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.NewQuestion;
@@ -85,6 +86,13 @@ final class RunSamples {
             .list("items")
             .malformed("items[0].key", "", Fields.BAD)
             .malformed("items[0].token", 0L)
-            .malformed("items[0].begin.number", 0));
+            .malformed("items[0].begin.number", 0),
+        new Sample<>(
+                story,
+                RunsGrpc.getDiscardEffectMethod(),
+                () -> DiscardEffectRequest.newBuilder().setSubject(GOOD).setKey("k"))
+            .malformed("subject", "", "x".repeat(513))
+            .malformed("key", "", Fields.BAD)
+            .misfit(ErrorReason.NOT_FOUND, "subject", "nobody"));
   }
 }

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Passes the outcome of each task on, in the command that ends it: to an agent, and to its group.
@@ -202,5 +203,9 @@ public final class GroupStore implements TaskFollower {
   private void forget(Fleet fleet, TaskGroup group) {
     rows.remove(fleet, group);
     members(group).forEach(fleet.rows(FleetTable.GROUP_OUTCOMES)::remove);
+  }
+
+  public Stream<TaskGroup> ofRun(Fleet fleet, String runId) {
+    return rows.below(fleet, runId + ' ');
   }
 }

@@ -22,6 +22,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The life of questions: asked, reminded of, escalated, ended once, forgotten. */
 public final class QuestionStore {
@@ -181,5 +182,9 @@ public final class QuestionStore {
       submits.submit(fleet, task, 0, planned);
       question.setNoticeTaskId(task.getId());
     }
+  }
+
+  public Stream<Question> ofRun(Fleet fleet, String runId) {
+    return rows.below(fleet, runId + ' ');
   }
 }

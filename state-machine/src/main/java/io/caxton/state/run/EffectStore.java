@@ -42,7 +42,7 @@ final class EffectStore {
     return rows.below(fleet, runId + ' ').toList();
   }
 
-  private RecordedEffect find(Fleet fleet, String runId, String key) {
+  RecordedEffect find(Fleet fleet, String runId, String key) {
     return rows.named(fleet, runId + ' ' + key);
   }
 

@@ -9,6 +9,7 @@ import io.caxton.state.group.GroupRoom;
 import io.caxton.state.question.QuestionChecks;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.BeginEffect;
+import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
 import io.caxton.v1.Part;
@@ -20,6 +21,7 @@ final class RunChecks {
   private static final int BODY_BYTES_MAX = 256 << 10;
   private static final int FAILURE_BYTES_MAX = 1 << 10;
   private static final int SETTLED_BYTES_MAX = 256;
+  private static final int SUBJECT_BYTES_MAX = 512;
 
   private RunChecks() {}
 
@@ -30,6 +32,16 @@ final class RunChecks {
       subject(checks, Path.ROOT.in("items", i), request.getItems(i));
       action(checks, Path.ROOT.in("items", i), request.getItems(i));
     }
+  }
+
+  static void discard(Checks checks, DiscardEffectRequest request) {
+    CommonChecks.call(checks, request.getCall());
+    CommonChecks.fleet(checks, request.getFleet());
+    if (request.getSubject().isEmpty()) {
+      checks.fail(Path.ROOT, "subject", "empty", "it must be a task id or conversation#seq");
+    }
+    checks.textMax(Path.ROOT, "subject", request.getSubject(), SUBJECT_BYTES_MAX);
+    checks.name(Path.ROOT, "key", request.getKey(), Characters.ID, KEY_CHARACTERS_MAX);
   }
 
   private static void subject(Checks checks, Path path, RunItem item) {

@@ -12,6 +12,7 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Command;
+import io.caxton.v1.DiscardEffectRequest;
 import java.util.List;
 
 /** What the frame knows of runs. */
@@ -19,10 +20,13 @@ public final class RunRoom implements Room {
   public static final List<CommandKind<RunRoom, ?>> COMMANDS =
       List.of(
           finishing(Command::getAdvanceRuns, AdvanceRunsRequest::getCall)
-              .with(RunChecks::check, room -> room.advance::apply));
+              .with(RunChecks::check, room -> room.advance::apply),
+          finishing(Command::getDiscardEffect, DiscardEffectRequest::getCall)
+              .with(RunChecks::discard, room -> room.discard::apply));
 
   private final RunStore runs;
   private final AdvanceRuns advance;
+  private final DiscardEffect discard;
 
   public RunRoom(
       Replica replica,
@@ -33,6 +37,7 @@ public final class RunRoom implements Room {
       RunStore runs) {
     this.runs = runs;
     advance = new AdvanceRuns(replica, tasks, waits, questions, groups, runs);
+    discard = new DiscardEffect(replica, questions, groups, runs);
   }
 
   @Override

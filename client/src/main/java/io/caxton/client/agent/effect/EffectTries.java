@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.OutcomeUnknown;
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.v1.BeginEffect;
@@ -15,10 +17,7 @@ import io.caxton.v1.Question;
 import io.caxton.v1.QuestionState;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunResult;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,9 +26,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /** Takes one effect from where the cluster has it to its end. */
 final class EffectTries {
@@ -38,6 +37,7 @@ final class EffectTries {
   private static final long PAUSE_MILLIS_MAX = 60_000;
   private static final int STORE_TRIES_MAX = 30;
   private static final String FAILED_BY = "failed, says ";
+  private static final String REPEATED = "repeated with the same key";
 
   private record OneTry(String idempotencyKey, int number, Map<List<String>, Charge> used)
       implements EffectCall.Try {
@@ -48,15 +48,31 @@ final class EffectTries {
   }
 
   private final LiveRun run;
+  private final TryScope parent;
   private final String key;
   private final EffectPolicy policy;
   private final EffectCall<ByteString> call;
+  private final Runnable beforeTry;
+
+  /** Tells its intents from those of an earlier try of the enclosing effect. */
+  private final long token = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+  private Optional<ByteString> failureDetail = Optional.empty();
+  private Exception lastDoubt;
   private String runId = "";
   private Optional<ByteString> result = Optional.empty();
   private int timeouts;
   private int storeFailures;
 
-  EffectTries(LiveRun run, String key, EffectPolicy policy, EffectCall<ByteString> call) {
+  EffectTries(
+      LiveRun run,
+      TryScope parent,
+      String key,
+      EffectPolicy policy,
+      EffectCall<ByteString> call,
+      Runnable beforeTry) {
+    this.parent = parent;
+    this.beforeTry = beforeTry;
     this.run = run;
     this.key = key;
     this.policy = policy;
@@ -75,10 +91,12 @@ final class EffectTries {
   }
 
   private RecordedEffect afterFailure(RecordedEffect effect) {
-    run.requireAwake();
+    run.requireActive(parent);
     int failures = effect.getFailures();
-    if (failures >= policy.tries() || (failures > 0 && effect.getFailure().startsWith(FAILED_BY))) {
-      throw new EffectFailed(key, effect.getFailure());
+    if (failures >= policy.tries()
+        || (failures > 0 && effect.getFailure().startsWith(FAILED_BY))
+        || staysFailedAfterRedrive(effect)) {
+      throw exhausted(effect);
     }
     if (failures > 0) {
       try {
@@ -94,7 +112,42 @@ final class EffectTries {
     return attempt(effect.getTries() + 1, "");
   }
 
+  /** A model that was told of the failure may have repeated the operation under another key. */
+  private boolean staysFailedAfterRedrive(RecordedEffect effect) {
+    if (effect.getFailures() > 0
+        || effect.getFailure().isEmpty()
+        || !(call instanceof AdapterCall adapter)) {
+      return false;
+    }
+    List<RecordedEffect> all = run.effects(runId);
+    long failedAt = own(all).getEndedPosition();
+    return all.stream()
+        .filter(
+            later ->
+                later.getState() == EffectState.EFFECT_STATE_DONE
+                    && later.getBegunPosition() > failedAt)
+        .anyMatch(later -> adapter.reactsToFailure(run.references().load(later.getResult())));
+  }
+
+  private EffectFailed exhausted(RecordedEffect effect) {
+    EffectFailed failed = new EffectFailed(key, effect.getFailure());
+    if (call instanceof AdapterCall adapter) {
+      adapter
+          .decodeFailure(
+              failureDetail.orElseGet(
+                  () -> run.references().load(own(run.effects(runId)).getResult())))
+          .ifPresent(failed::initCause);
+    }
+    return failed;
+  }
+
+  private RecordedEffect own(List<RecordedEffect> all) {
+    return all.stream().filter(effect -> effect.getKey().equals(key)).findFirst().orElseThrow();
+  }
+
   private RecordedEffect afterUnknown(int number) {
+    run.requireActive(parent);
+    failureDetail = Optional.empty();
     if (policy.hold().isPresent()) {
       return askPerson(number, policy.hold().get());
     }
@@ -105,20 +158,19 @@ final class EffectTries {
           found.get());
     }
     if (timeouts >= policy.tries()) {
-      throw new IllegalStateException("effect '" + key + "' got no answer: its outcome is unknown");
+      throw new OutcomeUnknown(
+          "effect '" + key + "' got no answer: its outcome is unknown", lastDoubt);
     }
     return attempt(
         number + 1,
-        policy.lookUp().isPresent()
-            ? "repeated: the other side did not have it"
-            : "repeated with the same key");
+        policy.lookUp().isPresent() ? "repeated: the other side did not have it" : REPEATED);
   }
 
   private Optional<ByteString> askOtherSide(int number, EffectCall<Optional<ByteString>> lookUp) {
     try {
-      return inTime(() -> lookUp.call(one(number)));
+      return inTime(() -> lookUp.call(one(number)), () -> {});
     } catch (Exception e) {
-      throw new IllegalStateException(
+      throw new OutcomeUnknown(
           "the other side cannot say what became of effect '" + key + "': " + e, e);
     }
   }
@@ -130,6 +182,7 @@ final class EffectTries {
             .strip();
     Question question =
         run.answered(
+            parent,
             key + "/unknown-" + number,
             hold.toBuilder()
                 .setText(text)
@@ -152,7 +205,9 @@ final class EffectTries {
   private RecordedEffect attempt(int number, String settled) {
     RunResult intent =
         run.begin(
+            parent,
             run.item(key)
+                .setToken(token)
                 .setBegin(
                     BeginEffect.newBuilder()
                         .setNumber(number)
@@ -164,49 +219,80 @@ final class EffectTries {
     }
     OneTry one = one(number);
     EndEffect.Builder end = EndEffect.newBuilder().setNumber(number);
+    failureDetail = Optional.empty();
+    beforeTry.run();
+    TryScope scope = run.open(parent, key);
     ByteString given;
     try {
-      given = Objects.requireNonNullElse(inTime(() -> call.call(one)), ByteString.EMPTY);
+      given = inTime(() -> run.inside(scope, () -> call.call(one)), scope::close);
     } catch (Exception thrown) {
-      return threw(end.addAllSpent(one.used.values()), thrown);
+      return threw(end.addAllSpent(one.used.values()), scope, thrown, settled.equals(REPEATED));
+    } finally {
+      run.close(scope);
     }
-    return done(end.addAllSpent(one.used.values()), given);
+    end.addAllSpent(one.used.values());
+    return scope.incomplete || scope.doubtful
+        ? unfinished(end, scope)
+        : done(end, Objects.requireNonNullElse(given, ByteString.EMPTY));
   }
 
-  private RecordedEffect threw(EndEffect.Builder end, Exception thrown) {
-    if (thrown instanceof InterruptedException || run.isStopped()) {
+  private RecordedEffect threw(
+      EndEffect.Builder end, TryScope scope, Exception thrown, boolean repeated) {
+    if (thrown instanceof InterruptedException || run.isStopped() || parent.isClosed()) {
       throw stopped(thrown);
     }
-    List<Throwable> causes =
-        Stream.<Throwable>iterate(thrown, Objects::nonNull, Throwable::getCause).limit(10).toList();
-    if (causes.stream().anyMatch(this::leavesDoubt)) {
-      timeouts++;
-      return end(end.setState(EffectState.EFFECT_STATE_UNKNOWN));
+    boolean started = !(call instanceof AdapterCall adapter && adapter.neverStarted(thrown));
+    if (started && Causes.leaveDoubt(thrown, policy, repeated)) {
+      return unknown(end, thrown);
     }
-    // A call that asked something itself has not failed: it is made again with the answer.
-    return failed(
-        end, causes.stream().anyMatch(Suspended.class::isInstance) ? "" : thrown.toString());
+    RetryAfter.in(thrown).ifPresent(retry -> run.abort(parent, retry));
+    List<Throwable> causes = Causes.of(thrown);
+    if (scope.incomplete
+        || scope.doubtful
+        || RetryAfter.in(thrown).isPresent()
+        || causes.stream().anyMatch(Suspended.class::isInstance)) {
+      return unfinished(end, scope);
+    }
+    if (causes.stream().anyMatch(OutcomeUnknown.class::isInstance)) {
+      return unknown(end, thrown);
+    }
+    if (call instanceof AdapterCall adapter) {
+      failureDetail = Optional.of(adapter.encodeFailure(thrown));
+      ByteString slim = slim(failureDetail.get());
+      end.setResult(slim.size() > RESULT_BYTES_MAX ? ByteString.EMPTY : slim);
+      if (adapter.isRejection(thrown)) {
+        return failed(end, FAILED_BY + "the tool: " + thrown);
+      }
+    }
+    return failed(end, thrown.toString());
   }
 
-  /** Where a call must not simply be repeated, a broken connection may have carried it. */
-  private boolean leavesDoubt(Throwable cause) {
-    return cause.getClass().getSimpleName().endsWith("TimeoutException")
-        || ((policy.hold().isPresent() || policy.lookUp().isPresent())
-            && cause instanceof IOException
-            && !(cause instanceof ConnectException || cause instanceof UnknownHostException));
+  private RecordedEffect unknown(EndEffect.Builder end, Exception thrown) {
+    timeouts++;
+    lastDoubt = thrown;
+    return end(end.setState(EffectState.EFFECT_STATE_UNKNOWN));
+  }
+
+  /** The attempt ended inside the call. An empty failure is not counted, so the call runs again. */
+  private RecordedEffect unfinished(EndEffect.Builder end, TryScope scope) {
+    return scope.doubtful ? end(end.setState(EffectState.EFFECT_STATE_UNKNOWN)) : failed(end, "");
   }
 
   private RecordedEffect done(EndEffect.Builder end, ByteString given) {
     ByteString slim = slim(given);
     if (slim.size() > RESULT_BYTES_MAX) {
-      return failed(
-          end,
+      String why =
           FAILED_BY
               + "the library: its result has "
               + slim.size()
               + " bytes, and above "
               + RESULT_BYTES_MAX
-              + " the client needs a store");
+              + " the client needs a store";
+      if (call instanceof AdapterCall) {
+        // The call succeeded. A model that was told otherwise would make it again.
+        run.abort(parent, new EffectFailed(key, why));
+      }
+      return failed(end, why);
     }
     RecordedEffect effect = end(end.setState(EffectState.EFFECT_STATE_DONE).setResult(slim));
     result = Optional.of(run.references().asRead(given));
@@ -244,7 +330,7 @@ final class EffectTries {
     return new OneTry(runId + '/' + key, number, new ConcurrentHashMap<>());
   }
 
-  private <T> T inTime(Callable<T> work) throws Exception {
+  private <T> T inTime(Callable<T> work, Runnable beforeInterrupt) throws Exception {
     if (policy.timeout().isEmpty()) {
       return work.call();
     }
@@ -253,14 +339,18 @@ final class EffectTries {
     try {
       return task.get(policy.timeout().get().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
       throw e.getCause() instanceof Exception thrown ? thrown : e;
     } finally {
+      beforeInterrupt.run();
       task.cancel(true);
     }
   }
 
-  private IllegalStateException stopped(Exception how) {
+  private OutcomeUnknown stopped(Exception how) {
     Thread.currentThread().interrupt();
-    return new IllegalStateException("effect '" + key + "' was interrupted", how);
+    return new OutcomeUnknown("effect '" + key + "' was interrupted", how);
   }
 }

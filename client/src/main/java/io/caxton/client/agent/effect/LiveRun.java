@@ -5,6 +5,7 @@ import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.OutcomeUnknown;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.store.References;
@@ -15,11 +16,11 @@ import io.caxton.v1.EffectState;
 import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
+import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.Spending;
 import io.caxton.v1.TaskOutcome;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,9 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -39,23 +42,20 @@ import java.util.regex.Pattern;
 public final class LiveRun implements Run {
   private static final Pattern KEY = Pattern.compile("[A-Za-z0-9._:/-]{1,100}");
 
-  /** A try that is under way. What it records itself has keys below its own. */
-  private static final class Outer {
-    final String prefix;
-    final Set<String> keys = new HashSet<>();
-    boolean suspended;
-
-    Outer(String key) {
-      prefix = key + '/';
-    }
-  }
-
   private final RunLine line;
-  private final Map<Thread, Outer> outers = new ConcurrentHashMap<>();
+  private final Map<Thread, TryScope> scopes = new ConcurrentHashMap<>();
+  private final TryScope root = new TryScope();
+  private final Thread handlerThread = Thread.currentThread();
+
+  /** The tries that the handler's own thread is waiting for. */
+  private final Set<TryScope> handlerTries = ConcurrentHashMap.newKeySet();
+
+  /** Ends the attempt, whatever the handler does with the exception. */
+  private final AtomicReference<RuntimeException> abort = new AtomicReference<>();
+
+  private final AdapterOutcomes adapters = new AdapterOutcomes();
   private final RunItem subject;
   private final BooleanSupplier stopped;
-  private final Set<String> keys = ConcurrentHashMap.newKeySet();
-  private final Set<Thread> beside = ConcurrentHashMap.newKeySet();
   private final Map<String, ByteString> results = new ConcurrentHashMap<>();
   private final ReentrantLock reading = new ReentrantLock();
   private final PartWriter parts = new PartWriter(part -> send(item("").setPart(part)));
@@ -74,7 +74,7 @@ public final class LiveRun implements Run {
 
   /**
    * Calls a handler, and waits for what its run has under way, if it has one. Throws {@link
-   * Suspended} if that waits.
+   * Suspended} if that waits, or the exception with which an effect ended the attempt.
    */
   public static <T> T around(Callable<T> handler, Supplier<Optional<LiveRun>> run)
       throws Exception {
@@ -83,7 +83,8 @@ public final class LiveRun implements Run {
       result = handler.call();
     } catch (Exception | Error thrown) {
       run.get().ifPresent(LiveRun::finish);
-      if (thrown instanceof CompletionException
+      run.get().ifPresent(live -> live.handlerFailed(thrown));
+      if ((thrown instanceof CompletionException || thrown instanceof ExecutionException)
           && thrown.getCause() instanceof EffectFailed failed) {
         throw failed;
       }
@@ -94,68 +95,127 @@ public final class LiveRun implements Run {
   }
 
   private void finish() {
-    while (!beside.isEmpty()) {
-      try {
-        for (Thread thread : beside) {
-          thread.join();
-        }
-      } catch (InterruptedException toldToStop) {
-        beside.forEach(Thread::interrupt);
+    root.awaitAsyncEffects();
+    parts.flush();
+    requireActive(root);
+  }
+
+  private void handlerFailed(Throwable thrown) {
+    if (!isStopped()) {
+      Optional<EffectFailed> origin =
+          adapters.handlerFailed(thrown, key -> line.discard(subject, key));
+      if (origin.isPresent()) {
+        throw origin.get();
       }
     }
-    parts.flush();
-    requireAwake();
   }
 
   @Override
   public ByteString effect(String key, EffectPolicy policy, EffectCall<ByteString> call) {
-    return perform(take(key), policy, call);
+    TryScope scope = scope();
+    String whole = take(key);
+    return guarded(scope, possibleCallers(), whole, () -> perform(scope, whole, policy, call));
   }
 
-  private ByteString perform(String key, EffectPolicy policy, EffectCall<ByteString> call) {
+  private ByteString perform(
+      TryScope scope, String key, EffectPolicy policy, EffectCall<ByteString> call) {
     int from = parts.length();
+    Runnable beforeTry = policy.says() ? () -> parts.rewind(from) : () -> {};
     ByteString result =
         results.containsKey(key)
             ? references().load(results.get(key))
-            : new EffectTries(
-                    this,
-                    key,
-                    policy,
-                    effect -> {
-                      if (policy.says()) {
-                        parts.rewind(from);
-                      }
-                      return below(key, () -> call.call(effect));
-                    })
-                .run();
+            : new EffectTries(this, scope, key, policy, call, beforeTry).run();
     if (policy.says()) {
       parts.endWith(from, result);
+    }
+    if (call instanceof AdapterCall adapter) {
+      adapters.returned(key, adapter);
     }
     return result;
   }
 
-  private ByteString below(String key, Callable<ByteString> call) throws Exception {
-    Outer outer = new Outer(key);
-    Outer before = outers.put(Thread.currentThread(), outer);
+  /**
+   * Lets a handler continue only from a recorded outcome. After any other exception it could repeat
+   * the operation under a new key, or take a path that a replay would not take.
+   */
+  private <T> T guarded(
+      TryScope scope, List<TryScope> possibleCallers, String key, Supplier<T> work) {
     try {
-      ByteString result = call.call();
-      // It has caught that it waits: what it gives is no result.
-      if (outer.suspended) {
-        requireAwake();
-      }
-      return result;
-    } finally {
-      outers.compute(Thread.currentThread(), (thread, mine) -> before);
+      return work.get();
+    } catch (EffectFailed recorded) {
+      adapters.failed(recorded);
+      throw recorded;
+    } catch (Suspended waits) {
+      throw waits;
+    } catch (RuntimeException | Error thrown) {
+      abort(
+          scope,
+          thrown instanceof RuntimeException exception
+              ? exception
+              : new OutcomeUnknown(
+                  "the outcome of effect '" + key + "' is unknown: " + thrown, thrown));
+      possibleCallers.forEach(caller -> caller.doubtful = true);
+      throw thrown;
     }
   }
 
-  private Optional<Outer> outer() {
-    return Optional.ofNullable(outers.get(Thread.currentThread()));
+  RuntimeException abort(TryScope scope, RuntimeException why) {
+    if (!scope.isClosed()) {
+      abort.compareAndSet(null, why);
+      scope.incomplete = true;
+    }
+    return why;
+  }
+
+  /** A thread that the user started may be working for the effect that the handler waits for. */
+  private List<TryScope> possibleCallers() {
+    Thread thread = Thread.currentThread();
+    return thread.equals(handlerThread) || scopes.containsKey(thread)
+        ? List.of()
+        : List.copyOf(handlerTries);
+  }
+
+  TryScope open(TryScope parent, String key) {
+    TryScope scope = new TryScope(parent, key);
+    if (Thread.currentThread().equals(handlerThread) || handlerTries.contains(parent)) {
+      handlerTries.add(scope);
+    }
+    return scope;
+  }
+
+  void close(TryScope scope) {
+    scope.close();
+    handlerTries.remove(scope);
+  }
+
+  /** Also waits for nested effects, because a replay of the recorded result would skip them. */
+  ByteString inside(TryScope scope, Callable<ByteString> call) throws Exception {
+    TryScope before = scopes.put(Thread.currentThread(), scope);
+    try {
+      return call.call();
+    } finally {
+      if (scope.isClosed() || isStopped()) {
+        scope.asyncEffects.forEach(Thread::interrupt);
+      }
+      scope.awaitAsyncEffects();
+      scopes.compute(Thread.currentThread(), (thread, mine) -> before);
+    }
+  }
+
+  private TryScope scope() {
+    return scopes.getOrDefault(Thread.currentThread(), root);
+  }
+
+  /** Identifies the try that this thread is in, for adapters that number their calls. */
+  public Object scopeIdentity() {
+    return scope();
   }
 
   @Override
   public CompletableFuture<ByteString> effectAsync(
       String key, EffectPolicy policy, EffectCall<ByteString> call) {
+    TryScope scope = scope();
+    List<TryScope> callers = possibleCallers();
     String whole = take(key);
     CompletableFuture<ByteString> result = new CompletableFuture<>();
     Thread thread =
@@ -164,25 +224,27 @@ public final class LiveRun implements Run {
                 CurrentTrace.OF_PROGRAM.carry(
                     () -> {
                       try {
-                        result.complete(perform(whole, policy, call));
+                        result.complete(
+                            guarded(
+                                scope, callers, whole, () -> perform(scope, whole, policy, call)));
                       } catch (RuntimeException | Error failure) {
                         result.completeExceptionally(failure);
                       } finally {
-                        beside.remove(Thread.currentThread());
+                        scope.asyncEffects.remove(Thread.currentThread());
                       }
                     }));
-    beside.add(thread);
+    scope.asyncEffects.add(thread);
     thread.start();
     return result;
   }
 
   @Override
   public Question ask(String key, NewQuestion question) {
-    return answered(take(key), question);
+    return answered(scope(), take(key), question);
   }
 
-  Question answered(String key, NewQuestion question) {
-    return line.question(begin(item(key).setAsk(question)).getChildId());
+  Question answered(TryScope scope, String key, NewQuestion question) {
+    return line.question(begin(scope, item(key).setAsk(question)).getChildId());
   }
 
   @Override
@@ -190,9 +252,13 @@ public final class LiveRun implements Run {
     String whole = take(key);
     NewGroup traced =
         group.toBuilder().clearTasks().addAllTasks(Traced.tasks(group.getTasksList())).build();
-    return line
-        .outcomes(begin(item(whole).setDelegate(references().slim(traced))).getChildId())
-        .stream()
+    String groupId =
+        begin(scope(), item(whole).setDelegate(references().slim(traced))).getChildId();
+    return guarded(scope(), possibleCallers(), whole, () -> outcomes(groupId));
+  }
+
+  private List<TaskOutcome> outcomes(String groupId) {
+    return line.outcomes(groupId).stream()
         .map(
             outcome ->
                 outcome.toBuilder().setResult(references().load(outcome.getResult())).build())
@@ -219,14 +285,17 @@ public final class LiveRun implements Run {
 
   /** Gives the key as it is recorded. */
   private String take(String given) {
-    String key = outer().map(outer -> outer.prefix + given).orElse(given);
-    requireAwake();
+    TryScope scope = scope();
+    String key = scope.prefix + given;
+    requireActive(scope);
     if (!KEY.matcher(key).matches()) {
-      throw new FinalFailure("key is '" + key + "', 1 to 100 characters of [A-Za-z0-9._:/-]");
+      throw abort(
+          scope, new FinalFailure("key is '" + key + "', 1 to 100 characters of [A-Za-z0-9._:/-]"));
     }
-    if (!outer().map(outer -> outer.keys).orElse(keys).add(key)) {
-      throw new FinalFailure(
-          "key '" + key + "' is used twice in one run: in a loop, add the round");
+    if (!scope.keys.add(key)) {
+      throw abort(
+          scope,
+          new FinalFailure("key '" + key + "' is used twice in one run: in a loop, add the round"));
     }
     return key;
   }
@@ -247,15 +316,15 @@ public final class LiveRun implements Run {
   }
 
   /** Records something new, unless the handler is to stop. */
-  RunResult begin(RunItem.Builder item) {
-    requireAwake();
+  RunResult begin(TryScope scope, RunItem.Builder item) {
+    requireActive(scope);
     if (isStopped()) {
-      throw new CancellationException("the handler was told to stop");
+      throw abort(scope, new CancellationException("the handler was told to stop"));
     }
     RunResult result = send(item);
     if (!result.getWaitsFor().isEmpty()) {
       waitsFor = result.getWaitsFor();
-      requireAwake();
+      requireActive(scope);
     }
     return result;
   }
@@ -268,11 +337,20 @@ public final class LiveRun implements Run {
     return stopped.getAsBoolean();
   }
 
-  void requireAwake() {
-    if (!waitsFor.isEmpty()) {
-      outer().ifPresent(outer -> outer.suspended = true);
-      throw new Suspended(waitsFor);
+  /** Throws if the attempt or this scope has to end. */
+  void requireActive(TryScope scope) {
+    if (scope.isClosed()) {
+      throw new CancellationException("the enclosing effect has timed out");
     }
+    RuntimeException end = waitsFor.isEmpty() ? abort.get() : new Suspended(waitsFor);
+    if (end != null) {
+      scope.incomplete = true;
+      throw end;
+    }
+  }
+
+  List<RecordedEffect> effects(String runId) {
+    return line.effects(runId);
   }
 
   /** Of an effect that is done. Reads those of all: the handler is about to ask for them. */

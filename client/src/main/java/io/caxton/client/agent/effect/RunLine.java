@@ -4,6 +4,7 @@ import io.caxton.client.AgentEpoch;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.Fleet;
 import io.caxton.client.store.References;
+import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetGroupRequest;
 import io.caxton.v1.GetGroupResponse;
@@ -29,11 +30,13 @@ public final class RunLine {
   private static final int PAGE_SIZE = 1_000;
 
   private final Fleet fleet;
+  private final long epoch;
   private final Function<RunItem, CompletableFuture<RunResult>> recorder;
   private final Predicate<CaxtonException> worthAnotherTry;
 
   public RunLine(Fleet fleet, AgentEpoch agent, Predicate<CaxtonException> worthAnotherTry) {
     this.fleet = fleet;
+    epoch = agent.epoch();
     this.worthAnotherTry = worthAnotherTry;
     recorder = fleet.runs().recorder(agent.agentId(), agent.epoch());
   }
@@ -44,6 +47,22 @@ public final class RunLine {
 
   RunResult record(RunItem item) {
     return patiently(() -> CaxtonException.join(recorder.apply(item)));
+  }
+
+  void discard(RunItem holder, String key) {
+    String subject =
+        holder.hasMessage()
+            ? holder.getMessage().getConversationId() + '#' + holder.getMessage().getSeq()
+            : holder.getTaskId();
+    CaxtonException.join(
+        fleet
+            .runs()
+            .discard(
+                DiscardEffectRequest.newBuilder()
+                    .setSubject(subject)
+                    .setKey(key)
+                    .setFence(holder.hasMessage() ? epoch : holder.getFence())
+                    .build()));
   }
 
   Question question(String id) {

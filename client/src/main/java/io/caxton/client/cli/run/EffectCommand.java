@@ -5,20 +5,24 @@ import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.ExitCode;
+import io.caxton.client.console.ProtoJson;
 import io.caxton.client.console.Range;
 import io.caxton.client.console.Table;
+import io.caxton.v1.DiscardEffectRequest;
+import io.caxton.v1.DiscardEffectResponse;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListEffectsResponse;
 import io.caxton.v1.RecordedEffect;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
     name = "effect",
     mixinStandardHelpOptions = true,
-    description = "Shows the calls that handlers have recorded.",
-    subcommands = {EffectCommand.ListAll.class})
+    description = "Lists and discards the calls that handlers have recorded.",
+    subcommands = {EffectCommand.ListAll.class, EffectCommand.Discard.class})
 public final class EffectCommand {
   @Command(
       name = "list",
@@ -61,6 +65,50 @@ public final class EffectCommand {
                       one.getAgentId(),
                       one.getFailure().isEmpty() ? one.getSettled() : one.getFailure()));
       print(() -> all.object("effects"), () -> table.isEmpty() ? "no effects" : table + all.note());
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "discard",
+      description = {
+        "Discards a dead task's last result, such as a bad model response.",
+        "A redrive then makes that call again, with the same idempotency key. A result cannot be"
+            + " discarded once the handler has acted on it."
+      },
+      footer = {
+        "",
+        "Example:",
+        "  caxton effect list --task order-17",
+        "  caxton effect discard order-17 model/3",
+        "  caxton dead redrive order-17"
+      })
+  static final class Discard extends ClientCommand {
+    @Parameters(
+        index = "0",
+        paramLabel = "ID",
+        description = "The dead task, or a dead message as CONVERSATION#SEQ.")
+    private String subject;
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "The key shown by 'effect list'.")
+    private String key;
+
+    @Override
+    public int run(CaxtonClient client) {
+      DiscardEffectResponse response =
+          join(
+              client
+                  .runs()
+                  .discard(
+                      DiscardEffectRequest.newBuilder().setSubject(subject).setKey(key).build()));
+      print(
+          () -> ProtoJson.of(response),
+          () ->
+              "discarded "
+                  + String.join(", ", response.getKeysList())
+                  + "; to continue: caxton "
+                  + (subject.contains("#") ? "conversation redeliver " : "dead redrive ")
+                  + subject);
       return ExitCode.OK;
     }
   }
