@@ -1,30 +1,43 @@
 package io.caxton.client.langchain4j;
 
-import dev.langchain4j.data.message.AiMessage;
-import dev.langchain4j.data.message.ChatMessageDeserializer;
-import dev.langchain4j.data.message.ChatMessageSerializer;
+import dev.langchain4j.exception.ToolArgumentsException;
+import dev.langchain4j.guardrail.OutputGuardrailException;
+import dev.langchain4j.model.ModelProvider;
 import dev.langchain4j.model.chat.Capability;
 import dev.langchain4j.model.chat.ChatModel;
+import dev.langchain4j.model.chat.ChatRequestOptions;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.request.ChatRequestParameters;
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.output.TokenUsage;
+import dev.langchain4j.service.output.OutputParsingException;
 import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * A model whose calls are effects of one run, named by their order: use it from one thread. Charges
  * in the unit "tokens" are settled by what the model says that it used.
+ *
+ * <p>If the handler fails because the last response names an unknown tool, has invalid arguments,
+ * cannot be parsed or violates an output guardrail, that response is discarded. The next attempt or
+ * a redrive then asks the model again.
  */
 public final class RecordedModel implements ChatModel {
   private final Run run;
   private final String name;
   private final ChatModel model;
   private final EffectPolicy policy;
-  private int calls;
+  private final CallNumbers numbers;
+  private volatile boolean originalExceptions;
+  private volatile ModelCall last;
 
   /**
    * @param name tells it from other models of the run
@@ -34,20 +47,103 @@ public final class RecordedModel implements ChatModel {
     this.name = name;
     this.model = model;
     this.policy = policy;
+    numbers = new CallNumbers(run);
   }
 
-  /** Of the answer only the message is kept. */
+  /**
+   * Makes a call that has used up its tries throw the model's own exception. By default that
+   * exception is the cause of an {@link EffectFailed}. Returns this model.
+   */
+  public RecordedModel throwOriginalExceptions() {
+    originalExceptions = true;
+    return this;
+  }
+
+  /**
+   * Marks the last response as unusable. If the handler then throws without having acted on the
+   * response, the next attempt or a redrive asks the model again.
+   */
+  public void discardLastResponse() {
+    if (last == null) {
+      throw new IllegalStateException("model '" + name + "' has not responded in this attempt");
+    }
+    last.unusable = true;
+  }
+
+  // Replaces the default method, which would notify listeners a second time.
+  @Override
+  public ChatResponse chat(ChatRequest request, ChatRequestOptions options) {
+    return options == null || options.equals(ChatRequestOptions.EMPTY)
+        ? doChat(request)
+        : respond(request, () -> model.chat(request, options));
+  }
+
   @Override
   public ChatResponse doChat(ChatRequest request) {
-    calls++;
-    String json = run.textEffect(name + '/' + calls, policy, effect -> ask(request, effect));
+    return respond(request, () -> model.chat(request));
+  }
+
+  /** Blocks until the response is recorded, which keeps the order of calls the same in a replay. */
+  @Override
+  public CompletableFuture<ChatResponse> chatAsync(
+      ChatRequest request, ChatRequestOptions options) {
+    return RecordedCall.completed(
+        () -> respond(request, () -> RecordedCall.await(model.chatAsync(request, options))));
+  }
+
+  private ChatResponse respond(ChatRequest request, Supplier<ChatResponse> ask) {
+    ModelCall call = new ModelCall(ask);
+    ChatResponse response;
+    try {
+      response = call.perform(run, name + '/' + numbers.next(name), policy);
+    } catch (EffectFailed failed) {
+      throw originalExceptions ? RecordedCall.original(failed) : failed;
+    }
+    response
+        .aiMessage()
+        .toolExecutionRequests()
+        .forEach(tool -> call.unknownTools.add(String.valueOf(tool.name())));
+    request.toolSpecifications().forEach(tool -> call.unknownTools.remove(tool.name()));
+    last = call;
     return ChatResponse.builder()
-        .aiMessage((AiMessage) ChatMessageDeserializer.messageFromJson(json))
+        .aiMessage(CallNumbers.ordered(response.aiMessage()))
+        .metadata(response.metadata())
         .build();
   }
 
-  private String ask(ChatRequest request, EffectCall.Try effect) {
-    ChatResponse response = model.chat(request);
+  private final class ModelCall extends RecordedCall<ChatResponse> {
+    final Set<String> unknownTools = ConcurrentHashMap.newKeySet();
+    volatile boolean unusable;
+
+    ModelCall(Supplier<ChatResponse> ask) {
+      super(ask);
+    }
+
+    @Override
+    String encode(ChatResponse response, EffectCall.Try effect) {
+      charge(response, effect);
+      return ResponseCodec.encode(response);
+    }
+
+    @Override
+    ChatResponse decode(String stored) {
+      return ResponseCodec.decode(stored);
+    }
+
+    @Override
+    public boolean resultCaused(List<Throwable> failure) {
+      return equals(last) && (unusable || failure.stream().anyMatch(this::blamesResponse));
+    }
+
+    private boolean blamesResponse(Throwable cause) {
+      return cause instanceof ToolArgumentsException
+          || cause instanceof OutputParsingException
+          || cause instanceof OutputGuardrailException
+          || unknownTools.stream().anyMatch(String.valueOf(cause.getMessage())::contains);
+    }
+  }
+
+  private void charge(ChatResponse response, EffectCall.Try effect) {
     Optional.ofNullable(response.tokenUsage())
         .map(TokenUsage::totalTokenCount)
         .ifPresent(
@@ -55,7 +151,11 @@ public final class RecordedModel implements ChatModel {
                 policy.charges().stream()
                     .filter(charge -> charge.getUnit().equals("tokens"))
                     .forEach(charge -> effect.spent(charge.toBuilder().setAmount(tokens).build())));
-    return ChatMessageSerializer.messageToJson(response.aiMessage());
+  }
+
+  @Override
+  public ModelProvider provider() {
+    return model.provider();
   }
 
   @Override

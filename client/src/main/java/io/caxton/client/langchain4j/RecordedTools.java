@@ -1,28 +1,80 @@
 package io.caxton.client.langchain4j;
 
+import dev.langchain4j.agent.tool.CompensateFor;
+import dev.langchain4j.agent.tool.ReturnBehavior;
 import dev.langchain4j.agent.tool.Tool;
 import dev.langchain4j.agent.tool.ToolSpecification;
-import dev.langchain4j.agent.tool.ToolSpecifications;
-import dev.langchain4j.service.tool.DefaultToolExecutor;
+import dev.langchain4j.service.tool.AiServiceTool;
 import dev.langchain4j.service.tool.ToolExecutor;
+import dev.langchain4j.service.tool.ToolProvider;
+import dev.langchain4j.service.tool.ToolProviderRequest;
+import dev.langchain4j.service.tool.ToolProviderResult;
+import dev.langchain4j.service.tool.ToolService;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
-import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
- * Makes each call of a {@link Tool} an effect of a run. A tool may ask and delegate by that run
- * itself.
+ * Records each call of a {@link Tool} as an effect of a run, under the key KEY/TOOL/NUMBER. A tool
+ * may itself use the run for effects, questions and sub-tasks.
  */
 public final class RecordedTools {
+  private static final System.Logger LOG = System.getLogger(RecordedTools.class.getName());
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
   private RecordedTools() {}
 
+  /** Returns the tools of an object for {@code AiServices.tools}, under the key "tool". */
+  public static List<AiServiceTool> list(Run run, EffectPolicy policy, Object tools) {
+    return list(run, "tool", policy, tools);
+  }
+
+  /** Uses another key, for a second service that has the same tools. */
+  public static List<AiServiceTool> list(Run run, String key, EffectPolicy policy, Object tools) {
+    if (Stream.<Class<?>>iterate(tools.getClass(), Objects::nonNull, Class::getSuperclass)
+        .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+        .anyMatch(method -> method.isAnnotationPresent(CompensateFor.class))) {
+      warnOnce(
+          "LangChain4j does not call the @CompensateFor methods of "
+              + tools.getClass().getName()
+              + " when its tools are recorded. Use a saga instead.");
+    }
+    return recorded(run, key, policy, new CallNumbers(run), ToolService.findTools(tools));
+  }
+
   /**
-   * For {@code AiServices.tools}. Calls of one tool are named by their order: not for concurrent
-   * ones.
+   * Records the tools of a provider, such as an MCP client, for {@code AiServices.toolProvider}.
    */
+  public static ToolProvider provider(
+      Run run, String key, EffectPolicy policy, ToolProvider provider) {
+    CallNumbers numbers = new CallNumbers(run);
+    return new ToolProvider() {
+      @Override
+      public ToolProviderResult provideTools(ToolProviderRequest request) {
+        ToolProviderResult provided = provider.provideTools(request);
+        return new ToolProviderResult(
+            recorded(
+                run,
+                key,
+                policy,
+                numbers,
+                provided == null ? List.of() : provided.aiServiceTools()));
+      }
+
+      @Override
+      public boolean isDynamic() {
+        return provider.isDynamic();
+      }
+    };
+  }
+
+  /** Like {@link #list}, but a map cannot tell LangChain4j a tool's {@code returnBehavior}. */
   public static Map<ToolSpecification, ToolExecutor> of(
       Run run, EffectPolicy policy, Object tools) {
     return of(run, "tool", policy, tools);
@@ -32,25 +84,33 @@ public final class RecordedTools {
   public static Map<ToolSpecification, ToolExecutor> of(
       Run run, String key, EffectPolicy policy, Object tools) {
     Map<ToolSpecification, ToolExecutor> all = new LinkedHashMap<>();
-    for (Method method : tools.getClass().getDeclaredMethods()) {
-      if (method.isAnnotationPresent(Tool.class)) {
-        ToolExecutor plain =
-            DefaultToolExecutor.builder()
-                .object(tools)
-                .originalMethod(method)
-                .methodToInvoke(method)
-                .propagateToolExecutionExceptions(true)
-                .build();
-        AtomicInteger calls = new AtomicInteger();
-        all.put(
-            ToolSpecifications.toolSpecificationFrom(method),
-            (request, memoryId) ->
-                run.textEffect(
-                    key + '/' + request.name() + '/' + calls.incrementAndGet(),
-                    policy,
-                    effect -> plain.execute(request, memoryId)));
+    for (AiServiceTool tool : list(run, key, policy, tools)) {
+      if (tool.returnBehavior() != ReturnBehavior.TO_LLM) {
+        warnOnce(
+            "RecordedTools.of cannot apply the returnBehavior of tool '"
+                + tool.name()
+                + "'. Use RecordedTools.list instead.");
       }
+      all.put(tool.toolSpecification(), tool.toolExecutor());
     }
     return all;
+  }
+
+  private static List<AiServiceTool> recorded(
+      Run run, String key, EffectPolicy policy, CallNumbers numbers, List<AiServiceTool> tools) {
+    return tools.stream()
+        .map(
+            tool ->
+                tool.toBuilder()
+                    .toolExecutor(
+                        new RecordedToolExecutor(run, key, policy, numbers, tool.toolExecutor()))
+                    .build())
+        .toList();
+  }
+
+  private static void warnOnce(String warning) {
+    if (WARNED.add(warning)) {
+      LOG.log(System.Logger.Level.WARNING, warning);
+    }
   }
 }

@@ -86,7 +86,7 @@ final class RefundDesk {
     Clerk clerk =
         AiServices.builder(Clerk.class)
             .chatModel(new RecordedModel(run, "model", model, paid))
-            .tools(RecordedTools.of(run, EffectPolicy.REPEAT, new Tools(run, bank)))
+            .tools(RecordedTools.list(run, EffectPolicy.REPEAT, new Tools(run, bank)))
             .toolArgumentsErrorHandler(ToolArgumentsErrorHandler.sendExceptionMessageToLlm())
             .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm())
             .build();

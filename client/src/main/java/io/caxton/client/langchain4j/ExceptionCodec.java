@@ -1,0 +1,62 @@
+package io.caxton.client.langchain4j;
+
+import dev.langchain4j.exception.ToolArgumentsException;
+import dev.langchain4j.exception.ToolErrorVisibleToLlm;
+import dev.langchain4j.internal.Json;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Stores an exception with its type and fields. If it cannot be restored, a substitute selects the
+ * same error handler and gives the model the same text.
+ */
+final class ExceptionCodec {
+  private record Summary(boolean arguments, boolean visible, String text) {
+    static Summary of(Throwable thrown) {
+      Throwable cause = Objects.requireNonNullElse(thrown.getCause(), thrown);
+      Optional<String> forModel =
+          Stream.of(cause, thrown)
+              .filter(ToolErrorVisibleToLlm.class::isInstance)
+              .map(error -> ((ToolErrorVisibleToLlm) error).messageForLlm())
+              .filter(text -> text != null && !text.isBlank())
+              .findFirst();
+      return new Summary(
+          thrown instanceof ToolArgumentsException,
+          forModel.isPresent(),
+          forModel.orElse(
+              Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getName())));
+    }
+
+    boolean describes(Throwable restored) {
+      try {
+        return equals(of(restored));
+      } catch (RuntimeException messageNeedsLostField) {
+        return false;
+      }
+    }
+
+    RuntimeException substitute() {
+      RuntimeException error =
+          visible ? ToolErrorVisibleToLlm.from(text) : new RuntimeException(text);
+      return arguments ? new ToolArgumentsException(error) : error;
+    }
+  }
+
+  private record Stored(Summary summary, String serialized) {}
+
+  private ExceptionCodec() {}
+
+  static String encode(Exception thrown) {
+    return Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown)));
+  }
+
+  static RuntimeException decode(String json) {
+    Stored stored = Json.fromJson(json, Stored.class);
+    return PlainValues.decode(stored.serialized())
+        .filter(RuntimeException.class::isInstance)
+        .map(RuntimeException.class::cast)
+        .filter(stored.summary()::describes)
+        .orElseGet(stored.summary()::substitute);
+  }
+}

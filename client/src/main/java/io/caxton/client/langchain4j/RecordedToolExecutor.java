@@ -1,0 +1,55 @@
+package io.caxton.client.langchain4j;
+
+import dev.langchain4j.agent.tool.ToolExecutionRequest;
+import dev.langchain4j.invocation.InvocationContext;
+import dev.langchain4j.service.tool.ToolExecutionResult;
+import dev.langchain4j.service.tool.ToolExecutor;
+import io.caxton.client.agent.EffectFailed;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.Run;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Runs one tool as an effect, and passes its results and exceptions on unchanged. */
+record RecordedToolExecutor(
+    Run run, String key, EffectPolicy policy, CallNumbers numbers, ToolExecutor tool)
+    implements ToolExecutor {
+  private static final Pattern NOT_IN_KEYS = Pattern.compile("[^A-Za-z0-9._:/-]+");
+
+  @Override
+  public String execute(ToolExecutionRequest request, Object memoryId) {
+    return executeWithContext(request, InvocationContext.builder().chatMemoryId(memoryId).build())
+        .resultText();
+  }
+
+  @Override
+  public ToolExecutionResult executeWithContext(
+      ToolExecutionRequest request, InvocationContext context) {
+    return perform(request, context, () -> tool.executeWithContext(request, context));
+  }
+
+  @Override
+  public CompletableFuture<ToolExecutionResult> executeAsync(
+      ToolExecutionRequest request, InvocationContext context) {
+    return RecordedCall.completed(
+        () ->
+            perform(
+                request, context, () -> RecordedCall.await(tool.executeAsync(request, context))));
+  }
+
+  private ToolExecutionResult perform(
+      ToolExecutionRequest request, InvocationContext context, Supplier<ToolExecutionResult> work) {
+    String name =
+        NOT_IN_KEYS
+            .matcher(request.name())
+            .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
+    int number = numbers.next(request, context != null && context.interfaceName() != null);
+    try {
+      return new RecordedToolCall(tool, context, work)
+          .perform(run, key + '/' + name + '/' + number, policy);
+    } catch (EffectFailed failed) {
+      throw RecordedCall.original(failed);
+    }
+  }
+}
