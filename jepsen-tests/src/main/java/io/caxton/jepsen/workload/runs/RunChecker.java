@@ -36,6 +36,13 @@ public final class RunChecker implements KeyedChecker {
       return;
     }
     require.accept(Set.copyOf(calls).size() == calls.size(), "one try was made twice: " + calls);
+    List<Object> payments = values(all, "pay");
+    require.accept(
+        Set.copyOf(payments).size() <= 1,
+        "the bank saw more than one idempotency key for one payment: " + payments);
+    if (payments.size() > 1) {
+      findings.count("payments_repeated");
+    }
     for (Object recorded : values(all, "recorded").stream().distinct().toList()) {
       require.accept(
           calls.contains(recorded) && calls.stream().noneMatch(call -> isLaterTry(call, recorded)),

@@ -228,6 +228,7 @@ public final class RunsWorkload implements Workload {
                 client.runs().effects(ListEffectsRequest.newBuilder().setTaskId(id).build()))
             .getEffectsList()
             .stream()
+            .filter(effect -> !effect.getKey().startsWith("tool/"))
             .mapToInt(RecordedEffect::getUnknowns)
             .sum();
     return Operation.map(
@@ -244,6 +245,8 @@ public final class RunsWorkload implements Workload {
   @Override
   public List<Checker> checkers() {
     return List.of(
-        new WellFormed(), new Statistics(), new Exercised(new RunChecker(), List.of("ended")));
+        new WellFormed(),
+        new Statistics(),
+        new Exercised(new RunChecker(), List.of("ended", "payments_repeated")));
   }
 }
