@@ -20,6 +20,7 @@ import io.caxton.client.agent.AttemptEnd;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RecoveryReport;
 import io.caxton.client.agent.RetryAfter;
@@ -76,7 +77,7 @@ class ArchitectureTest {
               EffectFailed.class,
               EffectPolicy.class,
               FinalFailure.class,
-              OutcomeUnknown.class,
+              EffectUnknown.class,
               Run.class,
               Suspended.class,
               RecoveryReport.class,

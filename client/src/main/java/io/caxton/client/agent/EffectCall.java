@@ -22,7 +22,7 @@ public interface EffectCall<T> {
 
   /**
    * An exception means that the call failed. If it is caused by a timeout, an interrupt, a broken
-   * connection or {@link OutcomeUnknown}, the outcome is unknown instead.
+   * connection or {@link EffectUnknown}, the outcome is unknown instead.
    */
   T call(Try effect) throws Exception;
 }

@@ -27,7 +27,7 @@ public interface Run {
    *
    * @throws EffectFailed if the call threw as often as the policy allows, now or in an earlier
    *     attempt
-   * @throws OutcomeUnknown if the call may have happened; the attempt then fails even if this is
+   * @throws EffectUnknown if the call may have happened; the attempt then fails even if this is
    *     caught
    */
   ByteString effect(String key, EffectPolicy policy, EffectCall<ByteString> call);

@@ -19,8 +19,6 @@ final class PlainValues {
   private static final Pattern ALLOWED =
       Pattern.compile(
           "java\\.lang\\.(Object|String|Boolean|Character|Number|Byte|Short|Integer|Long|Float|Double|StackTraceElement)"
-              // The message of a JSON syntax error includes its location.
-              + "|com\\.fasterxml\\.jackson\\.core\\.(JsonLocation|io\\.ContentReference)"
               + "|java\\.(math|time)\\.\\w+"
               + "|java\\.util\\.(UUID|ArrayList|(Linked)?Hash(Map|Set)|CollSer|(Map|Arrays|Collections|ImmutableCollections)\\$\\w+)");
   private static final ObjectInputFilter FILTER =

@@ -37,7 +37,7 @@ class LangChain4jDifferentialTest extends RunTestBase {
           "picture",
           "user",
           "pay:\"ten\",pay:10",
-          "pay:{,pay",
+          "pay",
           "visible,pay:1",
           "broken,pay:1",
           "missing");
@@ -85,6 +85,11 @@ class LangChain4jDifferentialTest extends RunTestBase {
           LangChain4jProgram::recorded,
           service -> LangChain4jProgram.observe(LangChain4jProgram.strict(service)));
     }
+    // A JSON syntax error is replayed as a substitute, which must read the same to the model.
+    compare(
+        "pay:{,pay:1",
+        LangChain4jProgram::recorded,
+        service -> LangChain4jProgram.observe(LangChain4jProgram.strict(service)));
     assertSame();
   }
 

@@ -1,8 +1,9 @@
 package io.caxton.client.agent.effect;
 
+import io.caxton.client.OutcomeUnknown;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
-import io.caxton.client.agent.OutcomeUnknown;
+import io.caxton.client.agent.EffectUnknown;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -32,7 +33,7 @@ final class Causes {
     boolean cautious = policy.hold().isPresent() || policy.lookUp().isPresent();
     return of(thrown).stream()
         // The causes of a nested effect's exception have been judged by that effect.
-        .takeWhile(cause -> !(cause instanceof EffectFailed || cause instanceof OutcomeUnknown))
+        .takeWhile(cause -> !(cause instanceof EffectFailed || cause instanceof EffectUnknown))
         .anyMatch(
             cause ->
                 isUnreachable(cause)
@@ -50,6 +51,7 @@ final class Causes {
     return cause instanceof InterruptedException
         || cause instanceof InterruptedIOException
         || cause instanceof SocketException
+        || cause instanceof OutcomeUnknown
         || cause instanceof EOFException
         // gRPC has one exception type for all status codes.
         || String.valueOf(cause.getMessage()).startsWith("DEADLINE_EXCEEDED")

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
-import io.caxton.client.agent.OutcomeUnknown;
+import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.trace.CurrentTrace;
@@ -158,7 +158,7 @@ final class EffectTries {
           found.get());
     }
     if (timeouts >= policy.tries()) {
-      throw new OutcomeUnknown(
+      throw new EffectUnknown(
           "effect '" + key + "' got no answer: its outcome is unknown", lastDoubt);
     }
     return attempt(
@@ -170,7 +170,7 @@ final class EffectTries {
     try {
       return inTime(() -> lookUp.call(one(number)), () -> {});
     } catch (Exception e) {
-      throw new OutcomeUnknown(
+      throw new EffectUnknown(
           "the other side cannot say what became of effect '" + key + "': " + e, e);
     }
   }
@@ -253,7 +253,7 @@ final class EffectTries {
         || causes.stream().anyMatch(Suspended.class::isInstance)) {
       return unfinished(end, scope);
     }
-    if (causes.stream().anyMatch(OutcomeUnknown.class::isInstance)) {
+    if (causes.stream().anyMatch(EffectUnknown.class::isInstance)) {
       return unknown(end, thrown);
     }
     if (call instanceof AdapterCall adapter) {
@@ -349,8 +349,8 @@ final class EffectTries {
     }
   }
 
-  private OutcomeUnknown stopped(Exception how) {
+  private EffectUnknown stopped(Exception how) {
     Thread.currentThread().interrupt();
-    return new OutcomeUnknown("effect '" + key + "' was interrupted", how);
+    return new EffectUnknown("effect '" + key + "' was interrupted", how);
   }
 }

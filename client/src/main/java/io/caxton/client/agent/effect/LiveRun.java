@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.FinalFailure;
-import io.caxton.client.agent.OutcomeUnknown;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.store.References;
@@ -152,7 +152,7 @@ public final class LiveRun implements Run {
           scope,
           thrown instanceof RuntimeException exception
               ? exception
-              : new OutcomeUnknown(
+              : new EffectUnknown(
                   "the outcome of effect '" + key + "' is unknown: " + thrown, thrown));
       possibleCallers.forEach(caller -> caller.doubtful = true);
       throw thrown;

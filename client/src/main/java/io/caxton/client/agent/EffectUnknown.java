@@ -5,10 +5,10 @@ package io.caxton.client.agent;
  * timeout. The attempt fails even if the handler catches this exception, and no further effect can
  * start. The next attempt follows the {@link EffectPolicy}, with the same idempotency key.
  */
-public final class OutcomeUnknown extends IllegalStateException {
+public final class EffectUnknown extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  public OutcomeUnknown(String message, Throwable cause) {
+  public EffectUnknown(String message, Throwable cause) {
     super(message, cause);
   }
 }
