@@ -2,6 +2,7 @@ package io.caxton.state.task.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Agent;
@@ -12,6 +13,7 @@ import io.caxton.v1.ExplainTaskResponse;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.PutBudgetRequest;
+import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.RunItem;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +25,10 @@ class UnfitChargeTest {
 
   @BeforeEach
   void start() {
-    replica.raiseLevel();
+    // These reports only read the state, so they do not need level 8.
+    replica.apply(
+        Command.newBuilder()
+            .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevel.APART)));
     agent = replica.register("a");
   }
 
