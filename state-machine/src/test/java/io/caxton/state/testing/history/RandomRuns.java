@@ -14,6 +14,7 @@ import io.caxton.v1.Call;
 import io.caxton.v1.Charge;
 import io.caxton.v1.Command;
 import io.caxton.v1.DeleteBudgetRequest;
+import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.EndEffect;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.MessageId;
@@ -46,6 +47,11 @@ final class RandomRuns {
 
   void fill(Command.Builder command) {
     Call call = history.call();
+    if (history.state().header().getFeatureLevel() >= FeatureLevel.TIMING
+        && random.nextInt(12) == 0) {
+      command.setDiscardEffect(discard().setCall(call));
+      return;
+    }
     switch (random.nextInt(16)) {
       case 0, 1 -> command.setPutBudget(budget().setCall(call));
       case 2 ->
@@ -78,6 +84,25 @@ final class RandomRuns {
           command.setSubmitTasks(SubmitTasksRequest.newBuilder().setCall(call).addTasks(task()));
       default -> command.setAdvanceRuns(advance().setCall(call));
     }
+  }
+
+  private DiscardEffectRequest.Builder discard() {
+    DiscardEffectRequest.Builder request =
+        DiscardEffectRequest.newBuilder().setSubject("none").setKey("k0");
+    one(FleetTable.EFFECTS)
+        .ifPresent(
+            effect ->
+                request
+                    .setKey(effect.getKey())
+                    .setFence(random.nextBoolean() ? effect.getFence() : 0)
+                    .setSubject(
+                        history
+                            .state()
+                            .fleet("")
+                            .rows(FleetTable.RUNS)
+                            .get(effect.getRunId())
+                            .getSubject()));
+    return request;
   }
 
   private <V extends Message> Optional<V> one(FleetTable<V> table) {
