@@ -115,7 +115,7 @@ final class BucketStore implements ObjectStore {
     // The SDK lists every provider. Only the last two can be in use without the user's settings.
     int machine = message.lastIndexOf("ContainerCredentialsProvider(");
     return "no credentials were found. Set AWS_PROFILE, or AWS_ACCESS_KEY_ID and"
-               + " AWS_SECRET_ACCESS_KEY, or give this machine a role. ["
+        + " AWS_SECRET_ACCESS_KEY, or give this machine a role. ["
         + message.substring(Math.max(0, machine));
   }
 
