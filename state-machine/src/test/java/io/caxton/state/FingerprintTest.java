@@ -54,7 +54,7 @@ class FingerprintTest {
         changes++;
       }
     }
-    assertThat(kinds()).hasSize(58);
+    assertThat(kinds()).hasSize(59);
     assertThat(changes).isGreaterThan(200);
   }
 
