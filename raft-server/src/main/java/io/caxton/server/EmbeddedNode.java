@@ -2,6 +2,9 @@ package io.caxton.server;
 
 import io.caxton.server.config.Config;
 import io.caxton.server.error.StartException;
+import io.caxton.server.node.NodeServer;
+import io.caxton.server.node.Surroundings;
+import io.caxton.server.node.time.TimeLapse;
 import io.caxton.state.limit.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;

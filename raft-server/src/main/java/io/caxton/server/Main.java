@@ -1,8 +1,11 @@
 package io.caxton.server;
 
+import io.caxton.server.command.ServerProcess;
+import io.caxton.server.command.Subcommands;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.ConfigException;
 import io.caxton.server.config.PlainFlags;
+import io.caxton.server.training.Training;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

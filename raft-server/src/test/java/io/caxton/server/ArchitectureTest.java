@@ -10,8 +10,6 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The walls of the house, as far as the server has them. */
@@ -84,13 +82,11 @@ class ArchitectureTest {
   }
 
   @Test
-  void shouldHaveNoPackageThatNobodyOverlooks() {
-    Map<String, Long> sizes =
-        SERVER.stream()
-            .filter(JavaClass::isTopLevelClass)
-            .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-    assertThat(sizes)
-        .isNotEmpty()
-        .allSatisfy((name, classes) -> assertThat(classes).as(name).isLessThanOrEqualTo(30));
+  void shouldKeepOnlyTheEntryPointsInTheRootPackage() {
+    assertThat(SERVER.getPackage("io.caxton.server").getClasses())
+        .filteredOn(JavaClass::isTopLevelClass)
+        .extracting(JavaClass::getSimpleName)
+        .isSubsetOf("Main", "EmbeddedNode", "package-info")
+        .contains("Main");
   }
 }

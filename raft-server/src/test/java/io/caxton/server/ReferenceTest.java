@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.Setting;
 import io.caxton.server.config.Settings;
+import io.caxton.server.node.NodeServer;
 import io.caxton.server.trace.TaskTraces;
 import io.caxton.state.limit.Limits;
 import java.io.IOException;

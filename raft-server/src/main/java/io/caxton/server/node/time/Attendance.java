@@ -1,0 +1,186 @@
+package io.caxton.server.node.time;
+
+import io.caxton.server.engine.Engine;
+import io.caxton.server.grpc.Api;
+import io.caxton.server.grpc.stream.ConnectedAgent;
+import io.caxton.state.view.State;
+import io.caxton.v1.Agent;
+import io.caxton.v1.Command;
+import io.caxton.v1.KeepSessionRequest;
+import io.caxton.v1.PutQueueRequest;
+import io.caxton.v1.Queue;
+import io.caxton.v1.RenewAgentsRequest;
+import io.caxton.v1.Renewal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Who lives on while time is made to pass, and who works. An agent that has a stream open is alive,
+ * and would have renewed its lease all the time; one that only made calls is taken at its word.
+ */
+final class Attendance {
+  /** An agent registers first, and opens its streams then. */
+  private static final long NEWCOMER_MILLIS = 500;
+
+  private static final long LOOK_NANOS = 1_000_000;
+
+  /** As long as a queue may keep anything. */
+  private static final long RETENTION_MILLIS = 31_536_000_000L;
+
+  private final Engine engine;
+  private final Api api;
+  private final Set<String> silent = ConcurrentHashMap.newKeySet();
+
+  Attendance(Engine engine, Api api) {
+    this.engine = engine;
+    this.api = api;
+  }
+
+  /** The instance that is there now; the next one under this id is another matter. */
+  void silence(String agentId) {
+    State state = engine.views().newest();
+    for (String fleet : state.fleets()) {
+      state.agent(fleet, agentId).ifPresent(agent -> silent.add(key(fleet, agent)));
+    }
+  }
+
+  /** Waits for the streams of those that have just registered. */
+  void awaitNewcomers() {
+    long began = System.nanoTime();
+    while (System.nanoTime() - began < NEWCOMER_MILLIS * 1_000_000 && hasNewcomer()) {
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+  }
+
+  private boolean hasNewcomer() {
+    State state = engine.views().newest();
+    Set<String> connected = connected();
+    return state.fleets().stream()
+        .anyMatch(
+            fleet ->
+                state.agents(fleet).values().stream()
+                    .anyMatch(
+                        agent ->
+                            agent.getLeaseUntilTick() > 0
+                                && !connected.contains(key(fleet, agent))
+                                && state.runningTasks(fleet, agent.getId()) == 0
+                                && state.wallMillis() - agent.getRegisteredWallMillis()
+                                    < NEWCOMER_MILLIS));
+  }
+
+  /** The tick at which the first agent is lost that nobody keeps alive, or Long.MAX_VALUE. */
+  long nextLossTick() {
+    State state = engine.views().newest();
+    Set<String> connected = connected();
+    long next = Long.MAX_VALUE;
+    for (String fleet : state.fleets()) {
+      for (Agent agent : state.agents(fleet).values()) {
+        if (agent.getLeaseUntilTick() > 0 && !isAlive(fleet, agent, connected)) {
+          next = Math.min(next, agent.getLeaseUntilTick());
+        }
+      }
+    }
+    return next;
+  }
+
+  /** What would have kept everybody there until now, and what has ended for a test to look at. */
+  List<Command> keepAlive() {
+    State state = engine.views().newest();
+    Set<String> connected = connected();
+    List<Command> commands = new ArrayList<>();
+    for (String fleet : state.fleets()) {
+      RenewAgentsRequest.Builder renew = RenewAgentsRequest.newBuilder().setFleet(fleet);
+      for (Agent agent : state.agents(fleet).values()) {
+        if (agent.getLeaseUntilTick() > 0 && isAlive(fleet, agent, connected)) {
+          renew.addRenewals(
+              Renewal.newBuilder().setAgentId(agent.getId()).setEpoch(agent.getEpoch()));
+        }
+      }
+      commands.add(Command.newBuilder().setRenewAgents(renew).build());
+      state.queues(fleet).values().stream()
+          .filter(queue -> queue.getRetentionMillis() == 0)
+          .map(queue -> keepEnded(fleet, queue))
+          .forEach(commands::add);
+    }
+    for (long session : state.sessions().keySet()) {
+      commands.add(
+          Command.newBuilder()
+              .setKeepSession(KeepSessionRequest.newBuilder().setSessionId(session))
+              .build());
+    }
+    return commands;
+  }
+
+  private static Command keepEnded(String fleet, Queue queue) {
+    Queue.Builder kept =
+        Queue.newBuilder()
+            .setName(queue.getName())
+            .setLeaseMillis(queue.getLeaseMillis())
+            .setRetentionMillis(RETENTION_MILLIS)
+            .setRetentionTasks(queue.getRetentionTasks())
+            .setTasksMax(queue.getTasksMax())
+            .setRunningMax(queue.getRunningMax())
+            .setRateTasks(queue.getRateTasks())
+            .setRatePeriodMillis(queue.getRatePeriodMillis())
+            .setDeadRetentionMillis(
+                queue.getDeadRetentionMillis() == 0
+                    ? RETENTION_MILLIS
+                    : queue.getDeadRetentionMillis())
+            .setDeadTasksMax(queue.getDeadTasksMax())
+            .setCriticality(queue.getCriticality());
+    if (queue.hasRetry()) {
+      kept.setRetry(queue.getRetry());
+    }
+    return Command.newBuilder()
+        .setPutQueue(PutQueueRequest.newBuilder().setFleet(fleet).setQueue(kept))
+        .build();
+  }
+
+  private boolean isAlive(String fleet, Agent agent, Set<String> connected) {
+    return connected.contains(key(fleet, agent)) && !silent.contains(key(fleet, agent));
+  }
+
+  /** Agents that have something in hand, or on its way to them. */
+  Set<String> busy() {
+    long position = engine.position();
+    List<ConnectedAgent> agents = api.agents();
+    State state = engine.views().newest();
+    boolean moving = state.position() != position;
+    Set<String> busy = new HashSet<>();
+    for (ConnectedAgent agent : agents) {
+      if (moving || !agent.waiting() || holdsSomething(state, agent)) {
+        busy.add(key(agent.fleet(), agent.agentId(), agent.epoch()));
+      }
+    }
+    return busy;
+  }
+
+  private static boolean holdsSomething(State state, ConnectedAgent agent) {
+    return state.runningTasks(agent.fleet(), agent.agentId()) > 0
+        || state.inbox(agent.fleet()).values().stream()
+            .anyMatch(
+                message ->
+                    message.getDeliveredEpoch() == agent.epoch()
+                        && message.getToAgent().equals(agent.agentId()));
+  }
+
+  private Set<String> connected() {
+    Set<String> connected = new HashSet<>();
+    for (ConnectedAgent agent : api.agents()) {
+      connected.add(key(agent.fleet(), agent.agentId(), agent.epoch()));
+    }
+    return connected;
+  }
+
+  private static String key(String fleet, Agent agent) {
+    return key(fleet, agent.getId(), agent.getEpoch());
+  }
+
+  private static String key(String fleet, String agentId, long epoch) {
+    return fleet + ' ' + agentId + ' ' + epoch;
+  }
+}

@@ -1,0 +1,2 @@
+/** Advances the time of an embedded node for tests. */
+package io.caxton.server.node.time;

@@ -1,0 +1,2 @@
+/** Loads a node's TLS credentials and reloads them when they change. */
+package io.caxton.server.node.tls;

@@ -1,0 +1,193 @@
+package io.caxton.server.training;
+
+import com.google.protobuf.ByteString;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.AgentsGrpc;
+import io.caxton.v1.BeginEffect;
+import io.caxton.v1.Call;
+import io.caxton.v1.ClaimTasksRequest;
+import io.caxton.v1.CompleteTasksRequest;
+import io.caxton.v1.Completion;
+import io.caxton.v1.CountTasksRequest;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EndEffect;
+import io.caxton.v1.GetTaskRequest;
+import io.caxton.v1.Grant;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.OpenGrants;
+import io.caxton.v1.OpenSessionRequest;
+import io.caxton.v1.ReadTasksRequest;
+import io.caxton.v1.RegisterAgentRequest;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunsGrpc;
+import io.caxton.v1.SessionsGrpc;
+import io.caxton.v1.StreamGrantsRequest;
+import io.caxton.v1.StreamGrantsResponse;
+import io.caxton.v1.SubmitTasksRequest;
+import io.caxton.v1.TaskFilter;
+import io.caxton.v1.TasksGrpc;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** What a {@link Training} is given to do: the calls of an ordinary day, small and large. */
+final class TrainingLoad {
+  private static final List<Integer> TASKS_IN_A_CALL = List.of(1, 200, 3, 1, 40);
+  private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[256]);
+  private static final String AGENT = "a";
+  private static final String PUSHED = "pushed";
+  private static final String DEEP = "deep";
+  private static final int SECONDS_MAX = 100;
+  private static final int EFFECTS = 100;
+
+  private final ManagedChannel channel;
+  private final TasksGrpc.TasksBlockingStub tasks;
+  private final BlockingQueue<List<Grant>> pushed = new LinkedBlockingQueue<>();
+  private final long session;
+  private final long epoch;
+  private long sequence;
+
+  TrainingLoad(ManagedChannel channel) {
+    this.channel = channel;
+    tasks = TasksGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
+    session =
+        SessionsGrpc.newBlockingStub(channel)
+            .openSession(OpenSessionRequest.getDefaultInstance())
+            .getSessionId();
+    epoch =
+        AgentsGrpc.newBlockingStub(channel)
+            .registerAgent(
+                RegisterAgentRequest.newBuilder()
+                    .setCall(next())
+                    .setAgentId(AGENT)
+                    .setLeaseMillis(SECONDS_MAX * 1_000)
+                    .build())
+            .getAgent()
+            .getEpoch();
+  }
+
+  void run(long millis) {
+    StreamObserver<StreamGrantsRequest> stream =
+        TasksGrpc.newStub(channel).streamGrants(new Pushes());
+    stream.onNext(
+        StreamGrantsRequest.newBuilder()
+            .setOpen(
+                OpenGrants.newBuilder()
+                    .setAgentId(AGENT)
+                    .setEpoch(epoch)
+                    .addQueues(PUSHED)
+                    .setCredit(1_000))
+            .build());
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    while (System.nanoTime() < endNanos) {
+      for (int count : TASKS_IN_A_CALL) {
+        submit(PUSHED, count);
+        for (List<Grant> grants = pushed.poll(); grants != null; grants = pushed.poll()) {
+          complete(grants);
+          stream.onNext(StreamGrantsRequest.newBuilder().setCredit(grants.size()).build());
+        }
+      }
+      submit(DEEP, 1_000);
+      List<Grant> claimed =
+          tasks
+              .claimTasks(
+                  ClaimTasksRequest.newBuilder()
+                      .setCall(next())
+                      .setAgentId(AGENT)
+                      .setEpoch(epoch)
+                      .addQueues(DEEP)
+                      .setMaxTasks(20)
+                      .build())
+              .getGrantsList();
+      claimed.stream().findFirst().ifPresent(this::recordEffects);
+      claimed.stream().findFirst().ifPresent(this::read);
+      complete(claimed);
+      tasks.countTasks(
+          CountTasksRequest.newBuilder().setFilter(TaskFilter.newBuilder().setQueue(DEEP)).build());
+    }
+    stream.onCompleted();
+    // As after a failover.
+    SubmitTasksRequest twice = submission(DEEP, 1);
+    tasks.submitTasks(twice);
+    tasks.submitTasks(twice);
+  }
+
+  private Call next() {
+    sequence++;
+    return Call.newBuilder()
+        .setSessionId(session)
+        .setSequence(sequence)
+        .setFirstOpen(sequence)
+        .build();
+  }
+
+  private void submit(String queue, int count) {
+    tasks.submitTasks(submission(queue, count));
+  }
+
+  private SubmitTasksRequest submission(String queue, int count) {
+    NewTask task = NewTask.newBuilder().setQueue(queue).setPayload(PAYLOAD).build();
+    return SubmitTasksRequest.newBuilder()
+        .setCall(next())
+        .addAllTasks(Collections.nCopies(count, task))
+        .build();
+  }
+
+  private void read(Grant grant) {
+    tasks.getTask(GetTaskRequest.newBuilder().setTaskId(grant.getTaskId()).build());
+    tasks.readTasks(
+        ReadTasksRequest.newBuilder()
+            .addAllTaskIds(Collections.nCopies(200, grant.getTaskId()))
+            .build());
+  }
+
+  private void recordEffects(Grant grant) {
+    AdvanceRunsRequest.Builder request =
+        AdvanceRunsRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
+    RunItem.Builder item =
+        RunItem.newBuilder().setTaskId(grant.getTaskId()).setFence(grant.getFence()).setToken(1);
+    for (int i = 0; i < EFFECTS; i++) {
+      request.addItems(item.setKey("e" + i).setBegin(BeginEffect.newBuilder().setNumber(1)));
+      request.addItems(
+          item.setEnd(
+              EndEffect.newBuilder()
+                  .setNumber(1)
+                  .setState(EffectState.EFFECT_STATE_DONE)
+                  .setResult(PAYLOAD)));
+    }
+    RunsGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS)
+        .advanceRuns(request.build());
+  }
+
+  private void complete(List<Grant> grants) {
+    CompleteTasksRequest.Builder request =
+        CompleteTasksRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
+    for (Grant grant : grants) {
+      request.addCompletions(
+          Completion.newBuilder()
+              .setTaskId(grant.getTaskId())
+              .setFence(grant.getFence())
+              .setResult(PAYLOAD));
+    }
+    tasks.completeTasks(request.build());
+  }
+
+  /** A stream that ends only makes the training a poorer one. */
+  private final class Pushes implements StreamObserver<StreamGrantsResponse> {
+    @Override
+    public void onNext(StreamGrantsResponse response) {
+      pushed.add(response.getGrantsList());
+    }
+
+    @Override
+    public void onError(Throwable failure) {}
+
+    @Override
+    public void onCompleted() {}
+  }
+}
