@@ -6,7 +6,7 @@
 
   <groupId>io.caxton</groupId>
   <artifactId>caxton</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Caxton</name>
 
@@ -16,7 +16,10 @@
     <module>raft-server</module>
     <module>client</module>
     <module>client/bom</module>
+    <module>client/cli</module>
+    <module>raft-server/distribution</module>
     <module>client/testkit</module>
+    <module>jepsen-tests/tools</module>
     <module>jepsen-tests</module>
   </modules>
 
@@ -58,6 +61,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <xz.version>1.10</xz.version>
 
+    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
     <japicmp-maven-plugin.version>0.27.0</japicmp-maven-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
@@ -77,6 +81,9 @@
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <protobuf-maven-plugin.version>3.10.2</protobuf-maven-plugin.version>
 
+    <!-- The jars that bin/caxton runs: lib for servers and the CLI, tools and jepsen for the rest. -->
+    <caxton.out>${maven.multiModuleProjectDirectory}/target/caxton</caxton.out>
+
     <!-- Raised from warning to error. -->
     <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:BadImport:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FallThrough:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ReferenceEquality:ERROR -Xep:EqualsHashCode:ERROR -Xep:OperatorPrecedence:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:Finally:ERROR -Xep:DefaultCharset:ERROR -Xep:BigDecimalEquals:ERROR -Xep:StreamResourceLeak:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:UnnecessaryParentheses:ERROR -Xep:AssertionFailureIgnored:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:MixedMutabilityReturnType:ERROR</error-prone.checks>
 
@@ -87,32 +94,154 @@
     <!-- What every JVM of ours is started with. The Unsafe option exists from JDK 23 on; the first
          flag lets a JDK 21 or 22 pass over it. bin/caxton chooses by version instead. -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <test.jvm.flags>-Xmx1g</test.jvm.flags>
+    <!-- Tests and their servers need the CPU more than an optimising compiler does. -->
+    <test.jvm.flags>-Xmx1g -Xms256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseParallelGC -XX:+UseTransparentHugePages</test.jvm.flags>
+    <test.timeout>10m</test.timeout>
+    <test.module.timeout.seconds>14400</test.module.timeout.seconds>
   </properties>
 
-  <!-- Whoever builds without tests wants to use Caxton, not to change it. -->
   <profiles>
+    <!-- When Maven itself runs on an older JDK, javac and the tests run on one of 21 or newer. -->
     <profile>
-      <id>without-tests</id>
+      <id>older-jdk</id>
       <activation>
-        <property>
-          <name>skipTests</name>
-        </property>
+        <jdk>(,21)</jdk>
       </activation>
-      <properties>
-        <format>skip</format>
-      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>${maven-toolchains-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>jdk</id>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[21,)</version>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
+
+    <!-- Static analysis, which bin/test turns on. It needs Maven to run on JDK 21 or newer, as
+         bin/mvnw does; .mvn/jvm.config opens the compiler to Error Prone. -->
     <profile>
-      <id>without-compiling-tests</id>
-      <activation>
-        <property>
-          <name>maven.test.skip</name>
-        </property>
-      </activation>
-      <properties>
-        <format>skip</format>
-      </properties>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <!-- Error Prone runs inside javac. A warning stays a warning; the checks raised to ERROR are
+               those whose every hit in this code base is a fault or a lie to the reader. -->
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>${maven-enforcer-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>dependencies</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <banDynamicVersions>
+                      <allowSnapshots>true</allowSnapshots>
+                    </banDynamicVersions>
+                    <bannedDependencies>
+                      <excludes>
+                        <exclude>org.apache.ratis:ratis-metrics-dropwizard3</exclude>
+                        <exclude>org.lz4:*</exclude>
+                        <exclude>net.jpountz.lz4:*</exclude>
+                        <exclude>org.eclipse.collections:*</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+
+          <!-- The formatter runs once, at the root, for all modules. -->
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>formatter</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>com.google.googlejavaformat</groupId>
+                      <artifactId>google-java-format</artifactId>
+                      <version>${google-java-format.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>com.google.guava</groupId>
+                      <artifactId>guava</artifactId>
+                      <version>${guava.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.commonmark</groupId>
+                      <artifactId>commonmark</artifactId>
+                      <version>${commonmark.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.commonmark</groupId>
+                      <artifactId>commonmark-ext-gfm-tables</artifactId>
+                      <version>${commonmark.version}</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/formatter</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <commandlineArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp target/formatter/* .mvn/Format.java ${format} ${format.paths}</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 
@@ -136,6 +265,16 @@
       <dependency>
         <groupId>io.caxton</groupId>
         <artifactId>client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.caxton</groupId>
+        <artifactId>cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.caxton</groupId>
+        <artifactId>tools</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -538,53 +677,33 @@
           <version>${exec-maven-plugin.version}</version>
         </plugin>
 
-        <!-- Error Prone runs inside javac. A warning stays a warning; the checks raised to ERROR are
-             those whose every hit in this code base is a fault or a lie to the reader. -->
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${maven-compiler-plugin.version}</version>
           <configuration>
-            <fork>true</fork>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseParallelGC</arg>
-              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
-              <arg>-J-XX:+UseTransparentHugePages</arg>
-              <arg>-parameters</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-            </annotationProcessorPaths>
+            <parameters>true</parameters>
           </configuration>
         </plugin>
 
-        <!-- Long tests carry @Tag("slow"); -DexcludedGroups=slow leaves them out. -->
+        <!-- bin/test selects a tier with the tags "slow" and "long". -->
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${jvm.flags} ${test.jvm.flags}</argLine>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <runOrder>alphabetical</runOrder>
+            <!-- Ends a module whose test is blocked in a call that JUnit's timeout cannot interrupt. -->
+            <forkedProcessTimeoutInSeconds>${test.module.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <environmentVariables>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <caxton.home>${maven.multiModuleProjectDirectory}</caxton.home>
+              <caxton.version>${project.version}</caxton.version>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -592,53 +711,6 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Maven itself may run on an older JDK: javac, tests and tools run on one of 21 or newer. -->
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${maven-toolchains-plugin.version}</version>
-        <executions>
-          <execution>
-            <id>jdk</id>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[21,)</version>
-              <!-- Also if Maven's own is new enough: without a toolchain, tools run on the java of the PATH. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>${maven-enforcer-plugin.version}</version>
-        <executions>
-          <execution>
-            <id>dependencies</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <banDynamicVersions>
-                  <allowSnapshots>true</allowSnapshots>
-                </banDynamicVersions>
-                <bannedDependencies>
-                  <excludes>
-                    <exclude>org.apache.ratis:ratis-metrics-dropwizard3</exclude>
-                    <exclude>org.lz4:*</exclude>
-                    <exclude>net.jpountz.lz4:*</exclude>
-                    <exclude>org.eclipse.collections:*</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <!-- Which commit a node runs, for its manifest. Empty outside a checkout. -->
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
@@ -667,65 +739,6 @@
             <tags>false</tags>
           </gitDescribe>
         </configuration>
-      </plugin>
-
-      <!-- The formatter parses with the javac it runs on, and the JDK below Maven may not know our
-           syntax: so it runs on the toolchain's. Once, at the root, for all modules. -->
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>formatter</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.googlejavaformat</groupId>
-                  <artifactId>google-java-format</artifactId>
-                  <version>${google-java-format.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.google.guava</groupId>
-                  <artifactId>guava</artifactId>
-                  <version>${guava.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.commonmark</groupId>
-                  <artifactId>commonmark</artifactId>
-                  <version>${commonmark.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.commonmark</groupId>
-                  <artifactId>commonmark-ext-gfm-tables</artifactId>
-                  <version>${commonmark.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/formatter</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>java</executable>
-              <commandlineArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp target/formatter/* .mvn/Format.java ${format} ${format.paths}</commandlineArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

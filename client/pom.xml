@@ -7,11 +7,11 @@
   <parent>
     <groupId>io.caxton</groupId>
     <artifactId>caxton</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>client</artifactId>
-  <name>Caxton: client library and command line</name>
+  <name>Caxton: client library</name>
 
   <dependencies>
     <dependency>
@@ -34,17 +34,7 @@
       <artifactId>langchain4j</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Optional is what only the command line needs. -->
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <optional>true</optional>
-    </dependency>
+    <!-- For programs that keep large payloads in an S3 bucket. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -71,11 +61,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>me.tongfei</groupId>
-      <artifactId>progressbar</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
       <scope>test</scope>
@@ -89,6 +74,18 @@
 
   <build>
     <plugins>
+      <!-- The tests of the CLI use the fake cluster too. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fake-cluster</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>

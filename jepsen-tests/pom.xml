@@ -7,16 +7,13 @@
   <parent>
     <groupId>io.caxton</groupId>
     <artifactId>caxton</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>jepsen-tests</artifactId>
-  <name>Caxton: consistency tests, benchmarks and demos</name>
+  <name>Caxton: fault injection and system tests</name>
 
   <properties>
-    <!-- The servers of a test need the processors more than an optimising compiler does. -->
-    <test.jvm.flags>-Xmx1g -Xms256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseParallelGC -XX:+UseTransparentHugePages</test.jvm.flags>
-    <caxton.lib>${maven.multiModuleProjectDirectory}/target/caxton/lib</caxton.lib>
     <!-- Whose Java API must go on working: the newest folder in src/released. -->
     <caxton.released>1a072859</caxton.released>
   </properties>
@@ -24,66 +21,15 @@
   <dependencies>
     <dependency>
       <groupId>io.caxton</groupId>
-      <artifactId>raft-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.caxton</groupId>
-      <artifactId>client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.caxton</groupId>
-      <artifactId>state-machine</artifactId>
+      <artifactId>tools</artifactId>
     </dependency>
     <!-- For the seeded bugs, which no server has unless it is started with them. -->
     <dependency>
       <groupId>net.bytebuddy</groupId>
       <artifactId>byte-buddy</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sso</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>ssooidc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-    </dependency>
-    <!-- For the demos and the benchmarks. -->
-    <dependency>
-      <groupId>me.tongfei</groupId>
-      <artifactId>progressbar</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.rabbitmq</groupId>
-      <artifactId>amqp-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
   </dependencies>
 
-  <!-- This module depends on every other one, so its runtime class path is the whole program:
-       target/caxton/lib at the root, which bin/caxton starts from. -->
   <build>
     <plugins>
       <plugin>
@@ -95,59 +41,6 @@
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>empty-lib</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${caxton.lib}</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lib</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${caxton.lib}</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>own-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>${project.artifactId}</artifactId>
-                  <version>${project.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${caxton.lib}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -163,7 +56,6 @@
         </configuration>
       </plugin>
 
-      <!-- Programs that use the released client library must compile and run with this one. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <dependencies>
@@ -174,6 +66,23 @@
           </dependency>
         </dependencies>
         <executions>
+          <execution>
+            <id>assemble</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${caxton.out}/jepsen"/>
+                <copy todir="${caxton.out}/jepsen" flatten="true">
+                  <file file="${project.build.directory}/${project.build.finalName}.jar"/>
+                  <file file="${net.bytebuddy:byte-buddy:jar}"/>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <!-- Programs that use the released client library must compile and run with this one. -->
           <execution>
             <id>released-jar</id>
             <phase>pre-integration-test</phase>
@@ -219,7 +128,7 @@
             <configuration>
               <newVersion>
                 <file>
-                  <path>${caxton.lib}/client-${project.version}.jar</path>
+                  <path>${maven.multiModuleProjectDirectory}/client/target/client-${project.version}.jar</path>
                 </file>
               </newVersion>
               <parameter>
@@ -264,7 +173,7 @@
             <configuration>
               <newVersion>
                 <file>
-                  <path>${caxton.lib}/proto-${project.version}.jar</path>
+                  <path>${maven.multiModuleProjectDirectory}/proto/target/proto-${project.version}.jar</path>
                 </file>
               </newVersion>
               <parameter>

@@ -7,11 +7,11 @@
   <parent>
     <groupId>io.caxton</groupId>
     <artifactId>caxton</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>proto</artifactId>
-  <name>Caxton: vocabulary</name>
+  <name>Caxton: protocol</name>
 
   <dependencies>
     <dependency>
@@ -40,11 +40,56 @@
 
   <build>
     <plugins>
+      <!-- The protobuf plugin is not incremental when it writes a descriptor file. Skipping it while
+           its inputs are unchanged saves recompiling every module. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>unchanged-protocol</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target xmlns:unless="ant:unless">
+                <uptodate property="protobuf.skip" targetfile="${project.build.outputDirectory}/caxton/v1/protocol.binpb">
+                  <srcresources>
+                    <dirset dir="src/main/proto"/>
+                    <fileset dir=".." includes="pom.xml,proto/pom.xml,proto/src/main/proto/**"/>
+                  </srcresources>
+                </uptodate>
+                <delete dir="${project.build.directory}/generated-sources/protobuf" unless:set="protobuf.skip"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>${build-helper-maven-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>generated-sources</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${project.build.directory}/generated-sources/protobuf</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <protocVersion>${protobuf.version}</protocVersion>
+          <incrementalCompilation>false</incrementalCompilation>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>
@@ -75,6 +120,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <parameters>false</parameters>
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override"/>
           <annotationProcessorPaths combine.self="override"/>

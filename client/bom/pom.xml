@@ -7,7 +7,7 @@
 
   <groupId>io.caxton</groupId>
   <artifactId>caxton-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Caxton: versions for those who use it</name>
 
@@ -16,17 +16,17 @@
       <dependency>
         <groupId>io.caxton</groupId>
         <artifactId>client</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.2.0</version>
       </dependency>
       <dependency>
         <groupId>io.caxton</groupId>
         <artifactId>proto</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.2.0</version>
       </dependency>
       <dependency>
         <groupId>io.caxton</groupId>
         <artifactId>testkit</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.2.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

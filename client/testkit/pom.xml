@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.caxton</groupId>
     <artifactId>caxton</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -70,7 +70,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <caxton.version>${project.version}</caxton.version>
             <caxton.maven>${maven.home}</caxton.maven>
             <caxton.repository>${settings.localRepository}</caxton.repository>
           </systemPropertyVariables>

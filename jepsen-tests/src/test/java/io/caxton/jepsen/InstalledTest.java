@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.cluster.FreePorts;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +37,7 @@ class InstalledTest {
   void shouldDoAFirstTaskAndFindItAgain() throws Exception {
     // given an installed folder with a space in its name, reached by a link
     Path installed = dir.resolve("in stalled/caxton");
-    install(dir, installed);
+    install(installed);
     Files.createSymbolicLink(dir.resolve("caxton"), installed.resolve("bin/caxton"));
 
     // when a server runs, then what is typed beside it finds it
@@ -47,6 +45,16 @@ class InstalledTest {
     caxton("task", "submit", "hello", "--id", "first");
     started.add(start(Redirect.DISCARD, "agent", "run", "--", "tr", "a-z", "A-Z"));
     assertThat(caxton("task", "await", "first")).contains("HELLO");
+
+    // and its class path has neither fault injectors nor the clients of other systems
+    assertThat(server.children().toList())
+        .singleElement()
+        .satisfies(
+            node ->
+                assertThat(node.info().commandLine().orElseThrow())
+                    .contains("lib/caxton.jar io.caxton.server.Main"));
+    assertThat(installed.resolve("lib"))
+        .isDirectoryNotContaining("glob:**/{jepsen,tools,amqp,byte-buddy}-*.jar");
 
     // and another one is told that it runs
     Process second = start(Redirect.PIPE, "dev");
@@ -58,7 +66,7 @@ class InstalledTest {
     server = dev();
     assertThat(caxton("task", "list")).contains("first").contains("COMPLETED");
 
-    // and the commands of the tests' module are there
+    // and the demos and benchmarks are there
     assertThat(caxton("demo", "hundred", "--list")).contains("commit-sent");
     assertThat(caxton("bench", "core", "--commands", "1000", "--json"))
         .contains("operations_per_second");
@@ -69,18 +77,9 @@ class InstalledTest {
   }
 
   /** The folder without the long training; its jars are those that are tested here. */
-  static void install(Path dir, Path installed) throws IOException, InterruptedException {
-    Path lib = Files.createDirectory(dir.resolve("lib"));
-    int folders = 0;
-    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-      Path path = Path.of(entry);
-      if (Files.isRegularFile(path)) {
-        Files.copy(path, lib.resolve(path.getFileName()));
-      } else if (Files.isDirectory(path) && !path.endsWith("test-classes")) {
-        jar(lib.resolve("classes-" + folders++ + ".jar"), path);
-      }
-    }
+  static void install(Path installed) throws IOException, InterruptedException {
     Path home = Path.of(System.getProperty("caxton.home"));
+    Path lib = home.resolve("target/caxton/lib");
     ProcessBuilder builder =
         new ProcessBuilder(
             home.resolve("bin/package").toString(),
@@ -92,14 +91,6 @@ class InstalledTest {
     for (String trained : List.of("trained-", "server-trained-")) {
       Files.createFile(installed.resolve("cache/" + trained + Runtime.version().feature()));
     }
-  }
-
-  private static void jar(Path jar, Path classes) {
-    int code =
-        ToolProvider.findFirst("jar")
-            .orElseThrow()
-            .run(System.out, System.err, "cf0", jar.toString(), "-C", classes.toString(), ".");
-    assertThat(code).isZero();
   }
 
   /** A server that serves: its first line says so. */

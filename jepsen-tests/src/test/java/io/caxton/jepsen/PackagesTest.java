@@ -1,5 +1,6 @@
 package io.caxton.jepsen;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
@@ -68,5 +69,21 @@ class PackagesTest {
   @Test
   void shouldHaveNoCirclesBetweenThePackagesOfThisModule() {
     slices().matching("io.caxton.jepsen.(**)").should().beFreeOfCycles().check(ALL);
+  }
+
+  @Test
+  void shouldKeepTheCommandLineFreeOfCyclesAndTransportClasses() {
+    JavaClasses cli =
+        ALL.that(
+            JavaClass.Predicates.resideInAnyPackage(
+                "io.caxton.client.cli..",
+                "io.caxton.client.cluster..",
+                "io.caxton.client.console.."));
+    slices().matching("io.caxton.client.(**)").should().beFreeOfCycles().check(cli);
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("io\\.grpc\\.(Status|netty).*")
+        .check(cli);
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The commands of docs/operating.md as they stand there, on three machines. */
 @Tag("slow")
 class SeveralMachinesTest {
-  private static final String ARCHIVE = "caxton-0.1.0-SNAPSHOT";
+  private static final String ARCHIVE = "caxton-" + System.getProperty("caxton.version");
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -61,7 +61,7 @@ class SeveralMachinesTest {
       Needs.skip("systemd or control groups are missing: they run the service");
     }
     Path shared = clusters.folder().toAbsolutePath();
-    InstalledTest.install(shared, shared.resolve(ARCHIVE));
+    InstalledTest.install(shared.resolve(ARCHIVE));
     Shell.run(
         "tar",
         "-C",

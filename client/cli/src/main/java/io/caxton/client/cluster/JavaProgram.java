@@ -1,5 +1,6 @@
 package io.caxton.client.cluster;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,21 +25,30 @@ public final class JavaProgram {
 
   /** bin/caxton server, without the shell. */
   public static List<String> server(List<String> arguments) {
-    return command("CAXTON_SERVER_FLAGS", SERVER_FLAGS, "io.caxton.server.Main", arguments);
+    return command(
+        "CAXTON_SERVER_FLAGS", SERVER_FLAGS, serverClassPath(), "io.caxton.server.Main", arguments);
   }
 
   public static List<String> agent(Class<?> main, List<String> arguments) {
-    return command("CAXTON_AGENT_FLAGS", AGENT_FLAGS, main.getName(), arguments);
+    // The agents of a demo are not on the servers' class path, which must come first for the JVM's
+    // class archive.
+    String classPath =
+        serverClassPath() + File.pathSeparator + System.getProperty("java.class.path");
+    return command("CAXTON_AGENT_FLAGS", AGENT_FLAGS, classPath, main.getName(), arguments);
+  }
+
+  private static String serverClassPath() {
+    return given("CAXTON_CLASS_PATH").orElse(System.getProperty("java.class.path"));
   }
 
   private static List<String> command(
-      String flagsVariable, String flags, String main, List<String> arguments) {
+      String flagsVariable, String flags, String classPath, String main, List<String> arguments) {
 
     List<String> command = new ArrayList<>(ownSession());
     command.add(given("CAXTON_JAVA").orElse(System.getProperty("java.home") + "/bin/java"));
     command.addAll(given(flagsVariable).orElse(flags.replace(' ', '\n')).lines().toList());
     command.add("-cp");
-    command.add(given("CAXTON_CLASS_PATH").orElse(System.getProperty("java.class.path")));
+    command.add(classPath);
     command.add(main);
     command.addAll(arguments);
     return command;

@@ -86,6 +86,9 @@ public final class Main {
   public static CommandLine commandLine() {
     CommandLine caxton = new CommandLine(new Main());
     ServiceLoader.load(AddedCommand.class).forEach(caxton::addSubcommand);
+    if (!caxton.getSubcommands().containsKey("demo")) {
+      caxton.addSubcommand(ToolCommands.Demo.class).addSubcommand(ToolCommands.Bench.class);
+    }
     LAST.forEach(caxton::addSubcommand);
     caxton.getSubcommands().values().forEach(Main::tellVersion);
     return LiteralArguments.configure(caxton)

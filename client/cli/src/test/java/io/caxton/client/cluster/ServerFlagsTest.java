@@ -39,7 +39,7 @@ class ServerFlagsTest {
       Files.createDirectories(root.resolve("target/caxton/lib"));
       Files.createFile(root.resolve("target/caxton/built"));
       Files.createDirectories(launcher.getParent());
-      Files.copy(Path.of("..", "bin", "caxton"), launcher);
+      Files.copy(Path.of(System.getProperty("caxton.home"), "bin", "caxton"), launcher);
       Files.createDirectories(root.resolve("jdk/bin"));
       Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
       script(root.resolve("jdk/bin/java"), "printf '%s\\n' \"$@\"");
