@@ -1,0 +1,69 @@
+# shellcheck shell=bash
+# Installs the programs that the tests use, on Debian as root. "bin/test --install" sources this file.
+# A program that cannot be installed is reported, and the tests that need it are skipped.
+
+has() { PATH=$PATH:/usr/sbin:/sbin command -v "$1" > /dev/null; }
+has_jdk() { bin/caxton --print-java-home > /dev/null 2>&1; }
+
+apt_get() {
+  if [[ -z ${lists_updated:-} ]]; then
+    apt-get update -q || say "apt-get update failed; using the package lists that are already here"
+    lists_updated=1
+  fi
+  DEBIAN_FRONTEND=noninteractive apt-get -y -q --no-install-recommends "$@"
+}
+
+# Each argument is PROGRAM:PACKAGE.
+install_packages() {
+  local item
+  for item in "$@"; do
+    has "${item%%:*}" || apt_get install "${item#*:}" || say "could not install ${item#*:}"
+  done
+}
+
+# Takes only the given programs from package $1, because installing it would start a service.
+unpack_programs() {
+  local package=$1
+  shift
+  has "$1" || (cd "$(mktemp -d)" && apt_get download "$package" &&
+    dpkg-deb --fsys-tarfile "$package"_*.deb |
+    tar -x -C /usr/local/bin --no-same-owner --strip-components=3 "${@/#/./usr/bin/}" &&
+    rm -r "$PWD") || say "could not install $package"
+}
+
+# Installs the conda-forge package $2 in target/test-tools/$1, where bin/test looks for program $1.
+install_conda() {
+  local prefix=$PWD/target/test-tools/$1
+  [[ -x $prefix/bin/$1 ]] || { has micromamba && micromamba create -q -y -p "$prefix" -c conda-forge "$2"; } ||
+    say "could not install $2 from conda-forge, which needs micromamba"
+}
+
+# $1 is the tier.
+install_test_tools() {
+  local package
+  if [[ $(id -u) == 0 ]] && has apt-get; then
+    for package in openjdk-25-jdk-headless temurin-25-jdk openjdk-21-jdk-headless temurin-21-jdk; do
+      has_jdk || apt_get install "$package" || true
+    done
+    install_packages mvn:maven gcc:gcc flock:util-linux xz:xz-utils openssl:openssl chromium:chromium \
+      shellcheck:shellcheck npm:npm
+    unpack_programs prometheus prometheus promtool
+    if [[ $1 == long ]]; then
+      install_packages ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs losetup:mount \
+        systemctl:systemd
+      unpack_programs etcd-server etcd
+    fi
+  else
+    say "not installing system packages, because that needs root on Debian or Ubuntu"
+  fi
+  if ! has_jdk; then
+    install_conda javac 'openjdk=25'
+    export JAVA_HOME=$PWD/target/test-tools/javac/lib/jvm
+  fi
+  has actionlint || install_conda actionlint actionlint
+  if [[ $1 == long ]]; then
+    # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.
+    install_conda rclone 'rclone>=1.65'
+    install_conda minio minio-server
+  fi
+}
