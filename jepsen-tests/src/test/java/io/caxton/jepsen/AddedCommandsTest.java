@@ -9,10 +9,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmarks and demos as commands of the client's command line; none starts a server here. */
+@Tag("tools")
 class AddedCommandsTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

@@ -18,21 +18,22 @@ import io.caxton.v1.RegisterAgentRequest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of an agent's memory and talk, at real servers. */
+@Tag("api")
 class AgentCommandsTest {
-  @RegisterExtension static final SharedCluster shared = new SharedCluster(1);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension static final SharedNode shared = new SharedNode();
 
   private CaxtonClient client;
   private AgentEpoch agent;
 
   @BeforeEach
   void start() {
-    client = clusters.closing(shared.client());
+    client = shared.client();
     agent = register("worker");
     for (String body : List.of("one", "two", "three")) {
       CaxtonException.join(
@@ -58,7 +59,7 @@ class AgentCommandsTest {
   }
 
   @Test
-  void shouldShowJournalAndCheckpointsAndPinOne() {
+  void shouldShowJournalAndCheckpointsAndPinOne(@TempDir Path folder) {
     save(1);
     save(2);
     assertThat(shared.caxton("agent", "journal", "worker", "--last", "2").succeeded().output())
@@ -78,7 +79,7 @@ class AgentCommandsTest {
     assertThat(shared.caxton("agent", "journal", "nobody").exitCode())
         .isEqualTo(ExitCode.NOT_FOUND);
 
-    Path state = clusters.folder().resolve("worker.state");
+    Path state = folder.resolve("worker.state");
     shared.caxton("agent", "save-state", "worker", state.toString()).succeeded();
     assertThat(state).hasBinaryContent(new byte[100]);
     assertThat(shared.json("agent", "trim", "worker", "--through", "1").get("first_seq").getAsInt())

@@ -20,20 +20,21 @@ import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ReleaseQuarantineRequest.Action;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Agents that die of an event or of a checkpoint: held back, and released by an operator. */
+@Tag("agents")
+@Tag("slow")
 class AgentQuarantineTest {
-  @RegisterExtension static final SharedCluster shared = new SharedCluster(3);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension static final SharedNode shared = new SharedNode();
 
   private CaxtonClient client;
 
   @BeforeEach
   void start() {
-    client = clusters.closing(shared.client());
+    client = shared.client();
   }
 
   /** A life that ends without a word, like that of a process which is killed. */

@@ -16,10 +16,12 @@ import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * fault, at {@link Pace#FORTY_TIMES}. With {@code -Dcaxton.quiet.minutes=60} a quiet hour at the
  * shipped pace comes first.
  */
+@Tag("operations")
+@Tag("slow")
 class AlarmsTest {
   /** Eight minutes, as the alarms count them. */
   private static final Duration QUIET = Duration.ofSeconds(12);
@@ -52,7 +56,8 @@ class AlarmsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
+  @Timeout(value = 90, unit = TimeUnit.MINUTES)
   void shouldBeSilentWhileAllIsWellAndRingForEachFault() throws Exception {
     // given two clusters at work
     Prometheus.require();

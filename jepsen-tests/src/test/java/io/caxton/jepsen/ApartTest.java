@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Work without a majority, as people and agents meet it. */
-@Tag("slow")
+@Tag("consensus")
+@Tag("long")
 class ApartTest {
   private static final StateType<Long> COUNT =
       StateType.of(
@@ -46,6 +47,7 @@ class ApartTest {
 
   @Test
   void shouldShowTheSameOnAllNodesWhoeverDiesBeforeTheHealing() {
+    Needs.linux("partitions");
     Cli.Result demo =
         Cli.run(
             "demo",
@@ -54,7 +56,7 @@ class ApartTest {
             "--kill",
             "smaller,agent",
             "--rounds",
-            Integer.getInteger("caxton.rounds", 2).toString(),
+            Integer.toString(Tier.rounds(2)),
             "--seed",
             Integer.toString(clusters.random().nextInt(1_000_000)));
 

@@ -19,10 +19,13 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and the large objects that they refer to. */
+@Tag("backup")
+@Tag("slow")
 class BackupObjectsTest {
   @TempDir Path folder;
   private EmbeddedNode node;

@@ -16,6 +16,7 @@ import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.store.ObjectStore;
 import io.caxton.jepsen.host.Shell;
 import io.caxton.jepsen.node.FreePorts;
+import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
 import io.caxton.v1.Change;
 import io.caxton.v1.Grant;
@@ -42,10 +43,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clusters that lose every node, and go on from a backup. */
+@Tag("backup")
 @Tag("slow")
 class BackupTest {
   private static final int AGENTS = Integer.getInteger("caxton.agents", 20);
-  private static final int ROUNDS = Integer.getInteger("caxton.rounds", 1);
+  private static final int ROUNDS = Tier.rounds(1);
   private static final Duration LEASE = Duration.ofMinutes(10);
 
   /** More than a queue keeps in memory. */
@@ -71,6 +73,38 @@ class BackupTest {
   }
 
   @Test
+  void shouldRestoreWhatWasBackedUpAndRaiseFences() throws IOException {
+    TestCluster lost = clusters.of(1).start();
+    Grant old;
+    try (CaxtonClient first = lost.client()) {
+      Ask before = new Ask(first);
+      before.submit("kept", "work");
+      Cli.run(
+              "backup",
+              "create",
+              path("backups"),
+              "--addresses=" + lost.clientAddresses().getFirst())
+          .succeeded();
+      old = Ask.claim(before.agent("holder", LEASE), "work", 1, LEASE, Ask.WAIT).getFirst();
+    }
+    lost.killAll();
+
+    found("restored", "backup", "restore", path("backups"), "--nodes=1");
+
+    Ask after =
+        new Ask(
+            clusters.closing(
+                CaxtonClient.builder()
+                    .addresses(addresses)
+                    .callTimeout(Clusters.PATIENCE)
+                    .build()));
+    Grant next = Ask.claim(after.agent("holder", LEASE), "work", 1, LEASE, Ask.WAIT).getFirst();
+    assertThat(next.getTaskId()).isEqualTo("kept");
+    assertThat(next.getFence()).isGreaterThan(old.getFence());
+  }
+
+  @Test
+  @Tag("long")
   void shouldLetProgramsGoOnAtOtherAddresses() throws Exception {
     found("first", "cluster", "start");
     client =
@@ -218,6 +252,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void shouldRestoreNeitherOverANodeNorFromDamage() throws IOException {
     TestNode node = clusters.of(1).start().awaitLeader();
     String at = "--addresses=" + node.addresses().client();
@@ -260,6 +295,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void shouldKeepBackupsInABucket() throws IOException {
     String s3 = "--s3-endpoint=" + serveBucket();
     String at = "--addresses=" + clusters.of(1).start().awaitLeader().addresses().client();
@@ -280,6 +316,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void shouldCarryLargePayloadsThroughABucket() throws IOException {
     String endpoint = serveBucket();
     Awaitility.await()

@@ -28,10 +28,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Each kind of bad input to each call: a clear refusal, and nothing stored is harmed. */
+@Tag("api")
+@Tag("slow")
 class BadInputTest {
   /** What there is to be harmed. */
   private static final List<String> MADE =

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Benchmarks at their smallest: they run, and all that they count is stored. */
-@Tag("slow")
+@Tag("tools")
+@Tag("long")
 class BenchTest {
   private static JsonObject bench(String line) {
     return JsonParser.parseString(
@@ -18,6 +19,7 @@ class BenchTest {
 
   @Test
   void shouldMeasureAStart() {
+    Needs.linux("processor times from /proc");
     JsonObject report = bench("start --rate=100 --seconds=2 --idle-seconds=1");
 
     assertThat(report.get("stored").getAsLong()).isPositive();

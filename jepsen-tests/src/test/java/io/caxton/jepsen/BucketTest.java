@@ -39,7 +39,8 @@ import software.amazon.awssdk.services.sts.model.Credentials;
  * Backups and large objects against MinIO. A mock covers what MinIO lacks or does not enforce.
  * Commands run in their own process, because the AWS settings are environment variables.
  */
-@Tag("slow")
+@Tag("backup")
+@Tag("long")
 class BucketTest {
   private static final String KEYS =
       "aws_access_key_id=" + Minio.KEY + "\naws_secret_access_key=" + Minio.SECRET + "\n";

@@ -2,11 +2,13 @@ package io.caxton.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("api")
 class BudgetCommandsTest {
-  @RegisterExtension static final SharedCluster shared = new SharedCluster(1);
+  @RegisterExtension static final SharedNode shared = new SharedNode();
 
   private static String put(String arguments) {
     return shared.caxton(("budget put acme cents " + arguments).split(" ", -1)).output();

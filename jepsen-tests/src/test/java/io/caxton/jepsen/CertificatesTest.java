@@ -45,7 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes, operators and clients are told apart, and certificates change while the nodes run. */
-@Tag("slow")
+@Tag("operations")
+@Tag("long")
 class CertificatesTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * The wall clocks of leaders jump by an hour: no lease ends early or late, and nothing runs twice.
  */
-@Tag("slow")
+@Tag("consensus")
+@Tag("long")
 class ClockJumpTest {
   private static final Duration LEASE = Duration.ofSeconds(10);
   private static final int TASKS = 12;

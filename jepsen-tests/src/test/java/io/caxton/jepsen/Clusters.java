@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -37,17 +36,19 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
     folder = TestFolder.fresh(name + context.getUniqueId().replaceFirst(".*?(?:#(\\d+)])?$", "$1"));
     Awaitility.setDefaultTimeout(PATIENCE);
     ServerCommand.quickStart().forEach(System::setProperty);
-    long seed = Long.getLong("caxton.seed", ThreadLocalRandom.current().nextInt(1_000_000));
-    random = new Random(seed);
-    System.out.printf(
-        "%s: seed %d; again: mvn -o -pl jepsen-tests -am test -Dtest=%s"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dcaxton.seed=%d%n",
-        name, seed, name.replace('.', '#'), seed);
+    random = new Random(Tier.seed(name.replace('.', '#')));
   }
 
   /** Not started yet, so that settings can be given. */
   TestCluster of(int size) {
     return closing(new TestCluster(size, folder.path()));
+  }
+
+  /** For tests that call the leader directly, which an election on a busy machine would fail. */
+  TestCluster withSteadyLeader(int size) {
+    return of(size)
+        .set("election-timeout-min-millis", 1_500)
+        .set("election-timeout-max-millis", 3_000);
   }
 
   /** Closed after the test, the newest first. */

@@ -22,14 +22,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command line takes input as typed or rejects it, and shows how it was understood. */
+@Tag("api")
+@Tag("slow")
 class CommandInputTest {
   @TempDir private static Path dir;
   private static EmbeddedNode node;
@@ -179,7 +181,6 @@ class CommandInputTest {
   }
 
   @Test
-  @Timeout(20)
   void shouldRejectFollowingAJournalFromBeyondItsEnd() {
     ok("conversation send c hello --from me --to me");
     assertThat(run("agent journal me --follow --from 9 --count 0").output())

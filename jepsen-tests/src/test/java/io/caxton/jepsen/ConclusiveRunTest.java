@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
+@Tag("jepsen")
 class ConclusiveRunTest {
   private static final Check NO_FAULT = check("nemesis", Answer.UNKNOWN);
   private static final RunResult VALID = result(check("logs", Answer.VALID));

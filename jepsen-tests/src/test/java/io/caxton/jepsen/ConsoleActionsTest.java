@@ -24,9 +24,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every button of the console, and what the cluster has afterwards. */
+@Tag("operations")
+@Tag("long")
 class ConsoleActionsTest extends ConsoleTestBase {
   private static final Duration LEASE = Duration.ofMinutes(10);
 

@@ -30,10 +30,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The console in a real browser, at a node whose leaders are killed. */
+@Tag("operations")
+@Tag("long")
 class ConsoleTest extends ConsoleTestBase {
   private static final double FIRST_PAINT_MILLIS_MAX = 500;
 

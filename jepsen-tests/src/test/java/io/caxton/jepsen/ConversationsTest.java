@@ -27,10 +27,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages between agents through real servers, whose leaders die and whose disks are used. */
+@Tag("agents")
+@Tag("slow")
 class ConversationsTest {
   private static final Duration WAIT = Duration.ofSeconds(20);
 
@@ -74,6 +77,7 @@ class ConversationsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldDeliverEachMessageOnceInOrderOverAChangeOfLeaders() {
     // given messages of which a part has been received and acked
     String text = "x".repeat(2_000);

@@ -21,11 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Agents in a process that has little time for each. */
+@Tag("agents")
+@Tag("long")
 class CrowdedProcessTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  @Tag("slow")
   void shouldLoseNoneOfAThousandAgentsThatAllHoldATask() {
     CaxtonClient client = clusters.closing(clusters.of(1).start().client());
     CountDownLatch allAtWork = new CountDownLatch(1_000);

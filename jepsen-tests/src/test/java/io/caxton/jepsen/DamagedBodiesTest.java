@@ -22,10 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A leader's disk loses bodies while it runs. */
+@Tag("storage")
+@Tag("long")
 class DamagedBodiesTest {
   private static final String ID = "writer";
   private static final int EVENTS = 300;

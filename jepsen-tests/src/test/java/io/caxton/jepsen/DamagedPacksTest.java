@@ -17,10 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A leader's disk loses tasks that wait there, while it runs. */
+@Tag("storage")
+@Tag("long")
 class DamagedPacksTest {
   /** Together more than is kept in memory of tasks that wait. */
   private static final int TASKS = 100;

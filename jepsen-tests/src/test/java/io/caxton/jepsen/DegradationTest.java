@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What is of low criticality waits first, and leaders with poor disks make way. */
-@Tag("slow")
+@Tag("operations")
+@Tag("long")
 class DegradationTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 

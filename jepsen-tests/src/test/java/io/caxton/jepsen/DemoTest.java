@@ -13,10 +13,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The demos as processes of their own; the first on a folder of a few odd files. */
-@Tag("slow")
+@Tag("tools")
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class DemoTest {
   private static final int MINUTES_MAX = 10;
 
@@ -60,7 +63,7 @@ class DemoTest {
   void shouldCountExactlyAHundredWhereverTheAgentIsKilled()
       throws IOException, InterruptedException {
     Path temporary = Files.createDirectory(clusters.folder().resolve("tmp"));
-    long seed = System.nanoTime() % 1_000_000;
+    long seed = clusters.random().nextInt(1_000_000);
     System.out.println("demo hundred --seed " + seed);
 
     JsonObject report = report(temporary, "hundred", "--json", "--seed=" + seed);
@@ -90,7 +93,7 @@ class DemoTest {
   void shouldBringEveryAgentToTheStateOfItsModelThroughHavoc()
       throws IOException, InterruptedException {
     Path temporary = Files.createDirectory(clusters.folder().resolve("tmp"));
-    long seed = System.nanoTime() % 1_000_000;
+    long seed = clusters.random().nextInt(1_000_000);
     System.out.println("demo agents --agents 20 --seconds 20 --seed " + seed);
 
     JsonObject report =
@@ -119,7 +122,7 @@ class DemoTest {
   @Test
   void shouldLoseNoTaskAndUndoSagasInOrderThroughHavoc() throws IOException, InterruptedException {
     Path temporary = Files.createDirectory(clusters.folder().resolve("tmp"));
-    long seed = System.nanoTime() % 1_000_000;
+    long seed = clusters.random().nextInt(1_000_000);
     System.out.println("demo work --agents 4 --seconds 20 --rate 20 --seed " + seed);
 
     JsonObject report =

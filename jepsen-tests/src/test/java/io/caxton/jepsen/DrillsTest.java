@@ -27,14 +27,18 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every drill on one cluster: what it prints is what state, metrics and logs say. */
-@Tag("slow")
+@Tag("operations")
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class DrillsTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -13,6 +13,7 @@ import io.caxton.v1.TaskState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Fences rise over claim, release and claim again, also over a change of leader; a stale one is
  * refused.
  */
+@Tag("consensus")
+@Tag("slow")
 class FenceTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two of five nodes are killed, then a third: three go on, two acknowledge nothing. */
-@Tag("slow")
+@Tag("consensus")
+@Tag("long")
 class FiveNodesTest {
   private static final String QUEUE = "five";
 

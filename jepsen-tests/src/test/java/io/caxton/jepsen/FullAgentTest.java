@@ -21,19 +21,22 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Which agent's stream is granted a task, and when, at a real server. */
+@Tag("agents")
+@Tag("slow")
 class FullAgentTest {
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension static final SharedNode shared = new SharedNode();
 
   private final BlockingQueue<Grant> granted = new LinkedBlockingQueue<>();
 
   @Test
   void shouldBeGivenTheNextTaskWhenItHasAPlaceAgain() throws InterruptedException {
     // given a stream that asks for three at once
-    CaxtonClient client = clusters.closing(clusters.of(1).start().client());
+    CaxtonClient client = shared.client();
     AgentEpoch agent = register(client);
     GrantedTasks tasks = client.tasks().of(agent);
     OpenGrants open = OpenGrants.newBuilder().setCredit(3).setLeaseMillis(600_000).build();
@@ -51,12 +54,13 @@ class FullAgentTest {
   }
 
   @Test
+  @Tag("long")
   void shouldGrantToWaitingStreamsByTurnsInTheRecordOfTheSubmit() throws InterruptedException {
-    CaxtonClient client = clusters.closing(clusters.of(1).start().client());
+    CaxtonClient client = shared.client();
     Ask ask = new Ask(client);
     OpenGrants open = OpenGrants.newBuilder().setCredit(1_000).setLeaseMillis(600_000).build();
     for (String id : List.of("a", "b")) {
-      clusters.closing(ask.agent(id, Duration.ofMinutes(10)).stream(open, new Collector()));
+      ask.agent(id, Duration.ofMinutes(10)).stream(open, new Collector());
     }
     ClusterNode node = client.cluster().node(client.cluster().leaderAddress().orElseThrow());
     long before = node.get().join().getCommitIndex();

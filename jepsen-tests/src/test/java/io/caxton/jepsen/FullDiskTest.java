@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A leader's or a follower's disk fills up: the node stops, the others go on, and with space it
  * catches up.
  */
-@Tag("slow")
+@Tag("storage")
+@Tag("long")
 class FullDiskTest {
   private static final long SMALL_MEGABYTES = 40;
   private static final Duration LEASE = Duration.ofMinutes(10);

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("slow")
+@Tag("storage")
+@Tag("long")
 class FullMemoryTest {
   private static final int HEAP_MEGABYTES = 224;
   private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[4 << 10]);

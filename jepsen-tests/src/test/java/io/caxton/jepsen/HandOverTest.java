@@ -9,10 +9,13 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A leader that gets SIGTERM hands over first, and hardly a call notices. */
+@Tag("consensus")
+@Tag("long")
 class HandOverTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

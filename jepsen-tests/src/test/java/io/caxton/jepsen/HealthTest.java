@@ -16,10 +16,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node says of its services, to a load balancer and to gRPC's health check. */
+@Tag("operations")
+@Tag("long")
 class HealthTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.caxton.client.cli.Main;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Of all commands that there are, whichever module they come from. */
+@Tag("api")
 class HelpTest {
   private static final Pattern NAMED =
       Pattern.compile("(?<![.\\w/])caxton ([a-z][a-z-]*)(?: ([a-z][a-z-]*))?");

@@ -13,10 +13,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A waiting HTTP request takes no work after its client has disconnected. */
+@Tag("api")
+@Tag("long")
 class HttpDisconnectTest {
   private static final String AGENT = "&agent_id=a&epoch=1";
 

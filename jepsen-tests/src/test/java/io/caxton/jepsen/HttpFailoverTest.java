@@ -14,10 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Who calls a follower over HTTP sees nothing of an election. */
+@Tag("api")
+@Tag("long")
 class HttpFailoverTest {
   private static final String TASK = "{\"tasks\": [{\"queue\": \"posted\"}]}";
   private static final int CALLERS = 8;

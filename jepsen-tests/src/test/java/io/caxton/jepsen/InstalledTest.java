@@ -3,20 +3,24 @@ package io.caxton.jepsen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.cluster.FreePorts;
+import io.caxton.jepsen.host.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What bin/package makes, used as on a machine that has nothing else: no JDK, no variables. */
+@Tag("packaging")
 @Tag("slow")
 class InstalledTest {
   private static final long SECONDS_MAX = 60;
@@ -38,7 +42,73 @@ class InstalledTest {
     // given an installed folder with a space in its name, reached by a link
     Path installed = dir.resolve("in stalled/caxton");
     install(installed);
-    Files.createSymbolicLink(dir.resolve("caxton"), installed.resolve("bin/caxton"));
+    use(installed, installed.resolve("bin/caxton"));
+  }
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Tag("long")
+  void shouldRunFromTheArchiveAndTheDebianPackage(@TempDir Path build) throws Exception {
+    Needs.linux("the Debian package");
+    Needs.programs("tar", "dpkg-deb");
+    Path tree = Files.createDirectory(build.resolve("tree"));
+    Path packages = makePackages(tree);
+    String version = System.getProperty("caxton.version");
+    String deb = "caxton_" + version + "_" + Shell.run("dpkg", "--print-architecture") + ".deb";
+    Shell.run("tar", "-xzf", packages + "/caxton-" + version + ".tar.gz", "-C", build.toString());
+    Shell.run("dpkg-deb", "-x", packages + "/" + deb, build + "/debian");
+    // Any path into the build tree is broken from here on.
+    Files.move(tree, build.resolve("moved"));
+
+    Path archive = build.resolve("caxton-" + version);
+    dir = Files.createDirectory(build.resolve("archive-user"));
+    use(archive, archive.resolve("bin/caxton"));
+    runDemoAndBenchmark();
+
+    dir = Files.createDirectory(build.resolve("debian-user"));
+    use(build.resolve("debian/usr/lib/caxton"), build.resolve("debian/usr/bin/caxton"));
+    runDemoAndBenchmark();
+  }
+
+  /** Builds in a copy of the sources, because a build replaces the jars that the tests run on. */
+  private static Path makePackages(Path tree) throws IOException {
+    String sources = tree + ".tar";
+    Shell.run(
+        "tar",
+        "-cf",
+        sources,
+        "--exclude=target",
+        "--exclude=node_modules",
+        "--exclude=.git",
+        "-C",
+        System.getProperty("caxton.home"),
+        ".");
+    Shell.run("tar", "-xf", sources, "-C", tree.toString());
+    // The build that runs this test has already downloaded everything.
+    Files.writeString(
+        tree.resolve(".mvn/maven.config"),
+        "--offline\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+    Shell.run("env", "CAXTON_JAVA=" + System.getProperty("java.home"), tree + "/bin/package");
+    return tree.resolve("target/package");
+  }
+
+  private void runDemoAndBenchmark() throws IOException, InterruptedException {
+    Path input = Files.createDirectory(dir.resolve("input"));
+    for (int i = 0; i < 5; i++) {
+      Files.writeString(input.resolve("file" + i), "text " + i);
+    }
+    assertThat(caxton("demo", "--input=" + input, "--agents=3", "--seed=1", "--json"))
+        .containsPattern("\"lost\": ?0");
+    assertThat(
+            caxton(
+                "bench start --nodes=1 --rate=100 --seconds=2 --idle-seconds=1 --json".split(" ")))
+        .containsPattern("\"stored\": ?[1-9]");
+  }
+
+  private void use(Path installed, Path launcher) throws Exception {
+    Files.createSymbolicLink(dir.resolve("caxton"), launcher);
 
     // when a server runs, then what is typed beside it finds it
     Process server = dev();
@@ -72,8 +142,9 @@ class InstalledTest {
         .contains("operations_per_second");
 
     // and Ctrl-C is an orderly end
-    new ProcessBuilder("kill", "-INT", Long.toString(server.pid())).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -INT " + server.pid()).start().waitFor();
     assertThat(server.waitFor()).isZero();
+    end();
   }
 
   /** The folder without the long training; its jars are those that are tested here. */
@@ -109,7 +180,9 @@ class InstalledTest {
       throws IOException, InterruptedException {
     try (BufferedReader reader = process.inputReader()) {
       String text = String.join("\n", reader.lines().toList());
-      assertThat(process.waitFor()).as(text).isEqualTo(exitCode);
+      assertThat(process.waitFor())
+          .as(() -> text + "\n" + process.errorReader().lines().toList())
+          .isEqualTo(exitCode);
       return text;
     }
   }

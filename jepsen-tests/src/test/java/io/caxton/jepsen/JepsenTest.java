@@ -3,7 +3,6 @@ package io.caxton.jepsen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.jepsen.disk.LoopDisk.FileSystem;
-import io.caxton.jepsen.host.Shell;
 import io.caxton.jepsen.host.Tools;
 import io.caxton.jepsen.run.JepsenRun;
 import io.caxton.jepsen.run.RunConfig;
@@ -17,7 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The part of the campaign that fits into every build: a few minutes. */
+/** Short runs from the Jepsen campaign. */
+@Tag("jepsen")
 @Tag("slow")
 class JepsenTest {
   private static final int SECONDS = 20;
@@ -25,18 +25,21 @@ class JepsenTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
+  @Tag("long")
   void shouldStayLinearizableUnderMixedFaults() throws InterruptedException {
     ownHosts();
     assertValid("register", List.of("kill", "pause", "partition", "clock"), 3, false);
   }
 
   @Test
+  @Tag("long")
   void shouldLoseNothingAcknowledgedWhenPowerFails() throws InterruptedException {
     ownHosts();
     assertValid("set", List.of("power-loss"), 3, false);
   }
 
   @Test
+  @Tag("long")
   void shouldServeInTheMajorityOfFiveRefuseInTheMinorityAndAgreeSoonAfterHealing()
       throws InterruptedException {
     ownHosts();
@@ -49,6 +52,7 @@ class JepsenTest {
   }
 
   @Test
+  @Tag("long")
   void shouldMergeOnceWhatAnIslandTookThoughItLosesPower() throws InterruptedException {
     ownHosts();
     RunResult result = assertValid("apart", List.of("island"), 3, false);
@@ -59,24 +63,23 @@ class JepsenTest {
   /** From the build that was released to this one, back, and forth again, as operators do it. */
   @ParameterizedTest
   @ValueSource(strings = {"upgrade", "upgrade-1a072859"})
+  @Tag("long")
   void shouldServeAndAgreeWhileNodesAreUpgradedOneByOne(String nemesis)
       throws InterruptedException {
+    Needs.programs("tar", "xz");
     assertValid("tasks", List.of(nemesis), 3, true);
   }
 
   private static void ownHosts() {
-    if (!Shell.isRoot()) {
-      Needs.skip("not root: network namespaces and disks of the nodes' own");
-    }
-    try {
-      Tools.require();
-    } catch (IllegalStateException missing) {
-      Needs.skip(missing.getMessage());
+    Needs.root();
+    if (!Tools.areUsable()) {
+      Needs.skip("these packages are not installed: " + String.join(" ", Tools.missing()));
     }
   }
 
   private RunResult assertValid(String workload, List<String> nemeses, int nodes, boolean plain)
       throws InterruptedException {
+    Needs.linux("proxies that identify a caller through /proc");
     return ConclusiveRun.of(number -> run(workload, nemeses, nodes, plain, number));
   }
 

@@ -30,10 +30,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Journals and checkpoints through real servers, whose leaders die and whose disks are used. */
+@Tag("agents")
+@Tag("slow")
 class JournalsTest {
   private static final String PADDING = "x".repeat(500);
 
@@ -79,6 +82,7 @@ class JournalsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldGiveAFollowerEveryEventOnceOverAChangeOfLeaders() {
     ReadEventsRequest request =
         ReadEventsRequest.newBuilder().setAgentId("a").setFollow(true).build();
@@ -137,6 +141,7 @@ class JournalsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldKeepALargeStateOverAChangeOfLeaders() {
     byte[] state = new byte[(5 << 20) + 3];
     new Random(clusters.random().nextLong()).nextBytes(state);
@@ -179,6 +184,7 @@ class JournalsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldAppendFastEnoughOneByOne() {
     long began = System.nanoTime();
     for (int i = 0; i < 200; i++) {

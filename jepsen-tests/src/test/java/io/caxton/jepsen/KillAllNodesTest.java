@@ -21,9 +21,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * All nodes are killed under load, again and again: every acknowledged submit and completion is
  * there once, and all replicas agree.
  */
+@Tag("consensus")
 @Tag("slow")
 class KillAllNodesTest {
-  private static final int KILLS = Integer.getInteger("caxton.rounds", 5);
+  private static final int KILLS = Tier.rounds(5);
   private static final String QUEUE = "killed";
 
   @RegisterExtension final Clusters clusters = new Clusters();

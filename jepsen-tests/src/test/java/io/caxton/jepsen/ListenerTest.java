@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("slow")
+@Tag("consensus")
+@Tag("long")
 class ListenerTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The servers of one machine, by the commands alone. */
-@Tag("slow")
+@Tag("operations")
+@Tag("long")
 class LocalClusterTest {
   private static final int FAILED = 1;
   private static final int USAGE = 2;

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node whose disk is lost never votes again, and another takes its place; docs/operating.md. */
-@Tag("slow")
+@Tag("storage")
+@Tag("long")
 class LostDiskTest {
   private static final int REFUSED = 3;
   private static final String QUEUE = "lost";

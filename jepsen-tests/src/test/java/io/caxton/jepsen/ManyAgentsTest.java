@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** 10 000 agents register, then renew, at one moment. */
-@Tag("slow")
+@Tag("agents")
+@Tag("long")
 class ManyAgentsTest {
   private static final int AGENTS = 10_000;
   private static final int LEASE_MILLIS = 300_000;

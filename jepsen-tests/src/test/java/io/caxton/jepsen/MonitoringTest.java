@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The dashboard that is shipped, in a real Prometheus, and when its alarms ring to the minute. */
+@Tag("operations")
+@Tag("slow")
 class MonitoringTest {
   private static final Pattern PAGE = Pattern.compile("manual: (docs/[a-z]+\\.md)(?:#([a-z-]+))?");
   private static final Duration LEASE = Duration.ofMinutes(10);
@@ -108,7 +110,7 @@ class MonitoringTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldShowWhatHappened() throws Exception {
     // given a cluster at work
     cluster = clusters.of(3).start();

@@ -21,10 +21,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a collector sees of a task whose first agent is killed. */
+@Tag("operations")
+@Tag("long")
 class OneTraceTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What holds for the main code of every module: this one sees them all. */
+@Tag("packaging")
 class PackagesTest {
   /** Programs import its classes by these names. */
   private static final String RELEASED = "io.caxton.client";

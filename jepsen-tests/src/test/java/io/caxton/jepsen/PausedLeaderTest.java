@@ -34,9 +34,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The old leader wakes up with questions already waiting in its socket. */
+@Tag("consensus")
 @Tag("slow")
 class PausedLeaderTest {
-  private static final int ROUNDS = Integer.getInteger("caxton.rounds", 8);
+  private static final int FULL_ROUNDS = 8;
+  private static final int ROUNDS = Tier.rounds(FULL_ROUNDS);
   private static final int READS = 60;
   private static final int RENEWALS = 20;
   private static final String ROUTE = "who-leads";
@@ -51,13 +53,17 @@ class PausedLeaderTest {
 
   @BeforeEach
   void start() {
-    cluster = clusters.of(3).start();
+    cluster = clusters.withSteadyLeader(3).start();
     session = RawSession.open(cluster.awaitLeader().raw());
   }
 
   @Test
   void shouldNeverAnswerWithTheOldValueNorRenewWhenAPausedLeaderIsResumed() {
-    for (int round = 1; round <= ROUNDS; round++) {
+    // In one round, every call may be refused before the old leader has heard of the new one.
+    int round = 0;
+    while (round < ROUNDS
+        || (round < FULL_ROUNDS && !refusals.containsKey(ErrorReason.NOT_LEADER))) {
+      round++;
       // given a value and an agent that the leader knows
       TestNode old = cluster.awaitLeader();
       put(old.raw(), "old-" + round);
@@ -103,7 +109,7 @@ class PausedLeaderTest {
       cluster.awaitAllReady();
     }
     System.out.printf(
-        "%d rounds: %d answers after resume, refused: %s%n", ROUNDS, answered, refusals);
+        "%d rounds: %d answers after resume, refused: %s%n", round, answered, refusals);
     assertThat(refusals.getOrDefault(ErrorReason.NOT_LEADER, 0)).isPositive();
   }
 

@@ -21,23 +21,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What an operator does to queues and dead letters, and what agents see of it, at real servers. */
+@Tag("api")
+@Tag("slow")
 class QueueCommandsTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  @RegisterExtension static final SharedCluster shared = new SharedCluster(1);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension static final SharedNode shared = new SharedNode();
 
   private CaxtonClient client;
   private GrantedTasks worker;
 
   @BeforeEach
   void start() {
-    client = clusters.closing(shared.client());
+    client = shared.client();
     worker = register("worker", "");
   }
 
@@ -115,8 +116,11 @@ class QueueCommandsTest {
     }
 
     // then nobody had to ask again for long, and nothing came too early
-    assertThat(Duration.ofNanos(System.nanoTime() - began))
-        .isBetween(Duration.ofMillis(800), Duration.ofSeconds(20));
+    Duration took = Duration.ofNanos(System.nanoTime() - began);
+    assertThat(took).isGreaterThanOrEqualTo(Duration.ofMillis(800));
+    if (Tier.LONG) {
+      assertThat(took).isLessThanOrEqualTo(Duration.ofSeconds(20));
+    }
   }
 
   @Test

@@ -43,10 +43,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An agent that comes back, and its steps, through real servers whose leader dies. */
+@Tag("agents")
+@Tag("slow")
 class RecoveriesTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final Duration WAIT = Duration.ofSeconds(20);
@@ -62,7 +65,7 @@ class RecoveriesTest {
 
   @BeforeEach
   void start() {
-    cluster = clusters.of(3).start();
+    cluster = clusters.withSteadyLeader(3).start();
     client = clusters.closing(cluster.client());
     ask = new Ask(client);
     agent = AgentEpoch.of(ask.register("a", LEASE));
@@ -197,6 +200,7 @@ class RecoveriesTest {
   }
 
   @Test
+  @Tag("long")
   void shouldCountAStepOnceThoughItsMessageComesAgain() {
     // given a message that is delivered, and its step committed
     boss.send(to("a", 7)).join();

@@ -29,9 +29,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * One leader after the other is killed while agents work: every task is done at its first attempt.
  */
-@Tag("slow")
+@Tag("consensus")
+@Tag("long")
 class RollingKillTest {
-  private static final int KILLS = Integer.getInteger("caxton.rounds", 5);
+  private static final int KILLS = Tier.rounds(5);
   private static final int AGENTS = 4;
   private static final String QUEUE = "rolling";
 

@@ -42,7 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients that go away in the middle, or take and do not read. */
-@Tag("slow")
+@Tag("api")
+@Tag("long")
 class RudeClientTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -37,9 +37,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Effects, questions, sub-tasks, budgets and parts, while agents and nodes get kill -9. */
+@Tag("agents")
 @Tag("slow")
 class RunsUnderKillsTest {
-  private static final int KILLS = Integer.getInteger("caxton.rounds", 4);
+  private static final int KILLS = Tier.rounds(4);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -139,6 +140,7 @@ class RunsUnderKillsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldCountAnswersOutcomesAndSpendingOnce() throws Exception {
     // given
     start(3);

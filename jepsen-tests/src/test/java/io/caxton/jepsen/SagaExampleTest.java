@@ -8,7 +8,6 @@ import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.console.ExitCode;
-import io.caxton.jepsen.node.TestCluster;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ResolveCompensationRequest.Resolution;
 import io.caxton.v1.SagaState;
@@ -23,30 +22,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The example of docs/sagas.md as it stands there, and what an operator does with a held one. */
+@Tag("api")
+@Tag("slow")
 class SagaExampleTest {
   private static final Path HOME = Path.of(System.getProperty("caxton.home", ".."));
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension static final SharedNode shared = new SharedNode();
 
   private CaxtonClient client;
-  private String addresses;
 
   @BeforeEach
   void start() {
-    TestCluster cluster = clusters.of(1).start();
-    addresses = "--addresses=" + String.join(",", cluster.clientAddresses());
-    client = clusters.closing(cluster.client());
+    client = shared.client();
   }
 
   private Cli.Result caxton(List<String> words) {
-    List<String> all = new ArrayList<>(words);
-    all.add(addresses);
-    return Cli.run(all);
+    return shared.caxton(words.toArray(String[]::new));
   }
 
   private void awaitSaga(String id, SagaState state) {

@@ -10,20 +10,20 @@ import io.caxton.client.console.ExitCode;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.RegisterAgentRequest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What an operator does with schedules, and asks of tasks, at a real server. */
+@Tag("api")
 class ScheduleCommandsTest {
-  @RegisterExtension static final SharedCluster shared = new SharedCluster(1);
-
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension static final SharedNode shared = new SharedNode();
 
   private CaxtonClient client;
 
   @BeforeEach
   void start() {
-    client = clusters.closing(shared.client());
+    client = shared.client();
   }
 
   @Test

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Schedules while servers die: each instant as its policy says, none twice. */
-@Tag("slow")
+@Tag("api")
+@Tag("long")
 class SchedulesTest {
   private static final int EVERY = 2_000;
   private static final int LATE_AFTER = 1_500;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Each kind of call, sent again with the same session and sequence after a change of leader, a
  * restart of all nodes or an installed snapshot, gets its first answer, refusals included.
  */
+@Tag("consensus")
 @Tag("slow")
 class SentAgainTest {
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -43,7 +44,11 @@ class SentAgainTest {
   @Test
   void shouldGiveTheFirstAnswerAgainAfterLeaderChangeRestartAndInstalledSnapshot() {
     // given answered calls of each kind
-    cluster = clusters.of(3).set("snapshot-log-bytes", 1_000_000).set("log-entries-kept", 0);
+    cluster =
+        clusters
+            .withSteadyLeader(3)
+            .set("snapshot-log-bytes", 1_000_000)
+            .set("log-entries-kept", 0);
     cluster.start();
     TestNode first = cluster.awaitLeader();
     session = RawSession.open(first.raw());
@@ -135,15 +140,14 @@ class SentAgainTest {
     ByteString payload = ByteString.copyFrom(new byte[1 << 19]);
     try (CaxtonClient client = cluster.client()) {
       Ask ask = new Ask(client);
-      for (int i = 0; i < 200; i++) {
+      for (int i = 1; i <= 48; i++) {
         String id = "filler-" + i;
         ask.submit(NewTask.newBuilder().setId(id).setQueue("fill").setPayload(payload).build());
         client.tasks().cancel(id).join();
-      }
-    }
-    for (TestNode node : cluster.nodes()) {
-      if (node.isAlive()) {
-        node.takeSnapshot();
+        // The log is kept from the older of two snapshots on, and is purged in segments of 4 MB.
+        if (i % 12 == 0) {
+          cluster.nodes().stream().filter(TestNode::isAlive).forEach(TestNode::takeSnapshot);
+        }
       }
     }
   }

@@ -9,13 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The commands of docs/operating.md as they stand there, on three machines. */
-@Tag("slow")
+@Tag("packaging")
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class SeveralMachinesTest {
   private static final String ARCHIVE = "caxton-" + System.getProperty("caxton.version");
 

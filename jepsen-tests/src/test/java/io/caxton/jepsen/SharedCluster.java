@@ -1,11 +1,7 @@
 package io.caxton.jepsen;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.caxton.client.CaxtonClient;
 import io.caxton.jepsen.node.TestCluster;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -61,21 +57,6 @@ final class SharedCluster
   /** In the fleet of the test, which closes it. */
   CaxtonClient client() {
     return cluster.client(builder -> builder.fleet(fleet()));
-  }
-
-  /** The command line, in the fleet of the test. */
-  Cli.Result caxton(String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.add("--addresses=" + String.join(",", cluster.clientAddresses()));
-    all.add("--fleet=" + fleet());
-    return Cli.run(all);
-  }
-
-  JsonObject json(String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    all.add("--json");
-    String output = caxton(all.toArray(String[]::new)).succeeded().output();
-    return JsonParser.parseString(output).getAsJsonObject();
   }
 
   @Override

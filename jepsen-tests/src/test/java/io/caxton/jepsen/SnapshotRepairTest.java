@@ -16,10 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A single node, with no peer to copy from, survives the corruption of a snapshot file. */
+@Tag("storage")
+@Tag("long")
 class SnapshotRepairTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

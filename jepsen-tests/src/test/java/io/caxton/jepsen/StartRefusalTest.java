@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server that must not start says why, ends, and leaves what is there alone. */
-@Tag("slow")
+@Tag("operations")
+@Tag("long")
 class StartRefusalTest {
   private static final int CONFIG = 2;
   private static final int REFUSED = 3;

@@ -32,10 +32,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the agent SDK promises about states, tried with real servers. */
+@Tag("agents")
+@Tag("long")
 class StatefulAgentsTest {
   private static final Duration PATIENCE = Clusters.PATIENCE;
   @RegisterExtension static final SharedCluster shared = new SharedCluster(3);

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A leader that answers heartbeats and nothing else must not stay one. */
-@Tag("slow")
+@Tag("consensus")
+@Tag("long")
 class StuckLeaderTest {
   private static final long UNAVAILABLE_MILLIS_MAX = 5_000;
   private static final int WARM_UP = 200;

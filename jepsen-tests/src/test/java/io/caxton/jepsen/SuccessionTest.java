@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A leader whose process ends is replaced long before any time-out would miss it. */
+@Tag("consensus")
+@Tag("long")
 class SuccessionTest {
   private static final int TIMEOUT_MILLIS = 5_000;
 

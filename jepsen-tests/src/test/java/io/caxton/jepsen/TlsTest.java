@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Mutual TLS on the client port and the Raft port. */
+@Tag("operations")
 @Tag("slow")
 class TlsTest {
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -137,6 +138,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("long")
   void shouldNotHearANodeWithoutTheRightCertificate() {
     TestNode node = cluster.nodes().getFirst();
     node.kill();

@@ -12,12 +12,15 @@ import io.caxton.jepsen.node.TestNode;
 import io.caxton.v1.GetNodeResponse;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes of the released build and of this one in one cluster, on the same data. */
+@Tag("compatibility")
 @Tag("slow")
 class UpgradeTest {
 
@@ -29,8 +32,31 @@ class UpgradeTest {
   private Ask ask;
   private int submitted;
 
+  @BeforeEach
+  void requireUnpackers() {
+    Needs.programs("tar", "xz");
+  }
+
+  @Test
+  void shouldKeepServingThroughARollingUpgrade() {
+    cluster = clusters.of(3);
+    cluster.nodes().forEach(node -> node.runOn(Optional.of(ReleasedBuild.SECOND)));
+    CaxtonClient client = clusters.closing(cluster.start().client());
+    ask = new Ask(client);
+    submit();
+
+    cluster.nodes().forEach(node -> restart(node, TODAY));
+    int level = CaxtonException.join(client.cluster().raiseFeatureLevel(0));
+    submit();
+
+    assertThat(level).isGreaterThan(ReleasedBuild.SECOND.featureLevel());
+    assertThat(ask.queue("upgraded").getSubmittedTotal()).isEqualTo(submitted);
+    agree();
+  }
+
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void shouldTakeSnapshotsOfTheOtherBuildUntilTheLevelIsRaised(ReleasedBuild build) {
     Optional<ReleasedBuild> released = Optional.of(build);
     // given a cluster of the released build

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import picocli.CommandLine;
 
 /** What piles up goes, at a real server: by filter, by name and by itself. */
+@Tag("api")
+@Tag("long")
 class UpkeepCommandsTest {
   private static final int MANY = 2_500;
 
@@ -55,7 +57,6 @@ class UpkeepCommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void shouldTidyUpByFilterByNameAndByItself() {
     // given
     TestCluster cluster = clusters.of(1).set("idle-queue-retention-millis", 3_000).start();

@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The walk through of docs/api.md, as it stands, against real servers. */
-@Tag("slow")
+@Tag("api")
+@Tag("long")
 class WalkthroughTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -23,15 +23,15 @@ class WalkthroughTest {
     // given its packages, and a copy that sees the proto files where the original does
     Path home = Path.of(System.getProperty("caxton.home", ".."));
     Path examples = Files.createDirectories(clusters.folder().resolve("docs/examples"));
-    for (String file : List.of("walkthrough.mjs", "package.json", ".npmrc")) {
-      Files.copy(home.resolve("docs/examples").resolve(file), examples.resolve(file));
-    }
+    Files.copy(home.resolve("docs/examples/walkthrough.mjs"), examples.resolve("walkthrough.mjs"));
     Files.createSymbolicLink(
         clusters.folder().resolve("proto"), home.resolve("proto").toRealPath());
-    if (!runs(examples, "node", "--version") || !runs(examples, "npm", "--version")) {
-      Needs.skip("node or npm is missing: the walk through of docs/api.md is in JavaScript");
+    Needs.programs("node");
+    Path modules = home.resolve("target/test-tools/walkthrough/node_modules");
+    if (Files.notExists(modules)) {
+      Needs.skip("the example's npm packages are missing; bin/test --long --install installs them");
     }
-    output(examples, "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts");
+    Files.createSymbolicLink(examples.resolve("node_modules"), modules.toRealPath());
     TestCluster cluster = clusters.of(3).start();
 
     // when
@@ -44,15 +44,6 @@ class WalkthroughTest {
         .contains("TASK_STATE_COMPLETED hello, world")
         .contains("recovered in epoch 2 with sum 7")
         .contains("answered 12");
-  }
-
-  private static boolean runs(Path folder, String... command) throws InterruptedException {
-    try {
-      output(folder, command);
-      return true;
-    } catch (IOException | AssertionError missing) {
-      return false;
-    }
   }
 
   private static String output(Path folder, String... command)

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A follower asks the leader whether a position exists. */
-@Tag("slow")
+@Tag("api")
+@Tag("long")
 class WatchPositionTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Leaders and serving nodes are killed: watchers get every change once and in order, or COMPACTED.
  */
-@Tag("slow")
+@Tag("api")
+@Tag("long")
 class WatchTest {
   private static final String QUEUE = "watched";
   private static final int KILLS = 4;

@@ -33,9 +33,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Every way in which an attempt ends, with every kind of task handler. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the test needs Linux for setsid and GNU env")
+@Tag("agents")
+@Tag("slow")
 class AttemptEndingsTest extends AttemptTestBase {
   private enum Kind {
     JAVA,
@@ -215,6 +221,7 @@ class AttemptEndingsTest extends AttemptTestBase {
   }
 
   @Test
+  @Tag("long")
   void shouldChargeEachAttemptTimeout() throws IOException {
     submitAll(ALL, "slow", "hang", task -> task.setAttemptTimeoutMillis(3_000));
     expectAll(ALL, "slow", TASK_STATE_DEAD, 2, 2, "attempt_timeout", "attempt_timeout");
@@ -222,6 +229,7 @@ class AttemptEndingsTest extends AttemptTestBase {
   }
 
   @Test
+  @Tag("long")
   void shouldNotAcceptAResultThatTheTimeoutCutShort() throws IOException {
     submitAll(
         ALL,
@@ -234,12 +242,14 @@ class AttemptEndingsTest extends AttemptTestBase {
   }
 
   @Test
+  @Tag("long")
   void shouldEndAtTheTotalTimeout() throws IOException {
     submitAll(ALL, "total", "hang", task -> task.setTotalTimeoutMillis(3_000));
     expectAll(ALL, "total", TASK_STATE_DEAD, 1, 1, "total_timeout");
   }
 
   @Test
+  @Tag("long")
   void shouldNotStartAfterTheStartTimeoutOrTheDeadline() throws IOException {
     submitAll(
         ALL, "start", "return", task -> task.setCapability("missing").setStartTimeoutMillis(100));

@@ -23,11 +23,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every way in which the handling of a message ends. */
+@Tag("agents")
+@Tag("slow")
 class MessageEndingsTest extends AttemptTestBase {
   private final Map<String, Integer> starts = new ConcurrentHashMap<>();
 

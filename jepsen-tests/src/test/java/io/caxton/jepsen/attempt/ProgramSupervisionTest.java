@@ -11,11 +11,17 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code caxton agent run} as a process supervisor, started through the real launcher. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the test needs Linux for setsid and GNU env")
+@Tag("agents")
+@Tag("long")
 class ProgramSupervisionTest extends AttemptTestBase {
   /** Starts six processes that are hard to stop in different ways, and lists them in a file. */
   private static final String FAMILY =

@@ -18,10 +18,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kind of task handler can name the delay before the next attempt. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the test needs Linux for setsid and GNU env")
+@Tag("agents")
+@Tag("slow")
 class RetryDelayTest extends AttemptTestBase {
   private static final Duration DELAY = Duration.ofMinutes(30);
 

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import net.bytebuddy.dynamic.loading.ByteArrayClassLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every seeded bug must still fit the classes of today, or it silently tests nothing. */
+@Tag("jepsen")
+@Tag("slow")
 class SeededBugsTest {
   static Stream<String> names() {
     return SeededBugs.all().stream().map(SeededBug::name);

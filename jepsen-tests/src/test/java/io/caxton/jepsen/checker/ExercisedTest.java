@@ -7,8 +7,10 @@ import io.caxton.jepsen.history.Op;
 import io.caxton.jepsen.workload.tasks.KeyRules;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("jepsen")
 class ExercisedTest {
   private static final Path FOLDER = Path.of("src/test/resources/histories");
 

@@ -2,6 +2,7 @@ package io.caxton.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.jepsen.Tier;
 import io.caxton.jepsen.checker.Verdict.Answer;
 import io.caxton.jepsen.history.Op;
 import io.caxton.jepsen.history.Op.Type;
@@ -14,15 +15,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
+@Tag("jepsen")
 class LinearizableTest {
   private static final int HISTORIES = 20_000;
 
   @Test
-  void shouldAgreeWithTryingEveryOrder() {
-    long seed = Long.getLong("caxton.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+  void shouldAgreeWithTryingEveryOrder(TestInfo test) {
+    long seed = Tier.seed(test);
     Random random = new Random(seed);
     RegisterModel model = new RegisterModel();
     int invalid = 0;

@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Shows each checker small histories made by hand, good and bad ones: a checker that is blind to
  * what a bad one is named for fails here. Names are checker.verdict.what.
  */
+@Tag("jepsen")
 class RecordedHistoriesTest {
   private static final Path FOLDER = Path.of("src/test/resources/histories");
 

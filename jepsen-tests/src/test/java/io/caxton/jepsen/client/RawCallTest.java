@@ -16,9 +16,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the harness calls a failure must be one, or the checkers accuse an honest cluster. */
+@Tag("jepsen")
 class RawCallTest {
   private static final RawCall<SubmitTasksRequest, SubmitTasksResponse> CALL =
       new RawCall<>(TasksGrpc.getSubmitTasksMethod(), SubmitTasksRequest.getDefaultInstance());

@@ -2,6 +2,7 @@ package io.caxton.jepsen.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.jepsen.Needs;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -11,14 +12,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("compatibility")
+@Tag("slow")
 class ReleasedBuildTest {
   private static final ReleasedBuild BUILD = ReleasedBuild.FIRST;
 
   @Test
   void shouldTakeOurClassesFromItAloneAndTheOthersFromToday() throws Exception {
+    Needs.programs("tar", "xz");
     List<URL> path = new ArrayList<>();
     for (String entry : BUILD.classPath().split(File.pathSeparator)) {
       path.add(Path.of(entry).toUri().toURL());
@@ -38,6 +43,7 @@ class ReleasedBuildTest {
 
   @Test
   void shouldBeUnpackedWholeByWhoeverIsFirst(@TempDir Path folder) throws Exception {
+    Needs.programs("tar", "xz");
     Path classes = folder.resolve("released");
 
     try (var threads = Executors.newFixedThreadPool(3)) {

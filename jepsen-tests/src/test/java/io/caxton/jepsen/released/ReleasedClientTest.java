@@ -2,6 +2,7 @@ package io.caxton.jepsen.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.jepsen.Needs;
 import io.caxton.jepsen.host.Children;
 import io.caxton.jepsen.node.ReleasedBuild;
 import io.caxton.jepsen.node.TestCluster;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A user's program that was compiled against a released client goes on working, with that client
  * and with today's in its place, at today's servers.
  */
+@Tag("compatibility")
 @Tag("slow")
 class ReleasedClientTest {
   private static final long SECONDS_MAX = 300;
@@ -29,6 +31,7 @@ class ReleasedClientTest {
   @ParameterizedTest
   @EnumSource
   void shouldServeAProgramOfItsUsers(ReleasedBuild released) throws Exception {
+    Needs.programs("tar", "xz");
     Path program = folder.resolve("program");
     compile(released, program);
     try (TestCluster cluster = new TestCluster(1, folder).start()) {

@@ -1,8 +1,10 @@
 package io.caxton.jepsen.released;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts go on working: commands, their flags, aliases, arities and defaults. */
+@Tag("compatibility")
 class ReleasedCommandsTest {
   private static final Baseline RELEASED =
       new Baseline(

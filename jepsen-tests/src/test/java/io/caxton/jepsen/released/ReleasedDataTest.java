@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What released builds left on their disks is taken up whole: see docs/extending.md. The files are
  * never written again to make this pass.
  */
+@Tag("compatibility")
 class ReleasedDataTest {
   private static final Path RELEASED = Path.of("src/test/resources/released");
 

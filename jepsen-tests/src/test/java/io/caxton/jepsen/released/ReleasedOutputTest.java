@@ -43,6 +43,7 @@ import picocli.CommandLine;
  * Scripts and dashboards go on reading what a cluster tells them: the fields that commands print
  * with --json, their exit codes, and the metrics. One cluster lives through a little of everything.
  */
+@Tag("compatibility")
 @Tag("slow")
 class ReleasedOutputTest {
   private static final Baseline OUTPUT =

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Clients in any language go on working, and logs and snapshots that were written stay readable.
  */
+@Tag("compatibility")
 class ReleasedProtocolTest {
   private static final Path SOURCES =
       Path.of(System.getProperty("caxton.home"), "proto/src/main/proto/caxton/v1");

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups and partition journals that a release wrote can be recovered by this build. */
+@Tag("compatibility")
 @Tag("slow")
 class ReleasedRecoveryTest {
   static final Baseline OUTPUT =

@@ -11,9 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Configuration files, flags and environments of servers go on being accepted. */
+@Tag("compatibility")
 class ReleasedSettingsTest {
   private static final Baseline RELEASED =
       new Baseline(

@@ -1,5 +1,6 @@
 package io.caxton.jepsen.released;
 
+import io.caxton.jepsen.Needs;
 import io.caxton.jepsen.node.FixedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ record Turn(ServerSocket socket) implements AutoCloseable {
   private static final int PORT = 27_201;
 
   static Turn await() {
+    Needs.linux("loopback addresses other than 127.0.0.1");
     AtomicReference<Turn> turn = new AtomicReference<>();
     Teller.await(
         "another build on this machine to end its test",

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.caxton.jepsen.checker.Verdict.Answer;
 import io.caxton.jepsen.history.Op;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("jepsen")
 class JudgeTest {
   private static final Op CALL = Op.invoke(1, "claim", "queue", null);
 

@@ -7,9 +7,11 @@ import io.caxton.jepsen.nemesis.Nemeses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("jepsen")
 class NodeLogsTest {
   private static final String AT = "2026-11-30T16:21:52.587Z ";
 

@@ -24,11 +24,13 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * No command goes without a sample, and so without being sent again, malformed and out of place.
  */
+@Tag("api")
 class SamplesTest {
   private static Stream<MethodDescriptor<?, ?>> methods() {
     return Stream.of(

@@ -2,6 +2,7 @@ package io.caxton.jepsen.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.jepsen.Tier;
 import io.caxton.jepsen.sim.model.Comparison;
 import io.caxton.jepsen.sim.model.Model;
 import io.caxton.jepsen.sim.model.Summary;
@@ -21,14 +22,15 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Queues against a model of plain collections that looks at everything anew each time: after every
  * operation the same reply, and again and again the same state. In between the state machine starts
  * anew from its rows.
- *
- * <p>One seed again: {@code -Dtest=QueueModelTest -Dcaxton.seed=SEED}.
  */
+@Tag("api")
+@Tag("slow")
 class QueueModelTest {
   private static final int OPERATIONS_BETWEEN_CHECKS = 50;
   private static final int OPERATIONS_BETWEEN_STARTS = 2_000;
@@ -43,8 +45,8 @@ class QueueModelTest {
   private long wallMillis = 1_700_000_000_000L;
 
   @Test
-  void shouldAgreeWithTheModelOnEveryReplyAndState() {
-    run(Long.getLong("caxton.seed", new Random().nextLong(1L << 40)), 40_000);
+  void shouldAgreeWithTheModelOnEveryReplyAndState(TestInfo test) {
+    run(Tier.seed(test), 40_000);
     assertThat(effective.keySet())
         .contains(
             Reply.ReplyCase.CLAIM_TASKS,
@@ -58,13 +60,12 @@ class QueueModelTest {
   }
 
   @Test
-  @Tag("slow")
-  void shouldAgreeWithTheModelForAMillionOperations() {
-    run(Long.getLong("caxton.seed", new Random().nextLong(1L << 40)), 1_000_000);
+  @Tag("long")
+  void shouldAgreeWithTheModelForAMillionOperations(TestInfo test) {
+    run(Tier.seed(test), 1_000_000);
   }
 
   private void run(long seed, int operations) {
-    System.out.printf("seed %d: -Dtest=QueueModelTest -Dcaxton.seed=%d%n", seed, seed);
     Random random = new Random(seed);
     QueueRequests requests = new QueueRequests(random);
     apply(

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the simulation is worth: every bug of the core is found within a few seeds. */
-@Tag("slow")
+@Tag("consensus")
+@Tag("long")
 class SimulationPowerTest {
   @ParameterizedTest
   @ValueSource(

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class SideBySideTest {
   @Test
   void shouldTellTheRatioOfTheMeansAndTheSpreadOfTheRounds() {

@@ -3,8 +3,10 @@ package io.caxton.jepsen.demo.agents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.v1.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class AnswersTest {
   private final Answers answers = new Answers(0);
 

@@ -8,8 +8,10 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class FilesReportTest {
   private static final FileFacts FACTS = new FileFacts(3, 2, 1, "b".repeat(64), "");
 

@@ -2,10 +2,12 @@ package io.caxton.jepsen.demo.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("tools")
 class WavesTest {
   @ParameterizedTest
   @ValueSource(ints = {5, 6, 7, 9, 100, 333, 100_000, 2_000_000_000})

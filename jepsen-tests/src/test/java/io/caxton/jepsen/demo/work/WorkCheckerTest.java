@@ -11,8 +11,10 @@ import io.caxton.v1.SagaStep;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class WorkCheckerTest {
   private final WorkFindings findings = new WorkFindings();
   private final WorkChecker checker = new WorkChecker(findings);

@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class WorkVerdictTest {
   private static final TaskState COMPLETED = TaskState.TASK_STATE_COMPLETED;
 

@@ -19,9 +19,11 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No kind of call may be forgotten by the zombies. */
+@Tag("jepsen")
 class EpochCallsTest {
   private static Stream<MethodDescriptor<?, ?>> methods() {
     return Stream.of(

@@ -43,7 +43,8 @@ public final class Tools {
     }
   }
 
-  private static List<String> missing() {
+  /** The Debian packages that provide the missing tools. */
+  public static List<String> missing() {
     return PACKAGES.keySet().stream()
         .filter(tool -> !Shell.has(tool))
         .map(PACKAGES::get)

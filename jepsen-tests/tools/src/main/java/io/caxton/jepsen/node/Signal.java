@@ -1,5 +1,6 @@
 package io.caxton.jepsen.node;
 
+import io.caxton.jepsen.host.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,18 +28,25 @@ public enum Signal {
 
   /** Waits until the kernel says that the process stands still. */
   static void awaitStopped(long pid) {
-    for (int i = 0; i < 1_000; i++) {
-      try {
-        String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-        // The name before it is in brackets and may hold anything.
-        if (stat.charAt(stat.lastIndexOf(')') + 2) == 'T') {
-          return;
-        }
-      } catch (IOException gone) {
-        throw new IllegalStateException("process " + pid + " is gone", gone);
+    for (int i = 0; i < 30_000; i++) {
+      if (state(pid) == 'T') {
+        return;
       }
       LockSupport.parkNanos(1_000_000);
     }
     throw new IllegalStateException("process " + pid + " did not stop");
+  }
+
+  private static char state(long pid) {
+    if (Files.notExists(Path.of("/proc/self/stat"))) {
+      return Shell.run("ps", "-o", "state=", "-p", Long.toString(pid)).charAt(0);
+    }
+    try {
+      String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
+      // The name before it is in brackets and may hold anything.
+      return stat.charAt(stat.lastIndexOf(')') + 2);
+    } catch (IOException gone) {
+      throw new IllegalStateException("process " + pid + " is gone", gone);
+    }
   }
 }
