@@ -2,6 +2,7 @@ package io.caxton.client;
 
 import io.caxton.client.call.Calls;
 import io.caxton.client.node.ClientConfig;
+import io.caxton.client.node.SystemTimer;
 import io.caxton.client.store.ObjectStore;
 import io.caxton.client.store.References;
 import io.caxton.tls.PemFiles;
@@ -170,7 +171,7 @@ public final class ClientBuilder {
 
   /** Starts to connect and returns at once; calls wait for the connection. */
   public CaxtonClient build() {
-    return new CaxtonClient(new Calls(config(), CaxtonException::of));
+    return new CaxtonClient(new Calls(config(), new SystemTimer(), CaxtonException::of));
   }
 
   ClientConfig config() {

@@ -58,7 +58,7 @@ public final class ClusterNode {
             answer,
             false,
             0,
-            System.nanoTime() + VIEW.toNanos())
+            calls.timer().nanoTime() + VIEW.toNanos())
         .next();
     return answer;
   }

@@ -46,7 +46,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   private final AtomicInteger callsInFlight = new AtomicInteger();
   private final AtomicInteger itemsInFlight = new AtomicInteger();
 
-  private final Linger linger = new Linger(System::nanoTime);
+  private final Linger linger;
 
   /** The timer will drain, so that what lingers leaves without it. */
   private final AtomicBoolean alarmed = new AtomicBoolean();
@@ -68,6 +68,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
     this.itemsWorthACall = itemsWorthACall;
     this.calls = calls;
     this.kind = kind;
+    linger = new Linger(calls.timer()::nanoTime);
     boolean gather = calls.config().gather();
     callsMax = gather ? calls.config().callsInFlight() : Integer.MAX_VALUE;
     itemsMax = gather ? ClientConfig.ITEMS_MAX : 1;

@@ -37,7 +37,7 @@ public final class TaskGets {
 
   private final Calls calls;
   private final String fleet;
-  private volatile long aloneUntilNanos = System.nanoTime();
+  private volatile long aloneUntilNanos;
 
   // Guarded by this.
   private final Deque<Get> waiting = new ArrayDeque<>();
@@ -46,6 +46,7 @@ public final class TaskGets {
   public TaskGets(Calls calls, String fleet) {
     this.calls = calls;
     this.fleet = fleet;
+    aloneUntilNanos = calls.timer().nanoTime();
   }
 
   public CompletableFuture<GetTaskResponse> get(String taskId, ReadOptions read) {
@@ -71,7 +72,7 @@ public final class TaskGets {
         && read.getMinPosition() == 0
         && taskId.length() <= ClientConfig.BATCH_BYTES_MAX / ClientConfig.ITEMS_MAX
         && Context.current().getDeadline() == null
-        && System.nanoTime() - aloneUntilNanos >= 0;
+        && calls.timer().nanoTime() - aloneUntilNanos >= 0;
   }
 
   private GetTaskRequest request(String taskId, ReadOptions read) {
@@ -116,7 +117,7 @@ public final class TaskGets {
 
   /** The fault may be another read's: a malformed id, or an earlier deadline. */
   private void failed(List<Get> gets, CallFailure failure) {
-    long now = System.nanoTime();
+    long now = calls.timer().nanoTime();
     if (failure.reason() == ErrorReason.UNSUPPORTED) {
       aloneUntilNanos = now + ALONE_NANOS;
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.node.ApartChoice;
 import io.caxton.client.node.ClientConfig;
+import io.caxton.client.node.ClientTimer;
 import io.caxton.client.node.Connections;
 import io.caxton.client.node.HomeNode;
 import io.caxton.client.node.LeaderFinder;
@@ -40,10 +41,13 @@ public final class Calls implements AutoCloseable {
   /**
    * @param exceptions makes what a caller gets of a failure
    */
-  public Calls(ClientConfig config, Function<CallFailure, ? extends RuntimeException> exceptions) {
+  public Calls(
+      ClientConfig config,
+      ClientTimer timer,
+      Function<CallFailure, ? extends RuntimeException> exceptions) {
     this.config = config;
     this.exceptions = exceptions;
-    connections = new Connections(config);
+    connections = new Connections(config, timer);
     sessions = new Sessions(this);
     backlog = new Backlog(config, connections.channels()::onNetworkThread);
     traces = new KeptTraces(this, connections);
@@ -64,6 +68,10 @@ public final class Calls implements AutoCloseable {
 
   public References references() {
     return config.references();
+  }
+
+  public ClientTimer timer() {
+    return connections.timer();
   }
 
   public Nodes nodes() {
@@ -121,14 +129,14 @@ public final class Calls implements AutoCloseable {
   }
 
   public long deadlineNanos(long waitNanos) {
-    return System.nanoTime() + config.callTimeout().toNanos() + waitNanos;
+    return timer().nanoTime() + config.callTimeout().toNanos() + waitNanos;
   }
 
   /** Of a call that serves its caller alone: it ends when he gives up, if he is a gRPC call too. */
   private long ownDeadlineNanos(long waitNanos) {
     long leftNanos = config.callTimeout().toNanos() + waitNanos;
     Deadline callers = Context.current().getDeadline();
-    return System.nanoTime()
+    return timer().nanoTime()
         + (callers == null
             ? leftNanos
             : Math.min(leftNanos, callers.timeRemaining(TimeUnit.NANOSECONDS)));
@@ -198,7 +206,7 @@ public final class Calls implements AutoCloseable {
     sessions.close();
     connections.disconnect();
     // What still waits finds that the client is closed.
-    tick(System.nanoTime());
+    tick(timer().nanoTime());
     connections.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.caxton.client.call;
 
+import io.caxton.client.node.ClientTimer;
 import io.caxton.v1.Call;
 import io.caxton.v1.OpenSessionResponse;
 import java.util.Optional;
@@ -10,9 +11,12 @@ final class OpenSession {
   private final long id;
   private final long timeoutNanos;
   private final SequenceWindow window = new SequenceWindow();
-  private volatile long usedNanos = System.nanoTime();
+  private final ClientTimer timer;
+  private volatile long usedNanos;
 
-  OpenSession(OpenSessionResponse opened) {
+  OpenSession(OpenSessionResponse opened, ClientTimer timer) {
+    this.timer = timer;
+    usedNanos = timer.nanoTime();
     id = opened.getSessionId();
     timeoutNanos = TimeUnit.MILLISECONDS.toNanos(opened.getTimeoutMillis());
   }
@@ -23,7 +27,7 @@ final class OpenSession {
 
   /** Names one mutating call; empty if too many are open. */
   Optional<Call> begin() {
-    usedNanos = System.nanoTime();
+    usedNanos = timer.nanoTime();
     synchronized (window) {
       long sequence = window.open();
       return sequence == 0
@@ -50,6 +54,6 @@ final class OpenSession {
   }
 
   void kept() {
-    usedNanos = System.nanoTime();
+    usedNanos = timer.nanoTime();
   }
 }

@@ -16,7 +16,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One request until its one outcome: the same message is tried, from node to node, until it is
@@ -34,7 +33,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
   private final long waitNanos;
 
   private final long deadlineNanos;
-  private final long begunNanos = System.nanoTime();
+  private final long begunNanos;
 
   // Only touched by the one try or pause that is under way.
   private int tries;
@@ -62,6 +61,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     this.mutating = mutating;
     this.waitNanos = waitNanos;
     this.deadlineNanos = deadlineNanos;
+    begunNanos = calls.timer().nanoTime();
   }
 
   @Override
@@ -81,9 +81,9 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
       giveUp("the client was closed");
       return;
     }
-    long leftNanos = deadlineNanos - System.nanoTime();
+    long leftNanos = deadlineNanos - calls.timer().nanoTime();
     if (leftNanos <= 0) {
-      giveUp("no answer in " + (System.nanoTime() - begunNanos) / 1_000_000 + " ms");
+      giveUp("no answer in " + (calls.timer().nanoTime() - begunNanos) / 1_000_000 + " ms");
       return;
     }
     Optional<Node> node = choice.pick();
@@ -105,7 +105,8 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     }
     ClientCall<Q, R> call =
         node.channel()
-            .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(tryNanos, TimeUnit.NANOSECONDS));
+            .newCall(
+                method, CallOptions.DEFAULT.withDeadline(calls.timer().deadlineAfter(tryNanos)));
     ClientCalls.asyncUnaryCall(call, message, new Try(node, call));
   }
 
@@ -140,7 +141,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     if (pauseNanos == 0) {
       next();
     } else {
-      long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+      long leftNanos = Math.max(0, deadlineNanos - calls.timer().nanoTime());
       calls.later(Math.min(pauseNanos, leftNanos), this::next);
     }
   }

@@ -96,7 +96,7 @@ final class Sessions {
   private final class Opening implements Answer<OpenSessionResponse> {
     @Override
     public void answered(OpenSessionResponse opened) {
-      for (Mutation<?, ?> mutation : opened(Optional.of(new OpenSession(opened)))) {
+      for (Mutation<?, ?> mutation : opened(Optional.of(new OpenSession(opened, calls.timer())))) {
         begin(mutation);
       }
     }

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -20,7 +18,7 @@ public final class Connections implements AutoCloseable {
   /** How soon changed certificates are seen. */
   private static final long TLS_SECONDS = 5;
 
-  private final ScheduledThreadPoolExecutor timer;
+  private final ClientTimer timer;
 
   /** Holds no thread of its own, so there is nothing to shut down. */
   private final ExecutorService virtual = Executors.newVirtualThreadPerTaskExecutor();
@@ -32,16 +30,14 @@ public final class Connections implements AutoCloseable {
   private volatile int featureLevel;
   private volatile boolean closed;
 
-  public Connections(ClientConfig config) {
-    timer = new ScheduledThreadPoolExecutor(1, Connections::timerThread);
-    timer.setRemoveOnCancelPolicy(true);
+  public Connections(ClientConfig config, ClientTimer timer) {
+    this.timer = timer;
     channels = new Channels(config.tls(), virtual);
     nodes = new Nodes(this);
     config.addresses().forEach(nodes::at);
     leader = new LeaderFinder(this, config.silence().toNanos());
     home = new HomeNode(nodes);
-    timer.scheduleWithFixedDelay(
-        () -> virtual.execute(channels::refreshTls), TLS_SECONDS, TLS_SECONDS, TimeUnit.SECONDS);
+    timer.every(TimeUnit.SECONDS.toNanos(TLS_SECONDS), () -> virtual.execute(channels::refreshTls));
     config.discovery().ifPresent(this::discoverLater);
   }
 
@@ -67,17 +63,14 @@ public final class Connections implements AutoCloseable {
     discoverLater(discovery);
   }
 
-  private static Thread timerThread(Runnable run) {
-    Thread thread = new Thread(run, "caxton-client-timer");
-    thread.setDaemon(true);
-    return thread;
-  }
-
   /** Looks for the leader, and calls this every now and then with the time. */
   public void start(LongConsumer tick) {
-    timer.scheduleWithFixedDelay(
-        () -> tick.accept(System.nanoTime()), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    timer.every(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS), () -> tick.accept(timer.nanoTime()));
     leader.search();
+  }
+
+  public ClientTimer timer() {
+    return timer;
   }
 
   public Channels channels() {
@@ -120,11 +113,7 @@ public final class Connections implements AutoCloseable {
    * somebody may wait for its end; what comes later runs at once and in no order.
    */
   public void later(long nanos, Runnable run) {
-    try {
-      timer.schedule(run, nanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException afterClose) {
-      virtual.execute(run);
-    }
+    timer.later(nanos, run);
   }
 
   /** Ends all calls under way; nothing new is sent. */

@@ -50,6 +50,7 @@ public final class LeaderFinder implements NodeChoice {
   }
 
   private final Connections connections;
+  private final ClientTimer timer;
   private final long silenceNanos;
   private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
   private final List<Consumer<Node>> listeners = new CopyOnWriteArrayList<>();
@@ -62,11 +63,13 @@ public final class LeaderFinder implements NodeChoice {
   private long searchedSinceNanos;
   private final Map<Node, Apartness> apart = new HashMap<>();
   private Optional<Doubted> doubted = Optional.empty();
-  private long foundNanos = System.nanoTime() - HINT_DOUBTFUL_NANOS;
+  private long foundNanos;
 
   LeaderFinder(Connections connections, long silenceNanos) {
     this.connections = connections;
     this.silenceNanos = silenceNanos;
+    timer = connections.timer();
+    foundNanos = timer.nanoTime() - HINT_DOUBTFUL_NANOS;
   }
 
   @Override
@@ -119,10 +122,10 @@ public final class LeaderFinder implements NodeChoice {
 
   public synchronized void search() {
     if (search == null && !connections.closed()) {
-      long rest = foundNanos + Pauses.shortNanos() - System.nanoTime();
+      long rest = foundNanos + Pauses.shortNanos() - timer.nanoTime();
       search = new LeaderSearch(connections, this);
-      searchedSinceNanos = System.nanoTime();
-      connections.later(Math.max(0, rest), search::start);
+      searchedSinceNanos = timer.nanoTime();
+      timer.later(Math.max(0, rest), search::start);
     }
   }
 
@@ -137,11 +140,11 @@ public final class LeaderFinder implements NodeChoice {
       apart.clear();
       doubted = Optional.empty();
       term = itsTerm;
-      foundNanos = System.nanoTime();
+      foundNanos = timer.nanoTime();
       leader = Optional.of(node);
     }
     announce(node);
-    tick(System.nanoTime());
+    tick(timer.nanoTime());
   }
 
   synchronized void described(LeaderSearch by, Node node, GetNodeResponse answer) {
@@ -173,11 +176,11 @@ public final class LeaderFinder implements NodeChoice {
 
   /** For how long no node has said that it leads, although all were asked; 0 while one does. */
   public synchronized long leaderlessNanos() {
-    return search == null ? 0 : System.nanoTime() - searchedSinceNanos;
+    return search == null ? 0 : timer.nanoTime() - searchedSinceNanos;
   }
 
   private boolean persists(Node node, long itsTerm) {
-    long now = System.nanoTime();
+    long now = timer.nanoTime();
     if (doubted.filter(before -> before.isTheSame(node, itsTerm)).isEmpty()) {
       doubted = Optional.of(new Doubted(node, itsTerm, now));
     }
@@ -191,7 +194,7 @@ public final class LeaderFinder implements NodeChoice {
 
   private void lead(Node node) {
     leader = Optional.of(node);
-    connections.later(0, () -> announce(node));
+    timer.later(0, () -> announce(node));
   }
 
   private void announce(Node node) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /** Asks every node again and again, each at its own pace, until one leads and is ready. */
 final class LeaderSearch {
   /** A node that hangs must be asked again when it wakes, so an unanswered question is given up. */
-  private static final long QUESTION_MILLIS = 250;
+  private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** Elections end well before; later the questions come less often. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -32,7 +32,7 @@ final class LeaderSearch {
   }
 
   void start() {
-    startNanos = System.nanoTime();
+    startNanos = connections.timer().nanoTime();
     askAll();
   }
 
@@ -53,7 +53,7 @@ final class LeaderSearch {
       return;
     }
     CallOptions options =
-        CallOptions.DEFAULT.withDeadlineAfter(QUESTION_MILLIS, TimeUnit.MILLISECONDS);
+        CallOptions.DEFAULT.withDeadline(connections.timer().deadlineAfter(QUESTION_NANOS));
     ClientCalls.asyncUnaryCall(
         node.channel().newCall(ClusterGrpc.getGetNodeMethod(), options),
         GetNodeRequest.getDefaultInstance(),
@@ -63,7 +63,7 @@ final class LeaderSearch {
   private void askAgain(Node node) {
     // Others may have been discovered meanwhile.
     askAll();
-    boolean patient = System.nanoTime() - startNanos > PATIENCE_NANOS;
+    boolean patient = connections.timer().nanoTime() - startNanos > PATIENCE_NANOS;
     connections.later(patient ? Pauses.longNanos() : Pauses.shortNanos(), () -> ask(node));
   }
 

@@ -42,7 +42,7 @@ public final class Node {
     if (longTry) {
       longTries.getAndIncrement();
     } else if (shortTries.getAndIncrement() == 0) {
-      heardNanos = System.nanoTime();
+      heardNanos = connections.timer().nanoTime();
     }
   }
 
@@ -54,7 +54,7 @@ public final class Node {
   }
 
   void heard() {
-    heardNanos = System.nanoTime();
+    heardNanos = connections.timer().nanoTime();
   }
 
   /** True if it owes an answer and has said nothing for so long. */
@@ -65,11 +65,11 @@ public final class Node {
   }
 
   void refused() {
-    refusedNanos = System.nanoTime();
+    refusedNanos = connections.timer().nanoTime();
   }
 
   boolean refusedWithin(long nanos) {
-    return refusedNanos != Long.MIN_VALUE && System.nanoTime() - refusedNanos < nanos;
+    return refusedNanos != Long.MIN_VALUE && connections.timer().nanoTime() - refusedNanos < nanos;
   }
 
   void keepWarm() {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an item costs the client, against a server that only counts. */
-@Tag("slow")
+@Tag("long")
 class BatchCostTest {
   /** As many items as the compiler needs, whatever else the machine does. */
   private static final double WARM_UP_SHARE = 2;

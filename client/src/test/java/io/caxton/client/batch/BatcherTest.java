@@ -19,114 +19,112 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class BatcherTest extends ClientTestBase {
   @Test
   void shouldCarryManyItemsInFewCalls() {
-    CaxtonClient client = client();
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder());
 
+    cluster.node(0).pause();
     List<CompletableFuture<Submitted>> calls = submit(client, 5_000);
+    cluster.node(0).resume();
 
-    calls.forEach(CompletableFuture::join);
+    calls.forEach(timer::advanceUntilDone);
     assertThat(cluster.state().taskCount()).isEqualTo(5_001);
-    assertThat(cluster.state().executions()).isBetween(6, 1_000);
+    // Three small calls leave at once, and five carry the rest.
+    assertThat(cluster.state().executions()).isEqualTo(1 + 3 + 5);
+    assertThat(client.itemsWaiting()).isZero();
+  }
+
+  @Test
+  void shouldLoseNoItemThatArrivesWhileCallsEnd() {
+    CaxtonClient client = client();
+
+    submit(client, 5_000).forEach(CompletableFuture::join);
+
+    assertThat(cluster.state().taskCount()).isEqualTo(5_000);
     assertThat(client.itemsWaiting()).isZero();
   }
 
   @Test
   void shouldHoldAFewItemsBackWhileACallIsUnderWayButNotMany() {
-    CaxtonClient client = client();
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder());
 
-    // a few wait for the answer, and then share a call; the answer to "first" may not be done with
+    // a few wait for the answer, and then share a call
     cluster.node(0).pause();
     List<CompletableFuture<Submitted>> few = submit(client, 11);
     cluster.node(0).resume();
-    few.forEach(CompletableFuture::join);
+    few.forEach(timer::advanceUntilDone);
     int calls = cluster.state().executions();
-    assertThat(calls).isBetween(1 + 1, 1 + 2);
+    assertThat(calls).isEqualTo(1 + 2);
+    awaitIdle(client);
+    timer.advance(Duration.ofNanos(Linger.WAIT_NANOS));
 
     // many do not: further calls leave beside the one under way
     cluster.node(0).pause();
-    List<CompletableFuture<Submitted>> many = new ArrayList<>();
-    for (int more = 1; more <= 2; more++) {
-      int requests = cluster.node(0).requests();
-      many.addAll(submit(client, 40));
-      await().until(() -> cluster.node(0).requests() > requests);
-    }
+    int requests = cluster.node(0).requests();
+    List<CompletableFuture<Submitted>> many = submit(client, 40);
+    await().until(() -> cluster.node(0).requests() == requests + 3);
     cluster.node(0).resume();
-    many.forEach(CompletableFuture::join);
-    assertThat(cluster.state().executions() - calls).isBetween(2, 8);
+    many.forEach(timer::advanceUntilDone);
+    assertThat(cluster.state().executions() - calls).isEqualTo(4);
   }
 
   @Test
   void shouldNotSendSmallCallsBesideLargeOnes() {
-    CaxtonClient client = open(builder().callsInFlight(100));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder().callsInFlight(100));
 
     cluster.node(0).pause();
-    // Until the answer to "first" is done with, items would gather under any rule.
-    long last = cluster.node(0).lastSequence();
     var second = client.tasks().submit(task("second"));
-    await().until(() -> cluster.node(0).lastSequence() > last);
     List<CompletableFuture<Submitted>> calls = submit(client, 1_000);
     cluster.node(0).resume();
 
     second.join();
-    calls.forEach(CompletableFuture::join);
+    calls.forEach(timer::advanceUntilDone);
     assertThat(cluster.state().taskCount()).isEqualTo(1_002);
     // Each has half as many as all before it; with 16 each they would be over 60.
-    assertThat(cluster.state().executions()).isLessThanOrEqualTo(40);
+    assertThat(cluster.state().executions()).isEqualTo(13);
   }
 
   @Test
   void shouldNotKeepItemsBehindLargeCallsThatAreHeldBack() {
-    CaxtonClient client = open(builder().callsInFlight(100));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder().callsInFlight(100));
     cluster.node(0).pause();
     List<CompletableFuture<Submitted>> calls = submit(client, 1_000);
+
+    await().until(() -> cluster.node(0).lastSequence() == 12);
 
     for (int more = 0; more < 5; more++) {
       long last = cluster.node(0).lastSequence();
       calls.addAll(submit(client, 20));
-      await().until(() -> cluster.node(0).lastSequence() > last);
+      timer.advance(Duration.ofMillis(50));
+      await().until(() -> cluster.node(0).lastSequence() == last + 1);
     }
 
     cluster.node(0).resume();
-    calls.forEach(CompletableFuture::join);
+    calls.forEach(timer::advanceUntilDone);
   }
 
   @Test
   void shouldLetItemsThatComeOneAfterTheOtherShareCalls() {
-    CaxtonClient client = client();
-    AtomicInteger round = new AtomicInteger();
-    // On a busy machine the second may come too late once in a while.
-    await().until(() -> callsForTwoApart(client, "r" + round.getAndIncrement()) == 1);
-  }
-
-  private int callsForTwoApart(CaxtonClient client, String round) {
-    shareACall(client, round);
-    int calls = cluster.state().executions();
-    var one = client.tasks().submit(task(round + "-one"));
-    LockSupport.parkNanos(1_000_000);
-    client.tasks().submit(task(round + "-other")).join();
-    one.join();
-    return cluster.state().executions() - calls;
-  }
-
-  /** From then on items expect company. */
-  private void shareACall(CaxtonClient client, String ids) {
+    // After a shared call, items wait for others.
+    CaxtonClient client = connectManual(builder());
     cluster.node(0).pause();
-    List<CompletableFuture<Submitted>> calls = new ArrayList<>();
-    for (int i = 0; i < 8; i++) {
-      calls.add(client.tasks().submit(task(ids + "-" + i)));
-    }
+    List<CompletableFuture<Submitted>> shared = submit(client, 8);
     cluster.node(0).resume();
-    calls.forEach(CompletableFuture::join);
+    shared.forEach(CompletableFuture::join);
+    awaitIdle(client);
+    int calls = cluster.state().executions();
+
+    var one = client.tasks().submit(task("one"));
+    timer.advance(Duration.ofNanos(Linger.WAIT_NANOS - 1));
+    var other = client.tasks().submit(task("other"));
+    timer.advance(Duration.ofNanos(1));
+
+    one.join();
+    other.join();
+    assertThat(cluster.state().executions()).isEqualTo(calls + 1);
   }
 
   @Test
@@ -161,8 +159,7 @@ class BatcherTest extends ClientTestBase {
   @Test
   void shouldFailOnlyTheMalformedItemsOfARefusedCall() {
     // given malformed items that travel with good ones
-    CaxtonClient client = client();
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder());
     cluster.node(0).pause();
     List<CompletableFuture<Submitted>> good = submit(client, 30);
     var bad = client.tasks().submit(malformed("bad1"));
@@ -173,12 +170,13 @@ class BatcherTest extends ClientTestBase {
     }
     cluster.node(0).resume();
 
+    more.forEach(timer::advanceUntilDone);
+    good.forEach(timer::advanceUntilDone);
+
     // then each of them fails by itself
     assertThat(failure(bad).reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(failure(worse).reason()).isEqualTo(ErrorReason.INVALID_ARGUMENT);
     assertThat(failure(bad).fieldViolations()).hasSize(1);
-    good.forEach(CompletableFuture::join);
-    more.forEach(CompletableFuture::join);
     assertThat(cluster.state().taskCount()).isEqualTo(41);
     // and what was sent again went under a sequence of its own
     assertThat(cluster.state().calls().stream().map(Call::getSequence)).doesNotHaveDuplicates();
@@ -186,8 +184,7 @@ class BatcherTest extends ClientTestBase {
 
   @Test
   void shouldNotSendWhatItsCallerCancelled() {
-    CaxtonClient client = open(builder().callsInFlight(1));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder().callsInFlight(1));
     cluster.node(0).pause();
     var sent = client.tasks().submit(task("sent"));
     var cancelled = client.tasks().submit(task("cancelled"));
@@ -214,8 +211,7 @@ class BatcherTest extends ClientTestBase {
 
   @Test
   void shouldSplitItemsThatAreTooManyBytesForOneCall() {
-    CaxtonClient client = open(builder().callsInFlight(1));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder().callsInFlight(1));
     cluster.node(0).pause();
     List<CompletableFuture<Submitted>> calls = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
@@ -227,7 +223,7 @@ class BatcherTest extends ClientTestBase {
     }
     cluster.node(0).resume();
 
-    calls.forEach(CompletableFuture::join);
+    calls.forEach(timer::advanceUntilDone);
 
     // the first alone, then three a call
     assertThat(cluster.state().executions()).isEqualTo(1 + 1 + 3);
@@ -235,8 +231,7 @@ class BatcherTest extends ClientTestBase {
 
   @Test
   void shouldFailFastWhenItHoldsTooMuch() {
-    CaxtonClient client = open(builder().itemsWaitingMax(100).whenFull(WhenFull.FAIL));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder().itemsWaitingMax(100).whenFull(WhenFull.FAIL));
     cluster.node(0).pause();
     List<CompletableFuture<Submitted>> calls = submit(client, 100);
 
@@ -245,14 +240,13 @@ class BatcherTest extends ClientTestBase {
     assertThat(failure.reason()).isEqualTo(ErrorReason.OVERLOADED);
     assertThat(failure.definite()).isTrue();
     cluster.node(0).resume();
-    calls.forEach(CompletableFuture::join);
-    assertThat(client.tasks().submit(task("more")).join().getCreated()).isTrue();
+    calls.forEach(timer::advanceUntilDone);
+    assertThat(timer.advanceUntilDone(client.tasks().submit(task("more"))).getCreated()).isTrue();
   }
 
   @Test
   void shouldBlockTheCallerUntilThereIsRoom() throws InterruptedException {
-    CaxtonClient client = open(builder().itemsWaitingMax(100));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder().itemsWaitingMax(100));
     cluster.node(0).pause();
     submit(client, 100);
     CountDownLatch offered = new CountDownLatch(1);
@@ -263,7 +257,8 @@ class BatcherTest extends ClientTestBase {
                   client.tasks().submit(task("more"));
                   offered.countDown();
                 });
-    assertThat(offered.await(100, TimeUnit.MILLISECONDS)).isFalse();
+    await().until(() -> caller.getState() == Thread.State.WAITING);
+    assertThat(offered.getCount()).isOne();
 
     cluster.node(0).resume();
 
@@ -297,20 +292,19 @@ class BatcherTest extends ClientTestBase {
 
   @Test
   void shouldAnswerAnItemInItsOwnTimeWhenItsCallGoesOn() {
-    CaxtonClient client = open(builder().callsInFlight(1).callTimeout(Duration.ofSeconds(2)));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder().callsInFlight(1));
     cluster.node(0).pause();
     var sent = client.tasks().submit(task("sent"));
     var waiting = client.tasks().submit(task("waiting"));
+
+    timer.advance(MANUAL_CALL_TIMEOUT);
 
     assertThat(failure(sent)).isInstanceOf(OutcomeUnknown.class);
     CaxtonException failure = failure(waiting);
     cluster.node(0).resume();
     client.tasks().submit(task("after")).join();
-    // It may have left in the last moment, when the call before it was given up.
-    if (failure.definite()) {
-      assertThat(cluster.state().task("waiting")).isEmpty();
-    }
+    assertThat(failure.definite()).isTrue();
+    assertThat(cluster.state().task("waiting")).isEmpty();
   }
 
   private static List<CompletableFuture<Submitted>> submit(CaxtonClient client, int count) {

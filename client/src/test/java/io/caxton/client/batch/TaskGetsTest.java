@@ -31,7 +31,7 @@ class TaskGetsTest extends ClientTestBase {
 
   @Test
   void shouldEndReadsThatWaitWhenTheirTimeIsOver() {
-    CaxtonClient client = open(builder().callTimeout(Duration.ofSeconds(2)));
+    CaxtonClient client = open(builder().callTimeout(Duration.ofMillis(500)));
     cluster.node(0).pause();
 
     assertThat(read(client, 3_000))

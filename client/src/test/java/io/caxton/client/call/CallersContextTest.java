@@ -20,14 +20,12 @@ import org.junit.jupiter.api.Test;
 
 /** Callers that are gRPC services themselves: what befalls the call that they serve. */
 class CallersContextTest extends ClientTestBase {
-  private static final Duration SOON = Duration.ofSeconds(15);
+  private static final Duration SOON = Duration.ofMinutes(1);
 
   @Test
   void shouldAnswerOthersThoughTheCallerWhoSentTheirCallIsCancelled() throws Exception {
-    CaxtonClient client = client();
-    client.tasks().submit(task("first")).join();
-    // its answer comes by the same thread: by then the client is done with the one before
-    client.tasks().get("first").join();
+    CaxtonClient client = connectManual(builder());
+
     cluster.node(0).pause();
     List<CompletableFuture<?>> others = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
@@ -49,13 +47,13 @@ class CallersContextTest extends ClientTestBase {
 
   @Test
   void shouldGiveUpWhenItsCallerDoes() throws Exception {
-    CaxtonClient client = client();
+    CaxtonClient client = open(builder().callTimeout(Duration.ofHours(1)));
     client.tasks().submit(task("first")).join();
     cluster.node(0).pause();
-    try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+    try (ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor()) {
       CompletableFuture<?> read =
           Context.current()
-              .withDeadlineAfter(200, TimeUnit.MILLISECONDS, timer)
+              .withDeadlineAfter(200, TimeUnit.MILLISECONDS, scheduler)
               .call(() -> client.tasks().get("first"));
 
       assertThat(read).failsWithin(SOON).withThrowableOfType(ExecutionException.class);

@@ -49,7 +49,7 @@ class RetryTest extends ClientTestBase {
             new Fault.ExecuteThen(FakeErrors.of(ErrorReason.INTERNAL)),
             new Fault.ExecuteThen(Status.UNKNOWN.asRuntimeException()));
 
-    Submitted submitted = client().tasks().submit(task("a")).join();
+    Submitted submitted = timer.advanceUntilDone(openManual(builder()).tasks().submit(task("a")));
 
     assertThat(submitted.getCreated()).isTrue();
     assertThat(cluster.state().executions()).isEqualTo(1);
@@ -95,16 +95,16 @@ class RetryTest extends ClientTestBase {
 
   @Test
   void shouldBeUnknownWhenNoTryWasAnsweredInTime() {
-    CaxtonClient client = open(builder().callTimeout(Duration.ofSeconds(2)));
-    client.tasks().submit(task("first")).join();
+    CaxtonClient client = connectManual(builder());
     cluster.node(0).pause();
-    long start = System.nanoTime();
+    var call = client.tasks().submit(task("a"));
+    Duration tick = Duration.ofMillis(50);
 
-    CaxtonException failure = failure(client.tasks().submit(task("a")));
+    timer.advance(MANUAL_CALL_TIMEOUT.minus(tick));
+    assertThat(call).isNotDone();
+    timer.advance(tick);
 
-    assertThat(failure).isInstanceOf(OutcomeUnknown.class);
-    assertThat(Duration.ofNanos(System.nanoTime() - start))
-        .isBetween(Duration.ofMillis(1_990), Duration.ofSeconds(15));
+    assertThat(failure(call)).isInstanceOf(OutcomeUnknown.class);
   }
 
   @Test
@@ -119,7 +119,7 @@ class RetryTest extends ClientTestBase {
   @Test
   void shouldRefuseAtOnceWhatTheServerWillAlwaysRefuse() {
     CaxtonException failure =
-        failure(client().tasks().get("unknown", ReadOptions.getDefaultInstance()));
+        failure(openManual(builder()).tasks().get("unknown", ReadOptions.getDefaultInstance()));
 
     assertThat(failure.definite()).isTrue();
     assertThat(failure.reason()).isEqualTo(ErrorReason.NOT_FOUND);

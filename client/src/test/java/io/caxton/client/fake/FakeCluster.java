@@ -14,6 +14,7 @@ public final class FakeCluster implements AutoCloseable {
   static {
     // What must come to pass comes late on a busy machine.
     Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+    Awaitility.setDefaultPollInterval(Duration.ofMillis(10));
   }
 
   private final FakeState state = new FakeState();

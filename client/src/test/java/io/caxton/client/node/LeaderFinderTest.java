@@ -8,6 +8,7 @@ import io.caxton.client.CaxtonException;
 import io.caxton.client.ClientTestBase;
 import io.caxton.v1.ErrorReason;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaderFinderTest extends ClientTestBase {
@@ -23,7 +24,7 @@ class LeaderFinderTest extends ClientTestBase {
 
   @Test
   void shouldFollowTheHintOfANodeThatNoLongerLeads() {
-    CaxtonClient client = client();
+    CaxtonClient client = openManual(builder());
     client.tasks().submit(task("a")).join();
     cluster.lead(1);
 
@@ -85,6 +86,25 @@ class LeaderFinderTest extends ClientTestBase {
   }
 
   @Test
+  void shouldFindANewLeaderWithinOnePollOfItsElection() {
+    Duration poll = Duration.ofMillis(20);
+    cluster.leadNobody();
+    var call = openManual(builder()).tasks().submit(task("a"));
+    for (int round = 0; round < 10; round++) {
+      timer.awaitScheduled(3);
+      timer.advance(poll);
+    }
+    timer.awaitScheduled(3);
+    assertThat(call).isNotDone();
+
+    cluster.lead(1);
+    timer.advance(poll);
+
+    assertThat(call).succeedsWithin(Duration.ofMinutes(1));
+  }
+
+  @Test
+  @Tag("long")
   void shouldAddLittleToAnElectionWhenTheLeaderDies() {
     CaxtonClient client = client();
     client.tasks().submit(task("a")).join();
@@ -111,19 +131,15 @@ class LeaderFinderTest extends ClientTestBase {
 
   @Test
   void shouldNotWaitForALeaderThatHangs() {
-    CaxtonClient client =
-        open(builder().tryTimeout(Duration.ofSeconds(18)).silence(Duration.ofMillis(100)));
-    client.tasks().submit(task("a")).join();
+    CaxtonClient client = connectManual(builder());
 
     // given calls that a paused leader will never answer, and a new leader
     cluster.node(0).pause();
     var call = client.tasks().submit(task("b"));
     cluster.lead(1);
-    long elected = System.nanoTime();
-    call.join();
 
-    // then it is the silence that counts, not the deadline of the try
-    assertThat(Duration.ofNanos(System.nanoTime() - elected)).isLessThan(Duration.ofSeconds(15));
+    // then only the silence can end the try, because its deadline never expires
+    timer.advanceUntilDone(call);
     assertThat(cluster.state().executions()).isEqualTo(2);
   }
 
@@ -133,7 +149,9 @@ class LeaderFinderTest extends ClientTestBase {
     client.tasks().submit(task("a")).join();
     cluster.node(0).pause();
     var call = client.tasks().submit(task("b"));
-    await().pollDelay(Duration.ofMillis(500)).until(() -> !call.isDone());
+    int requests = cluster.node(0).requests();
+    await().until(() -> cluster.node(0).requests() >= requests + 2);
+    assertThat(call).isNotDone();
 
     cluster.node(0).resume();
 

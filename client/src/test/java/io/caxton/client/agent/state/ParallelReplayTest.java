@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** -Dreplay.seed=N runs one history alone. */
+/** -Dcaxton.seed=N runs one history alone. */
 class ParallelReplayTest {
   private static final int HISTORIES = 1_000;
 
@@ -66,19 +66,21 @@ class ParallelReplayTest {
     }
 
     assertThat(byPartition)
-        .as("-Dreplay.seed=%d: %d events, %d threads", seed, events.size(), threads)
+        .as(
+            "bin/test --only ParallelReplayTest -Dcaxton.seed=%d (%d events, %d threads)",
+            seed, events.size(), threads)
         .isEqualTo(inOrder);
   }
 
   @Test
   void shouldGiveTheSameStateAsTheSequentialReplayForRandomHistories() {
-    Long one = Long.getLong("replay.seed");
+    Long one = Long.getLong("caxton.seed");
     if (one != null) {
       check(one);
       return;
     }
-    long first = System.nanoTime();
-    System.out.println("histories with -Dreplay.seed=" + first + " and the next " + HISTORIES);
+    long first = Boolean.getBoolean("caxton.long") ? System.nanoTime() : 1;
+    System.out.println("histories with -Dcaxton.seed=" + first + " and the next " + HISTORIES);
     for (int i = 0; i < HISTORIES; i++) {
       check(first + i);
     }
