@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Random histories, applied by replicas that come to the same place by different ways.
  *
- * <p>One seed again: {@code -Dtest=ReplayEqualsLiveTest -Dcaxton.seed=SEED}; longer: {@code
- * -Dcaxton.histories=N}.
+ * <p>One seed again: {@code bin/test --only ReplayEqualsLiveTest -Dcaxton.seed=SEED}; longer:
+ * {@code -Dcaxton.histories=N}.
  */
 class ReplayEqualsLiveTest {
   private static final int RECORDS = 1_500;
@@ -40,7 +40,10 @@ class ReplayEqualsLiveTest {
 
   @Test
   void shouldHaveOneDigestAndOneBehaviourWhateverWayItCameThere() {
-    Seeds.each(ReplayEqualsLiveTest.class, Integer.getInteger("caxton.histories", 6), this::run);
+    Seeds.each(
+        ReplayEqualsLiveTest.class,
+        Integer.getInteger("caxton.histories", Seeds.rounds(2, 6)),
+        this::run);
   }
 
   private void run(long seed) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.testing.Seeds;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.view.SnapshotView;
 import io.caxton.v1.Agent;
@@ -27,10 +28,8 @@ class StateSnapshotTest {
   private final TestReplica replica = new TestReplica();
   private final List<Grant> grants = new ArrayList<>();
 
-  /** Run one again: {@code -Dseed=N}. */
   static long[] seeds() {
-    String seed = System.getProperty("seed");
-    return seed != null ? new long[] {Long.parseLong(seed)} : new Random().longs(3).toArray();
+    return Seeds.of(StateSnapshotTest.class, 3);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * Random histories against {@link MailModel}: no message lost, none delivered out of order or twice
  * at once, no question without its end.
  *
- * <p>One seed again: {@code -Dtest=MailModelTest -Dcaxton.seed=SEED}; longer: {@code
+ * <p>One seed again: {@code bin/test --only MailModelTest -Dcaxton.seed=SEED}; longer: {@code
  * -Dcaxton.histories=N}.
  */
 class MailModelTest {

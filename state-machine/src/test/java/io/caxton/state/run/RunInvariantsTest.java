@@ -7,6 +7,7 @@ import io.caxton.state.fleet.FleetView;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
+import io.caxton.state.testing.Seeds;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.testing.history.RandomHistory;
 import io.caxton.v1.Budget;
@@ -15,20 +16,19 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What holds of budgets, waits and groups after every record of random histories. */
 class RunInvariantsTest {
-  static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("caxton.rounds", 3));
+  static long[] seeds() {
+    return Seeds.of(RunInvariantsTest.class, Integer.getInteger("caxton.rounds", 3));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void shouldHoldAfterEveryRecord(int seed) {
+  void shouldHoldAfterEveryRecord(long seed) {
     TestReplica replica = new TestReplica();
     replica.tick = 0;
     replica.raiseLevel();

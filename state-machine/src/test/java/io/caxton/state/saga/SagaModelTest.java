@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * was undone exactly once, in reverse. What took effect is noted where an agent would do it: at an
  * accepted complete, or where a person says that it is done.
  *
- * <p>One seed again: {@code -Dtest=SagaModelTest -Dcaxton.seed=SEED}; longer: {@code
+ * <p>One seed again: {@code bin/test --only SagaModelTest -Dcaxton.seed=SEED}; longer: {@code
  * -Dcaxton.histories=N}.
  */
 class SagaModelTest {
@@ -228,7 +228,8 @@ class SagaModelTest {
 
   @Test
   void shouldCompleteAllOrUndoEachCompletedStepOnceInReverse() {
-    Seeds.each(SagaModelTest.class, Integer.getInteger("caxton.histories", 8), this::run);
+    Seeds.each(
+        SagaModelTest.class, Integer.getInteger("caxton.histories", Seeds.rounds(3, 8)), this::run);
     assertThat(resolved).isPositive();
     assertThat(undone).isPositive();
     assertThat(completed).isPositive();

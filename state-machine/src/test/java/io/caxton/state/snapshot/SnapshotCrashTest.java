@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.state.snapshot.run.Disk;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.testing.Seeds;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
@@ -76,12 +77,16 @@ class SnapshotCrashTest {
   @Test
   void shouldHaveTheOldOrTheNewSnapshotWheneverTheNodeCrashesWhileMerging() throws Exception {
     List<String> steps = new ArrayList<>();
+    int stride = Seeds.rounds(23, 1);
     for (int index = 2; !steps.contains("create base.run.tmp"); index++) {
       int newest = index;
       disk.hook(
           step -> {
             steps.add(step);
-            crash(newest - 1, newest);
+            // Every step of the merge is tried, and a sample of the many deltas before it.
+            if (steps.contains("create base.run.tmp") || steps.size() % stride == 0) {
+              crash(newest - 1, newest);
+            }
           });
       state.mutate(new Random(index), 100, 150);
       write(index);

@@ -10,6 +10,7 @@ import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ class SnapshotDamageTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldFallBackWhicheverBitIsFlipped() throws Exception {
     flipEvery(1);
   }
@@ -60,7 +61,8 @@ class SnapshotDamageTest {
       for (int bit = 0; bit < whole.length * 8; bit += bits) {
         byte[] flipped = whole.clone();
         flipped[bit / 8] ^= (byte) (1 << bit % 8);
-        Files.write(file, flipped);
+        // Overwrite in place, because truncation makes some file systems flush.
+        Files.write(file, flipped, StandardOpenOption.WRITE);
         expectFallBack(file);
         flips++;
       }

@@ -3,6 +3,7 @@ package io.caxton.state.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.testing.Seeds;
 import io.caxton.v1.SnapshotManifest;
 import java.nio.file.Path;
 import java.util.Random;
@@ -14,21 +15,27 @@ import org.junit.jupiter.api.io.TempDir;
 /** A process that writes snapshots without pause, killed with -9 again and again. */
 @Tag("slow")
 class SnapshotKillTest {
-  private static final int ROUNDS = 15;
+  private static final int ROUNDS = Seeds.rounds(4, 15);
+  private static final String WRITING = "writing";
 
   @TempDir Path directory;
 
   @Test
   void shouldFindTheNewestSnapshotWholeAfterEveryKill() throws Exception {
-    long seed = Long.getLong("seed", System.nanoTime());
-    System.out.println("again with -Dseed=" + seed);
-    Random random = new Random(seed);
+    Random random = new Random(Seeds.of(SnapshotKillTest.class, 1)[0]);
     long lastIndex = 0;
     for (int round = 0; round < ROUNDS; round++) {
       // when
       Process writer = startWriter();
-      boolean ended = writer.waitFor(600 + random.nextInt(800), TimeUnit.MILLISECONDS);
-      writer.destroyForcibly().waitFor();
+      boolean ended;
+      try {
+        assertThat(writer.inputReader().lines().anyMatch(WRITING::equals))
+            .as("the writer started")
+            .isTrue();
+        ended = writer.waitFor(random.nextInt(500), TimeUnit.MILLISECONDS);
+      } finally {
+        writer.destroyForcibly().waitFor();
+      }
 
       // then
       assertThat(ended).as("the writer failed by itself").isFalse();
@@ -53,8 +60,7 @@ class SnapshotKillTest {
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
             Writer.class.getName(),
             directory.toString())
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.INHERIT)
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }
 
@@ -63,7 +69,10 @@ class SnapshotKillTest {
       SnapshotStore store = Samples.open(Path.of(arguments[0]));
       long index = store.newest().map(SnapshotManifest::getIndex).orElse(0L);
       MapState state = replay(index).snapshotTaken();
-      while (true) {
+      for (int written = 0; ; written++) {
+        if (written == 2) {
+          System.out.println(WRITING);
+        }
         index++;
         mutate(state, index);
         SnapshotSource source = state.freeze();

@@ -3,6 +3,7 @@ package io.caxton.state.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.testing.Seeds;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotTable;
 import java.nio.file.Path;
@@ -17,12 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SnapshotRoundTripTest {
   @TempDir Path directory;
 
-  /** Run one again: {@code -Dseed=N}. */
   static long[] seeds() {
-    String seed = System.getProperty("seed");
-    return seed != null
-        ? new long[] {Long.parseLong(seed)}
-        : new Random().longs(5).map(s -> s & 0xffff_ffffL).toArray();
+    return Seeds.of(SnapshotRoundTripTest.class, 5);
   }
 
   @ParameterizedTest(name = "seed {0}")

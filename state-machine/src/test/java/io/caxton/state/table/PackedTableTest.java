@@ -31,7 +31,7 @@ class PackedTableTest {
 
   @Test
   void shouldHoldWhatAHashMapHoldsAndNeverChangeAView() {
-    Seeds.each(PackedTableTest.class, 30, this::compare);
+    Seeds.each(PackedTableTest.class, Seeds.rounds(6, 30), this::compare);
   }
 
   /** As an index of them is kept, by a key that their messages hold. */

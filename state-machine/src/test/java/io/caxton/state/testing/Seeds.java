@@ -1,23 +1,46 @@
 package io.caxton.state.testing;
 
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
-/** Runs a random test with fresh seeds, and says which one failed. */
+/**
+ * Seeds for random tests: fixed by default, fresh with {@code -Dcaxton.long=true}, or only the one
+ * given by {@code -Dcaxton.seed}.
+ */
 public final class Seeds {
+  private static final boolean LONG = Boolean.getBoolean("caxton.long");
+
   private Seeds() {}
 
-  /** With {@code runs} seeds, or the one given by {@code -Dcaxton.seed}. */
+  /** Returns the number of rounds for the current tier. */
+  public static int rounds(int byDefault, int inLongTier) {
+    return LONG ? inLongTier : byDefault;
+  }
+
+  /** Returns the seeds, and prints the command that repeats each. */
+  public static long[] of(Class<?> test, int runs) {
+    Long given = Long.getLong("caxton.seed");
+    long first = LONG ? System.nanoTime() : 1;
+    long[] seeds =
+        given != null ? new long[] {given} : LongStream.range(first, first + runs).toArray();
+    for (long seed : seeds) {
+      System.out.println(rerun(test, seed));
+    }
+    return seeds;
+  }
+
+  /** Runs the test with each seed, and names the seed in a failure. */
   public static void each(Class<?> test, int runs, LongConsumer run) {
-    long given = Long.getLong("caxton.seed", 0);
-    for (int i = 0; i < (given != 0 ? 1 : runs); i++) {
-      long seed = given != 0 ? given : System.nanoTime() + i;
+    for (long seed : of(test, runs)) {
       try {
         run.accept(seed);
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError(
-            "seed " + seed + "; again: -Dtest=" + test.getSimpleName() + " -Dcaxton.seed=" + seed,
-            e);
+        throw new AssertionError(rerun(test, seed), e);
       }
     }
+  }
+
+  private static String rerun(Class<?> test, long seed) {
+    return "To repeat: bin/test --only " + test.getSimpleName() + " -Dcaxton.seed=" + seed;
   }
 }

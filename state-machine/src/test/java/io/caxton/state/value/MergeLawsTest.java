@@ -2,6 +2,7 @@ package io.caxton.state.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.testing.PropertySeeds;
 import io.caxton.state.testing.TestValues;
 import io.caxton.v1.FieldChange;
 import io.caxton.v1.KeptCall;
@@ -21,7 +22,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
  * The laws of the merge, for every rule: a majority and three nodes apart change one field, the
@@ -29,6 +32,8 @@ import net.jqwik.api.Tuple;
  * the smallest such story.
  */
 @PropertyDefaults(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
+@AddLifecycleHook(PropertySeeds.class)
+@Tag("slow")
 class MergeLawsTest {
   private static final int MAJORITY = 3;
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.OS;
 
 class UnpackedLibraryTest {
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "Reading /proc/self/maps needs Linux")
   void shouldLeaveNoFileIfTheProcessIsKilled() throws IOException {
     assertThat(RunKeys.ORDER).isNotNull();
 
