@@ -10,8 +10,6 @@ import io.caxton.server.trace.TaskTraces;
 import io.caxton.state.limit.Limits;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -138,7 +136,7 @@ class ReferenceTest {
   }
 
   private Set<String> exported() throws Exception {
-    int metricsPort = freePort();
+    int metricsPort = TestPorts.next();
     URI admin = URI.create("http://127.0.0.1:" + metricsPort);
     try (NodeServer node = NodeServer.start(config(metricsPort))) {
       // Queues are told of once there is one.
@@ -158,8 +156,8 @@ class ReferenceTest {
   }
 
   private Config config(int metricsPort) throws IOException {
-    String client = "127.0.0.1:" + freePort();
-    String raft = "127.0.0.1:" + freePort();
+    String client = "127.0.0.1:" + TestPorts.next();
+    String raft = "127.0.0.1:" + TestPorts.next();
     return Config.read(
         Optional.empty(),
         Map.of(),
@@ -180,11 +178,5 @@ class ReferenceTest {
 
   private static Set<String> names(Pattern pattern, String text) {
     return pattern.matcher(text).results().map(found -> found.group(1)).collect(Collectors.toSet());
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -208,7 +208,7 @@ public final class RatisConsensus implements Consensus {
     }
   }
 
-  private RatisNode started() {
+  RatisNode started() {
     RatisNode started = node;
     if (started == null) {
       throw new IllegalStateException("not started");

@@ -37,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client port, as clients with gRPC's own settings see it. */
@@ -116,6 +117,7 @@ class GrpcServerTest {
   }
 
   @Test
+  @Tag("long")
   void shouldEndTheStreamsOfAClientThatVanishedButNotThoseOfOneThatIsQuiet() throws Exception {
     Iterator<WatchResponse> quiet = watch(plain);
     quiet.next();

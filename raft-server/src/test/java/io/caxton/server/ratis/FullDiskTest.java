@@ -1,9 +1,11 @@
 package io.caxton.server.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
@@ -12,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -19,25 +23,32 @@ import org.junit.jupiter.api.io.TempDir;
  * append for ever; a leader goes on saying that it leads. Both must halt. Needs root, for a disk
  * that is small.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "A small tmpfs needs Linux")
 class FullDiskTest {
   @TempDir Path directory;
   private Path disk;
+  private boolean mounted;
 
   @BeforeEach
   void mountASmallDisk() throws Exception {
     disk = Files.createDirectories(directory.resolve("n1"));
-    assumeThat(run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString()))
-        .as("mount needs root")
-        .isZero();
+    try {
+      mounted = run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString()) == 0;
+    } catch (IOException missing) {
+      abort("mount is not installed");
+    }
+    assumeTrue(mounted, "Mounting a tmpfs needs root");
   }
 
   @AfterEach
   void unmount() throws Exception {
-    run("umount", "-l", disk.toString());
+    if (mounted) {
+      run("umount", "-l", disk.toString());
+    }
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldHaltWhenTheLogCannotBeWritten() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       // given

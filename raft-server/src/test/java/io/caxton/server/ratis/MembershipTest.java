@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class MembershipTest {
   @TempDir Path directory;
 
@@ -78,7 +79,7 @@ class MembershipTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldGoOnSendingToANewMemberWhenTheNextOneCannotBeReached() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       TestCluster.Node added = addVoter(cluster, "n4");

@@ -7,10 +7,12 @@ import io.caxton.v1.NodeAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that come back under other addresses than the log says. */
+@Tag("slow")
 class MovedMembersTest {
   @TempDir Path directory;
 

@@ -12,7 +12,6 @@ import io.caxton.v1.Command;
 import io.caxton.v1.PutRouteRequest;
 import io.caxton.v1.Record;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -205,12 +204,12 @@ class RatisConsensusTest {
         leader.consensus.stepDown();
 
         // then
-        await().atMost(Duration.ofSeconds(5)).until(() -> !leader.leads());
+        await().atMost(TestCluster.PATIENCE).until(() -> !leader.leads());
         writer.shutdownNow();
       }
       assertThat(leader.state.events).last().asString().startsWith("not leader");
       assertThat(leader.propose(3))
-          .failsWithin(Duration.ofSeconds(5))
+          .failsWithin(TestCluster.PATIENCE)
           .withThrowableOfType(ExecutionException.class)
           .withCauseInstanceOf(NotAppendedException.class);
       List<Class<?>> outcomes = new ArrayList<>();
@@ -288,7 +287,7 @@ class RatisConsensusTest {
       long commitIndex = heir.consensus.status().commitIndex();
       assertThat(commitIndex).isGreaterThan(heir.state.position.index());
       await()
-          .atMost(Duration.ofSeconds(5))
+          .atMost(TestCluster.PATIENCE)
           .untilAsserted(
               () -> assertThat(heir.state.passed.index()).isGreaterThanOrEqualTo(commitIndex));
     }

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica in doubt stops; a stranger gets nowhere. */
+@Tag("slow")
 class SafetyTest {
   @TempDir Path directory;
 
@@ -89,7 +90,6 @@ class SafetyTest {
   }
 
   @Test
-  @Tag("slow")
   void shouldNotVoteUntilCaughtUpWhenTheLogWasCutInDoubt() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       // given a follower with a flipped bit in what it acknowledged last

@@ -22,7 +22,7 @@ class SlowFetchTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldNotLeadBeforeItHasItsState() throws Exception {
     CountDownLatch fetched = new CountDownLatch(1);
     try (TestCluster cluster = new TestCluster(directory, 3).start();
@@ -52,7 +52,7 @@ class SlowFetchTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldNotKeepOnTheHeapWhatComesWhileItFetches() throws Exception {
     CountDownLatch fetched = new CountDownLatch(1);
     try (TestCluster cluster = new TestCluster(directory, 3).start();

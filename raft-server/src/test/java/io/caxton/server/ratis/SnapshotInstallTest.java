@@ -20,11 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SnapshotInstallTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldKeepTheLogForAnAbsentMemberUntilItLacksTooMuch() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
       cluster.hold = new LogHold(40 << 20);
@@ -58,7 +59,6 @@ class SnapshotInstallTest {
   }
 
   @Test
-  @Tag("slow")
   void shouldInstallOnAFollowerBehindThePurge() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       // given a follower that misses what the others have purged
@@ -92,7 +92,7 @@ class SnapshotInstallTest {
    * grown past it, and the node halted at the next write.
    */
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldKeepALogThatGrewPastALaterSnapshotWhileThatWasFetched() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       // given a follower that is shipped a snapshot, and the others take a later one and go on
@@ -132,7 +132,7 @@ class SnapshotInstallTest {
    * one was fetched; Ratis was told that the log may go up to that older one, and the node halted.
    */
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldForgetItsOwnSnapshotThatIsOlderThanTheOneThatArrived() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       // given a follower that finishes a snapshot of its own while it is shipped a later one
@@ -215,7 +215,6 @@ class SnapshotInstallTest {
   }
 
   @Test
-  @Tag("slow")
   void shouldFallBackToTheSnapshotBeforeADamagedOne() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1).start()) {
       // given two snapshots, the newer one lost
@@ -241,7 +240,7 @@ class SnapshotInstallTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldFinishAnInstallThatACrashCutShort() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       // given a node whose manifest was installed, but whose snapshot was not fetched: as after a

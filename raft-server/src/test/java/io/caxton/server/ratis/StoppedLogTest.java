@@ -17,7 +17,7 @@ class StoppedLogTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldLeaveTheClusterToOneNodeWithAllThatItHas() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).start()) {
       // given a part of the log in a snapshot, and a part behind it

@@ -3,6 +3,7 @@ package io.caxton.server.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.caxton.server.TestPorts;
 import io.caxton.server.consensus.Halt;
 import io.caxton.server.consensus.Proposal;
 import io.caxton.server.consensus.SnapshotFetcher;
@@ -16,8 +17,6 @@ import io.caxton.v1.NodeRole;
 import io.caxton.v1.PutRouteRequest;
 import io.caxton.v1.Record;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.apache.ratis.server.RaftServer;
 
 /** Nodes in one JVM on ports of their own, each with a {@link TestState}. */
 public final class TestCluster implements AutoCloseable {
@@ -41,7 +41,7 @@ public final class TestCluster implements AutoCloseable {
   final List<Node> nodes = new ArrayList<>();
   LogHold hold = new LogHold(0);
 
-  TestCluster(Path directory, int size) throws IOException {
+  public TestCluster(Path directory, int size) throws IOException {
     this.directory = directory;
     for (int i = 1; i <= size; i++) {
       nodes.add(new Node("n" + i, address("n" + i)));
@@ -54,18 +54,12 @@ public final class TestCluster implements AutoCloseable {
   static NodeAddress address(String nodeId) throws IOException {
     return NodeAddress.newBuilder()
         .setNodeId(nodeId)
-        .setRaftAddress("127.0.0.1:" + freePort())
+        .setRaftAddress("127.0.0.1:" + TestPorts.next())
         .setClientAddress("127.0.0.1:1")
         .build();
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
-  TestCluster start() throws IOException {
+  public TestCluster start() throws IOException {
     for (Node node : nodes) {
       node.start();
     }
@@ -94,6 +88,24 @@ public final class TestCluster implements AutoCloseable {
         .toList();
   }
 
+  public RaftServer.Division leaderDivision() {
+    return leader().consensus.started().division();
+  }
+
+  /** Adds a listener and restarts it, so that no configuration entry has ended its timer. */
+  public RaftServer.Division restartedListener() throws Exception {
+    Node listener = add("listener");
+    listener.start();
+    leader().consensus.addListener(listener.address).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    write(1);
+    awaitSame(listener);
+    listener.stop();
+    listener.start();
+    write(2);
+    awaitSame(listener);
+    return listener.consensus.started().division();
+  }
+
   Node follower() {
     Node leader = leader();
     return nodes.stream()
@@ -111,7 +123,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Proposes on whoever leads until it is committed; only for ticks that may repeat. */
-  void write(long tick) throws Exception {
+  public void write(long tick) throws Exception {
     write(node -> node.propose(tick));
   }
 
@@ -145,6 +157,7 @@ public final class TestCluster implements AutoCloseable {
   void awaitSame(Node... some) {
     await()
         .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(20))
         .untilAsserted(
             () -> {
               for (Node node : some) {
@@ -155,7 +168,11 @@ public final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.forEach(Node::stop);
+    // Stopping a node is mostly waiting, so all stop at once.
+    nodes.stream()
+        .map(node -> CompletableFuture.runAsync(node::stop, Thread.ofPlatform()::start))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   /** One node; its state is new at each start, its files stay. */
