@@ -45,12 +45,11 @@ install_test_tools() {
     for package in openjdk-25-jdk-headless temurin-25-jdk openjdk-21-jdk-headless temurin-21-jdk; do
       has_jdk || apt_get install "$package" || true
     done
-    install_packages mvn:maven gcc:gcc flock:util-linux xz:xz-utils openssl:openssl chromium:chromium \
-      shellcheck:shellcheck npm:npm
+    install_packages mvn:maven gcc:gcc flock:util-linux xz:xz-utils openssl:openssl shellcheck:shellcheck npm:npm
     unpack_programs prometheus prometheus promtool
     if [[ $1 == long ]]; then
       install_packages ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs losetup:mount \
-        systemctl:systemd
+        systemctl:systemd chromium:chromium
       unpack_programs etcd-server etcd
     fi
   else
@@ -65,5 +64,9 @@ install_test_tools() {
     # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.
     install_conda rclone 'rclone>=1.65'
     install_conda minio minio-server
+    mkdir -p target/test-tools/walkthrough
+    cp docs/examples/{package.json,.npmrc} target/test-tools/walkthrough/
+    npm install --prefix target/test-tools/walkthrough --no-audit --no-fund --ignore-scripts ||
+      say "could not install the npm packages of docs/examples"
   fi
 }
