@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,6 +46,7 @@ class GoldenLogTest {
 
   @ParameterizedTest
   @MethodSource("logs")
+  @Tag("slow")
   void shouldDoSoFromItsSnapshots(Path log) throws Exception {
     Limits limits = GoldenLog.Under.of(log).limits();
     StateMachine machine = new StateMachine(limits);

@@ -134,6 +134,7 @@ class SampleProjectTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    maven.environment().merge("MAVEN_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
     return maven.start().waitFor();
   }
 }

@@ -6,7 +6,7 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/** Gives jqwik properties their seed from {@link Seeds}. */
+/** Gives jqwik properties their seed and number of tries from {@link Seeds}. */
 public final class PropertySeeds implements AroundPropertyHook {
   @Override
   public PropagationMode propagateTo() {
@@ -17,6 +17,7 @@ public final class PropertySeeds implements AroundPropertyHook {
   public PropertyExecutionResult aroundProperty(
       PropertyLifecycleContext context, PropertyExecutor property) {
     context.attributes().setSeed(Long.toString(Seeds.of(context.containerClass(), 1)[0]));
+    context.attributes().setTries(Seeds.rounds(200, 1_000));
     return property.execute();
   }
 }

@@ -8,19 +8,20 @@ import java.util.stream.LongStream;
  * given by {@code -Dcaxton.seed}.
  */
 public final class Seeds {
+  private static final long FIXED = 1;
   private static final boolean LONG = Boolean.getBoolean("caxton.long");
 
   private Seeds() {}
 
-  /** Returns the number of rounds for the current tier. */
+  /** Returns the number of rounds for the current tier, or for the tier of a repeated seed. */
   public static int rounds(int byDefault, int inLongTier) {
-    return LONG ? inLongTier : byDefault;
+    return LONG || Long.getLong("caxton.seed", FIXED) != FIXED ? inLongTier : byDefault;
   }
 
   /** Returns the seeds, and prints the command that repeats each. */
   public static long[] of(Class<?> test, int runs) {
     Long given = Long.getLong("caxton.seed");
-    long first = LONG ? System.nanoTime() : 1;
+    long first = LONG ? System.nanoTime() : FIXED;
     long[] seeds =
         given != null ? new long[] {given} : LongStream.range(first, first + runs).toArray();
     for (long seed : seeds) {

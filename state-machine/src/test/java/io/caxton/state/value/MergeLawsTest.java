@@ -22,7 +22,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
-import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
@@ -31,9 +30,8 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
  * nodes now and then hear of each other, and their logs are merged. A failure prints its seed and
  * the smallest such story.
  */
-@PropertyDefaults(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
+@PropertyDefaults(edgeCases = EdgeCasesMode.NONE)
 @AddLifecycleHook(PropertySeeds.class)
-@Tag("slow")
 class MergeLawsTest {
   private static final int MAJORITY = 3;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** -Dcaxton.seed=N runs one history alone. */
 class ParallelReplayTest {
-  private static final int HISTORIES = 1_000;
+  private static final int HISTORIES = Boolean.getBoolean("caxton.long") ? 1_000 : 250;
 
   private static List<AgentEvent> history(Random random, int eventsMax, int partitionsMax) {
     int partitions = 1 + random.nextInt(partitionsMax);
