@@ -1,17 +1,31 @@
 package io.caxton.client.console;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Renders maps, lists, strings, numbers, booleans and nulls as JSON on one line. */
 public final class Json {
+  /**
+   * Matches the characters that Gson spells differently from the stable output of --json. An
+   * escaped backslash matches too, so that its second half cannot start an escape.
+   */
+  private static final Pattern RESPELLED =
+      Pattern.compile("\\\\(?:[\\\\bf]|u202[89])|[\\x7f\\p{Cs}]");
+
   private Json() {}
 
   public static String of(Object value) {
-    StringBuilder out = new StringBuilder();
-    write(value, out);
-    return out.toString();
+    return RESPELLED
+        .matcher(tree(value).toString())
+        .replaceAll(match -> Matcher.quoteReplacement(respell(match.group())));
   }
 
   /** An object of keys and values in this order. */
@@ -23,74 +37,34 @@ public final class Json {
     return object;
   }
 
-  private static void write(Object value, StringBuilder out) {
-    switch (value) {
-      case null -> out.append("null");
-      case Map<?, ?> map -> writeMap(map, out);
-      case Iterable<?> list -> writeList(list, out);
-      case Double number -> writeNumber(number, out);
-      case Number number -> out.append(number);
-      case Boolean bool -> out.append(bool);
-      default -> writeString(value.toString(), out);
-    }
-  }
-
-  private static void writeMap(Map<?, ?> map, StringBuilder out) {
-    char before = '{';
-    for (Map.Entry<?, ?> entry : map.entrySet()) {
-      out.append(before);
-      writeString(entry.getKey().toString(), out);
-      out.append(':');
-      write(entry.getValue(), out);
-      before = ',';
-    }
-    out.append(map.isEmpty() ? "{}" : "}");
-  }
-
-  private static void writeList(Iterable<?> list, StringBuilder out) {
-    out.append('[');
-    String before = "";
-    for (Object item : list) {
-      out.append(before);
-      write(item, out);
-      before = ",";
-    }
-    out.append(']');
-  }
-
-  private static void writeNumber(double number, StringBuilder out) {
-    if (Double.isNaN(number) || Double.isInfinite(number)) {
-      out.append("null");
-    } else {
-      out.append(number);
-    }
-  }
-
-  private static void writeString(String text, StringBuilder out) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"' -> out.append("\\\"");
-        case '\\' -> out.append("\\\\");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (c < 0x20 || c == 0x7f || (Character.isSurrogate(c) && !paired(text, i))) {
-            out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-          } else {
-            out.append(c);
-          }
-        }
+  private static JsonElement tree(Object value) {
+    return switch (value) {
+      case null -> JsonNull.INSTANCE;
+      case Map<?, ?> map -> {
+        JsonObject object = new JsonObject();
+        map.forEach((key, item) -> object.add(key.toString(), tree(item)));
+        yield object;
       }
-    }
-    out.append('"');
+      case Iterable<?> list -> {
+        JsonArray array = new JsonArray();
+        list.forEach(item -> array.add(tree(item)));
+        yield array;
+      }
+      case Double number when !Double.isFinite(number) -> JsonNull.INSTANCE;
+      case Number number -> new JsonPrimitive(number);
+      case Boolean bool -> new JsonPrimitive(bool);
+      default -> new JsonPrimitive(value.toString());
+    };
   }
 
-  private static boolean paired(String text, int i) {
-    return Character.isHighSurrogate(text.charAt(i))
-        ? i + 1 < text.length() && Character.isLowSurrogate(text.charAt(i + 1))
-        : i > 0 && Character.isHighSurrogate(text.charAt(i - 1));
+  private static String respell(String text) {
+    return switch (text) {
+      case "\\\\" -> text;
+      case "\\b" -> "\\u0008";
+      case "\\f" -> "\\u000c";
+      case "\\u2028" -> "\u2028";
+      case "\\u2029" -> "\u2029";
+      default -> "\\u" + HexFormat.of().toHexDigits(text.charAt(0));
+    };
   }
 }

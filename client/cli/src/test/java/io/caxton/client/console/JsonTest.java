@@ -3,6 +3,7 @@ package io.caxton.client.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,22 @@ class JsonTest {
     String parsed = JsonParser.parseString(Json.of(odd)).getAsString();
     assertThat(parsed).isEqualTo(odd);
     assertThat(Json.of("half\ud83d")).isEqualTo("\"half\\ud83d\"");
+  }
+
+  @Test
+  void shouldKeepTheReleasedSpellingOfStrings() {
+    assertThat(Json.of("\b\f\r\0\177\ude00"))
+        .isEqualTo("\"\\u0008\\u000c\\r\\u0000\\u007f\\ude00\"");
+    assertThat(Json.of("\\b\\u2028\\\f")).isEqualTo("\"\\\\b\\\\u2028\\\\\\u000c\"");
+    String unescaped = "\u2028\u2029<>&='/$é\ud83d\ude00";
+    assertThat(Json.of(unescaped)).isEqualTo('"' + unescaped + '"');
+  }
+
+  @Test
+  void shouldKeepTheReleasedSpellingOfOtherValues() {
+    assertThat(Json.of(List.of(1.0, -0.0, 1e21, 0.1f, Long.MAX_VALUE, Duration.ZERO)))
+        .isEqualTo("[1.0,-0.0,1.0E21,0.1,9223372036854775807,\"PT0S\"]");
+    assertThat(Json.of(null)).isEqualTo("null");
   }
 
   @Test
