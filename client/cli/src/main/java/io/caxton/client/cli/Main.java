@@ -26,10 +26,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** bin/caxton, except for what it sends to the server's and the tests' own main classes. */
 @Command(
@@ -38,27 +40,6 @@ import picocli.CommandLine.HelpCommand;
     versionProvider = VersionLine.class,
     description = "Caxton keeps agents and their tasks alive through crashes.",
     commandListHeading = "%nCommands:%n",
-    subcommands = {
-      DevCommand.class,
-      ClusterCommand.class,
-      BackupCommand.class,
-      DrillCommand.class,
-      TaskCommand.class,
-      QueueCommand.class,
-      DeadCommand.class,
-      AgentCommand.class,
-      ConversationCommand.class,
-      RouteCommand.class,
-      ScheduleCommand.class,
-      SagaCommand.class,
-      EffectCommand.class,
-      QuestionCommand.class,
-      BudgetCommand.class,
-      ValueCommand.class,
-      ConflictCommand.class,
-      StoreCommand.class,
-      WatchCommand.class
-    },
     footer = {
       "",
       "Exit codes: 0 done; 1 failed or differs; 2 wrong command line or value; 3 not found;",
@@ -70,6 +51,28 @@ import picocli.CommandLine.HelpCommand;
       "  caxton cluster start && caxton task submit 'hello' && caxton cluster status"
     })
 public final class Main {
+  private static final List<Class<?>> FIRST =
+      List.of(
+          DevCommand.class,
+          ClusterCommand.class,
+          BackupCommand.class,
+          DrillCommand.class,
+          TaskCommand.class,
+          QueueCommand.class,
+          DeadCommand.class,
+          AgentCommand.class,
+          ConversationCommand.class,
+          RouteCommand.class,
+          ScheduleCommand.class,
+          SagaCommand.class,
+          EffectCommand.class,
+          QuestionCommand.class,
+          BudgetCommand.class,
+          ValueCommand.class,
+          ConflictCommand.class,
+          StoreCommand.class,
+          WatchCommand.class);
+
   /** The help shows these below the commands that other modules add. */
   private static final List<Class<?>> LAST =
       List.of(
@@ -85,11 +88,38 @@ public final class Main {
 
   public static CommandLine commandLine() {
     CommandLine caxton = new CommandLine(new Main());
+    FIRST.forEach(caxton::addSubcommand);
     ServiceLoader.load(AddedCommand.class).forEach(caxton::addSubcommand);
     if (!caxton.getSubcommands().containsKey("demo")) {
       caxton.addSubcommand(ToolCommands.Demo.class).addSubcommand(ToolCommands.Bench.class);
     }
     LAST.forEach(caxton::addSubcommand);
+    return configure(caxton);
+  }
+
+  /** Builds only the command that the arguments name, because the whole tree is slow to build. */
+  public static CommandLine commandLineFor(String... args) {
+    return named(FIRST, List.of(args))
+        .map(command -> configure(new CommandLine(new Main()).addSubcommand(command)))
+        .orElseGet(Main::commandLine);
+  }
+
+  private static Optional<CommandLine> named(List<Class<?>> candidates, List<String> words) {
+    for (Class<?> candidate : candidates) {
+      Command command = candidate.getAnnotation(Command.class);
+      if (!words.isEmpty() && command.name().equals(words.getFirst())) {
+        // A group that is directly followed by one of its commands contributes only its name.
+        return named(List.of(command.subcommands()), words.subList(1, words.size()))
+            .map(
+                child ->
+                    new CommandLine(CommandSpec.create().name(command.name())).addSubcommand(child))
+            .or(() -> Optional.of(new CommandLine(candidate)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static CommandLine configure(CommandLine caxton) {
     caxton.getSubcommands().values().forEach(Main::tellVersion);
     return LiteralArguments.configure(caxton)
         .setUsageHelpAutoWidth(true)
@@ -106,14 +136,16 @@ public final class Main {
     command.getSubcommands().values().forEach(Main::tellVersion);
   }
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws InterruptedException {
     // What a command prints and takes is the same on every machine.
     Locale.setDefault(Locale.ROOT);
+    Thread setup = LibrarySetup.start(args);
     CommandLine commands =
-        commandLine()
+        commandLineFor(args)
             .setOut(
                 new PrintWriter(
                     new OutputStreamWriter(new StandardOutput(), StandardCharsets.UTF_8), true));
+    setup.join();
     System.exit(
         LostLetters.refuse(args, commands.getErr()).orElseGet(() -> commands.execute(args)));
   }

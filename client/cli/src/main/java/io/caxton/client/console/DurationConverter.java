@@ -32,6 +32,10 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     if (typed.equals("0")) {
       return Duration.ZERO;
     }
+    // Every command parses its default timeout, and BigDecimal takes 20 ms to initialize.
+    if (typed.matches("[0-9]{1,6}s")) {
+      return Duration.ofSeconds(Long.parseLong(typed.replace("s", "")));
+    }
     if (CAPITAL_M.matcher(text).matches()) {
       throw refused(
           text, "is ambiguous: write m for minutes, or a number of days such as 30d for a month");

@@ -11,8 +11,11 @@ import io.caxton.client.cli.route.TargetConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.fake.FakeCluster;
 import io.caxton.v1.NewEvent;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +39,7 @@ class CommandsTest {
   private int run(String... arguments) {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
-    return Main.commandLine()
+    return Main.commandLineFor(arguments)
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(arguments);
@@ -79,10 +82,14 @@ class CommandsTest {
   }
 
   @Test
-  void shouldSayThatNobodyAnswers() {
-    int exitCode =
-        run("task", "count", "--json", "--timeout", "300ms", "--addresses", "127.0.0.1:1");
-    assertThat(exitCode).isEqualTo(ExitCode.UNAVAILABLE);
+  void shouldSayThatNobodyAnswers() throws IOException {
+    // A bound socket that does not listen keeps every other process off the port.
+    try (Socket reserved = new Socket()) {
+      reserved.bind(new InetSocketAddress("127.0.0.1", 0));
+      String address = "127.0.0.1:" + reserved.getLocalPort();
+      assertThat(run("task", "count", "--json", "--timeout", "300ms", "--addresses", address))
+          .isEqualTo(ExitCode.UNAVAILABLE);
+    }
     assertThat(json().getAsJsonObject("error").get("definite").getAsBoolean()).isTrue();
   }
 

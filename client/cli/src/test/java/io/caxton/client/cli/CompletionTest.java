@@ -1,7 +1,7 @@
 package io.caxton.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,7 +50,7 @@ class CompletionTest {
   }
 
   private String ask(String shell, String... arguments) throws IOException, InterruptedException {
-    assumeThat(Path.of("/usr/bin", shell)).isExecutable();
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin", shell)), "needs /usr/bin/" + shell);
     StringWriter script = new StringWriter();
     Main.commandLine().setOut(new PrintWriter(script)).execute("completion", shell);
     Path file = Files.writeString(dir.resolve(shell), script.toString());

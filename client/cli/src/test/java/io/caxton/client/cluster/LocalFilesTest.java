@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalFilesTest {
@@ -105,6 +107,7 @@ class LocalFilesTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX signals")
   void shouldKillOnlyWhatItMarked() throws IOException, InterruptedException {
     Process child = new ProcessBuilder("sleep", "60").start();
     ProcessMark mark = ProcessMark.of(child.pid()).orElseThrow();
@@ -116,6 +119,7 @@ class LocalFilesTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX signals")
   void shouldKillChildrenAndStartNoneAfter() throws IOException, InterruptedException {
     Children children = new Children();
     Process child = children.start(new ProcessBuilder("sleep", "60"));

@@ -8,11 +8,15 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class ServerFlagsTest {
   private static final String ENDS = "-XX:+ExitOnOutOfMemoryError";
 
@@ -32,8 +36,30 @@ class ServerFlagsTest {
         .doesNotContain("-XX:+UseG1GC");
   }
 
-  /** Those that bin/caxton gives a server, told by a java that only says what it was given. */
+  @Test
+  void shouldGiveCommandsTheCacheThatTheirJvmAccepts() throws Exception {
+    flags("task", Map.of());
+    Path cache = Files.createFile(root.toRealPath().resolve("target/caxton/cli-25.aot"));
+    Path archive = Files.createFile(cache.resolveSibling("cli-21.jsa"));
+    Files.createFile(cache.resolveSibling("trained-21"));
+    Files.setLastModifiedTime(cache.resolveSibling("lib"), FileTime.fromMillis(0));
+
+    assertThat(flags("task", Map.of())).contains("-XX:AOTCache=" + cache);
+    assertThat(flags("task", Map.of("CAXTON_OPTS", "-Xshare:off -XX:+UseG1GC")))
+        .containsSubsequence("-XX:-UseSerialGC", "-XX:+UseG1GC")
+        .noneMatch(flag -> flag.contains("AOT"));
+    Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"21\"\n");
+    assertThat(flags("task", Map.of()))
+        .contains("-XX:SharedArchiveFile=" + archive)
+        .noneMatch(flag -> flag.contains("AOT"));
+  }
+
   private List<String> flags(Map<String, String> environment) throws Exception {
+    return flags("server", environment);
+  }
+
+  /** Runs bin/caxton with a fake java that prints its arguments. */
+  private List<String> flags(String command, Map<String, String> environment) throws Exception {
     Path launcher = root.resolve("bin/caxton");
     if (Files.notExists(launcher)) {
       Files.createDirectories(root.resolve("target/caxton/lib"));
@@ -46,7 +72,7 @@ class ServerFlagsTest {
       script(root.resolve("jdk/bin/javac"), "");
     }
     ProcessBuilder builder =
-        new ProcessBuilder("bash", launcher.toString(), "server").redirectError(Redirect.DISCARD);
+        new ProcessBuilder("bash", launcher.toString(), command).redirectError(Redirect.DISCARD);
     builder.environment().keySet().removeIf(name -> name.startsWith("CAXTON_"));
     builder.environment().put("CAXTON_JAVA", root.resolve("jdk").toString());
     builder.environment().put("CAXTON_BUILD", "never");

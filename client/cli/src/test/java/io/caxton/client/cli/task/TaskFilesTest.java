@@ -137,7 +137,7 @@ class TaskFilesTest {
     err.getBuffer().setLength(0);
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--addresses=" + String.join(",", cluster.addresses()));
-    return Main.commandLine()
+    return Main.commandLineFor(arguments)
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(all.toArray(String[]::new));
