@@ -18,6 +18,7 @@ public final class Model {
   long position;
   long tick;
   long wallMillis;
+  int featureLevel;
   private long lastOrder;
 
   private final SessionRules sessionRules = new SessionRules(this);
@@ -117,7 +118,10 @@ public final class Model {
       case DELETE_QUEUE -> upkeepRules.delete(command.getDeleteQueue());
       case CHANGE_FOUND_TASKS -> upkeepRules.change(command.getChangeFoundTasks());
       case NO_OP -> "ok";
-      case RAISE_FEATURE_LEVEL -> "nothing";
+      case RAISE_FEATURE_LEVEL -> {
+        featureLevel = Math.max(featureLevel, command.getRaiseFeatureLevel().getLevel());
+        yield "nothing";
+      }
       default -> throw new IllegalArgumentException("no command of this model");
     };
   }

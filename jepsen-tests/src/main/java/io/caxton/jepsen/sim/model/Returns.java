@@ -1,5 +1,6 @@
 package io.caxton.jepsen.sim.model;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
@@ -16,6 +17,22 @@ final class Returns {
 
   Returns(Model model) {
     this.model = model;
+  }
+
+  /** A release just before a timeout counts as that timeout. */
+  TaskState releaseByOwner(TaskModel task) {
+    String cause = task.leaseEndCause();
+    long margin = Math.clamp((task.leaseUntilTick - task.grantedTick) / 4, 150, 500);
+    if (model.featureLevel < FeatureLevel.TIMING
+        || cause.equals("lease_ended")
+        || model.tick + margin < task.leaseUntilTick) {
+      return release(task);
+    }
+    if (cause.equals("total_timeout")) {
+      task.charged++;
+      return die(task, cause);
+    }
+    return charge(task, cause);
   }
 
   TaskState release(TaskModel task) {

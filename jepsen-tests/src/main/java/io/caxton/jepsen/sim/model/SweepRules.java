@@ -129,14 +129,7 @@ final class SweepRules {
 
   private boolean sweepGrant() {
     Optional<TaskModel> due = firstGrant().filter(task -> task.leaseUntilTick <= model.tick);
-    due.ifPresent(
-        task -> {
-          long timeout = task.submitted.getAttemptTimeoutMillis();
-          boolean timedOut = timeout != 0 && task.leaseUntilTick >= task.grantedTick + timeout;
-          boolean over = task.endByTick != 0 && task.leaseUntilTick >= task.endByTick;
-          String cause = timedOut ? "attempt_timeout" : "lease_ended";
-          model.returns.charge(task, over ? "total_timeout" : cause);
-        });
+    due.ifPresent(task -> model.returns.charge(task, task.leaseEndCause()));
     return due.isPresent();
   }
 

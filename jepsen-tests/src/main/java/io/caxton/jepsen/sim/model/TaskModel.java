@@ -185,6 +185,17 @@ final class TaskModel {
     return timeout == 0 ? end : Math.min(end, grantedTick + timeout);
   }
 
+  /** The failure cause if the current lease runs out. */
+  String leaseEndCause() {
+    if (endByTick != 0 && leaseUntilTick >= endByTick) {
+      return "total_timeout";
+    }
+    long timeout = submitted.getAttemptTimeoutMillis();
+    return timeout != 0 && leaseUntilTick >= grantedTick + timeout
+        ? "attempt_timeout"
+        : "lease_ended";
+  }
+
   /** Whether the caller means this very task. */
   boolean isSame(NewTask other) {
     return submitted.equals(other);

@@ -276,7 +276,7 @@ final class TaskRules {
                 r.getEpoch(),
                 item.getTaskId(),
                 item.getFence(),
-                task -> model.returns.release(task).name()));
+                task -> model.returns.releaseByOwner(task).name()));
   }
 
   String cancel(CancelTasksRequest request) {
