@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,
-    description = "Prints what makes the Tab key complete commands and options in a shell.",
+    description = "Prints a shell script that enables Tab completion of commands and options.",
     footer = {
       "",
       "  bash   source <(caxton completion bash)          in ~/.bashrc",
@@ -33,7 +33,9 @@ final class CompletionCommand implements Callable<Integer> {
     }
   }
 
-  @Parameters(paramLabel = "SHELL", description = "One of ${COMPLETION-CANDIDATES}.")
+  @Parameters(
+      paramLabel = "SHELL",
+      description = "The shell to print the script for: ${COMPLETION-CANDIDATES}.")
   private Shell shell;
 
   @Spec private CommandSpec spec;

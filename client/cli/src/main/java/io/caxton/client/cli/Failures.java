@@ -66,8 +66,8 @@ final class Failures implements IExecutionExceptionHandler {
       return failure.advice();
     }
     return failure.definite()
-        ? "Check the addresses and that a cluster runs there: caxton cluster status."
-        : "It may have been done: look at the state before you send it again.";
+        ? "Check the addresses, and run 'caxton cluster status' to see whether the cluster is up."
+        : "The request may have been applied. Check the current state before you repeat it.";
   }
 
   /** Java's file exceptions say only the path. */

@@ -18,8 +18,7 @@ final class LostLetters {
     for (String arg : args) {
       if (arg.indexOf(LOST) >= 0) {
         err.println("caxton: the argument '" + arg + "' is not UTF-8");
-        err.println(
-            "  A payload of any bytes goes by --payload-file; a file needs a name in UTF-8.");
+        err.println("  Use --payload-file for a binary payload. File names must be UTF-8.");
         return Optional.of(ExitCode.USAGE);
       }
     }

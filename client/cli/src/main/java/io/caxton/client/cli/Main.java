@@ -38,13 +38,18 @@ import picocli.CommandLine.Model.CommandSpec;
     name = "caxton",
     mixinStandardHelpOptions = true,
     versionProvider = VersionLine.class,
-    description = "Caxton keeps agents and their tasks alive through crashes.",
-    commandListHeading = "%nCommands:%n",
+    description =
+        "Caxton stores agents' tasks, state and messages in a Raft cluster, so that their work"
+            + " survives crashes.",
     footer = {
       "",
-      "Exit codes: 0 done; 1 failed or differs; 2 wrong command line or value; 3 not found;",
-      "4 not reached or refused for now, nothing changed; 5 outcome unknown, look before"
-          + " repeating.",
+      "Exit codes:",
+      "  0  Success.",
+      "  1  The operation failed, or a check found a problem.",
+      "  2  The command line or a value is invalid.",
+      "  3  The named resource was not found.",
+      "  4  The cluster is unavailable. The request was not applied.",
+      "  5  The outcome is unknown. Check the state before you repeat the command.",
       "",
       "Examples:",
       "  caxton dev",
@@ -123,6 +128,7 @@ public final class Main {
     caxton.getSubcommands().values().forEach(Main::tellVersion);
     return LiteralArguments.configure(caxton)
         .setUsageHelpAutoWidth(true)
+        .setHelpFactory(GroupedHelp::new)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .registerConverter(Path.class, new PathConverter())
         .setExecutionStrategy(new CheckedValues())

@@ -10,14 +10,14 @@ final class PathConverter implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) {
     if (text.isBlank()) {
-      throw new TypeConversionException("'" + text + "' names no file or folder");
+      throw new TypeConversionException("'" + text + "' is empty: give a file or folder");
     }
     try {
       return text.startsWith("~/")
           ? Path.of(System.getProperty("user.home"), text.substring(2))
           : Path.of(text);
     } catch (InvalidPathException e) {
-      throw new TypeConversionException("'" + text + "' is no path: " + e.getReason());
+      throw new TypeConversionException("'" + text + "' is not a valid path: " + e.getReason());
     }
   }
 }

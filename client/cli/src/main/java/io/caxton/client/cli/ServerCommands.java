@@ -35,31 +35,35 @@ abstract class ServerCommands implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new CommandFailure(
-        ExitCode.USAGE, "this is the clients' part of Caxton", "Start it by bin/caxton.");
+        ExitCode.USAGE,
+        "server commands cannot run through the client's main class",
+        "Run this command through bin/caxton.");
   }
 
   @Command(
       name = "server",
-      description = "Runs one server of a cluster until it is told to stop.",
-      footer = {"", "Its settings: caxton server --help"})
+      description = "Runs one node of a cluster in the foreground.",
+      footer = {"", "For its options, run: caxton server --help"})
   static final class Server extends ServerCommands {}
 
   @Command(
       name = "config",
-      description = "Prints a server's settings, each with its source.",
-      footer = {"", "Its settings: caxton config --help"})
+      description = "Prints a node's effective settings and the source of each value.",
+      footer = {"", "For its options, run: caxton config --help"})
   static final class Config extends ServerCommands {}
 
   @Command(
       name = "rescue",
       description =
-          "Founds a new cluster from one server's data, when most of the others are gone.",
-      footer = {"", "Its settings: caxton rescue --help"})
+          "Creates a new cluster from one node's data after a majority of the nodes is permanently"
+              + " lost.",
+      footer = {"", "For its options, run: caxton rescue --help"})
   static final class Rescue extends ServerCommands {}
 
   @Command(
       name = "inspect",
-      description = "Says what the data directories of stopped servers hold; changes nothing.",
-      footer = {"", "Its options: caxton inspect --help"})
+      description =
+          "Reports what the data directories of stopped nodes contain, without changing them.",
+      footer = {"", "For its options, run: caxton inspect --help"})
   static final class Inspect extends ServerCommands {}
 }

@@ -32,10 +32,13 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "watch",
-    description = "Prints every change of agents, routes, tasks and so on, in order, until Ctrl-C.",
+    description =
+        "Prints changes to tasks, agents and other resources in commit order, until Ctrl-C.",
     footer = {
       "",
-      "With --json one object a line. Goes on over lost connections and leader changes.",
+      "Each line starts with the change's position (cluster-wide revision), then + for a created or"
+          + " updated resource, or - for a removed one. With --json, each line is one JSON object."
+          + " The watch resumes after lost connections and leader changes.",
       "",
       "Examples:",
       "  caxton watch --noun task --queue reviews",
@@ -66,8 +69,8 @@ final class WatchCommand extends ClientCommand {
       names = "--from",
       paramLabel = "POSITION",
       description =
-          "Print changes after this position, which the cluster must have reached (default, or 0:"
-              + " from now on).")
+          "Print changes after this position (cluster-wide revision), which the cluster must have"
+              + " reached (default: 0, which prints only new changes).")
   private long from;
 
   @Option(
@@ -75,24 +78,33 @@ final class WatchCommand extends ClientCommand {
       paramLabel = "NOUN",
       split = ",",
       description =
-          "Only of these: agent, route, task, journal, checkpoint, conversation, schedule, saga;"
-              + " value and conflict come only if named.")
+          "Watch only these resource types: agent, route, task, journal, checkpoint, conversation,"
+              + " schedule, saga, value, conflict (default: all except value and conflict).")
   private List<Thing> things = List.of();
 
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Only ids that start so.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Watch only resources whose id starts with this text.")
   private String prefix = "";
 
-  @Option(names = "--queue", paramLabel = "NAME", description = "Only tasks of this queue.")
+  @Option(
+      names = "--queue",
+      paramLabel = "NAME",
+      description = "Print task changes only for this queue (default: all queues).")
   private String queue = "";
 
-  @Option(names = "--count", paramLabel = "N", description = "Stop after so many changes.")
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "Exit after this number of changes (default: no limit).")
   private long count = Long.MAX_VALUE;
 
   @Option(
       names = "--for",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Stop after this time.")
+      description = "Exit after this duration, such as 30s (default: no limit).")
   private Duration atMost;
 
   @Override
@@ -116,7 +128,7 @@ final class WatchCommand extends ClientCommand {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           "no node accepted the watch",
-          "Check the addresses and that a cluster runs there: caxton cluster status.");
+          "Check the addresses, and run 'caxton cluster status' to see whether the cluster is up.");
     } catch (ExecutionException failed) {
       throw (CaxtonException) failed.getCause();
     }
@@ -147,7 +159,10 @@ final class WatchCommand extends ClientCommand {
 
     @Override
     public boolean onRestored(long position) {
-      err().println("the cluster was restored from a backup: going on from position " + position);
+      err()
+          .println(
+              "the cluster was restored from a backup; the watch continues from position "
+                  + position);
       return true;
     }
 

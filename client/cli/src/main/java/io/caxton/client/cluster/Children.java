@@ -11,7 +11,7 @@ public final class Children {
 
   public synchronized Process start(ProcessBuilder builder) throws IOException {
     if (ending) {
-      throw new IOException("this process is ending");
+      throw new IOException("cannot start a process while the command is shutting down");
     }
     all.removeIf(process -> !process.isAlive());
     Process process = builder.start();

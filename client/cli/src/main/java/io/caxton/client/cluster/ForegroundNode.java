@@ -76,9 +76,9 @@ public final class ForegroundNode {
         ExitCode.UNAVAILABLE,
         "the server in "
             + dir
-            + " runs already"
-            + cluster.map(c -> ", at " + String.join(",", c.addresses())).orElse(""),
-        "Use it, or run another one with --dir.");
+            + " is already running"
+            + cluster.map(c -> " at " + String.join(",", c.addresses())).orElse(""),
+        "Use that server, or start another in a different folder with --dir.");
   }
 
   private void checkAlone() throws IOException {
@@ -86,7 +86,8 @@ public final class ForegroundNode {
       throw new CommandFailure(
           ExitCode.USAGE,
           cluster.dir() + " has a cluster of " + cluster.nodes().size() + " servers",
-          "'caxton cluster start' starts it; name another folder with --dir for one of its own.");
+          "Start that cluster with 'caxton cluster start', or give 'caxton dev' another folder with"
+              + " --dir.");
     }
     // That of a process that was killed notices it, and ends by itself.
     Optional<ProcessMark> running = node().process();
@@ -101,8 +102,8 @@ public final class ForegroundNode {
     if (!taken.isEmpty()) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          "somebody else listens on port " + taken.getFirst() + " of this machine",
-          "End that program, or give the server other ports: --port PORT.");
+          "another program is listening on port " + taken.getFirst() + " of this machine",
+          "Stop that program, or choose another port with --port PORT.");
     }
   }
 

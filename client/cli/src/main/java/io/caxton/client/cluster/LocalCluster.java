@@ -109,7 +109,7 @@ public final class LocalCluster {
                 new CommandFailure(
                     ExitCode.NOT_FOUND,
                     "there is no node '" + id + "' in " + dir,
-                    "Its nodes are " + String.join(", ", nodes.keySet()) + "."));
+                    "The cluster's nodes are " + String.join(", ", nodes.keySet()) + "."));
   }
 
   /**
@@ -172,7 +172,10 @@ public final class LocalCluster {
     throw new CommandFailure(
         ExitCode.FAILED,
         "the data of every node of the cluster in " + dir + " is gone",
-        "Bring " + dir + "/*/data back, or begin with an empty cluster: --bootstrap.");
+        "Put "
+            + dir
+            + "/*/data back, run 'caxton backup restore', or start an empty cluster with"
+            + " --bootstrap.");
   }
 
   /** Lets the next start form an empty cluster, if no node has anything of the one before. */
@@ -181,8 +184,11 @@ public final class LocalCluster {
       if (node.data() == NodeData.MEMBER) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            node.id() + " has data of the cluster in " + dir + ": --bootstrap is for an empty one",
-            "Start it without --bootstrap, or name another folder with --dir.");
+            node.id()
+                + " has data of the cluster in "
+                + dir
+                + ", but --bootstrap requires that no node has data",
+            "Start the cluster without --bootstrap, or choose another folder with --dir.");
       }
     }
     file = file.unformed();
@@ -190,7 +196,7 @@ public final class LocalCluster {
   }
 
   private String advice() {
-    return "Free it, or give the cluster other ports: caxton cluster start --dir "
+    return "Free the port, or give the cluster other ports: caxton cluster start --dir "
         + dir
         + " --base-port PORT";
   }
@@ -226,7 +232,7 @@ public final class LocalCluster {
     if (down().size() < nodes.size()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "the servers in " + dir + " run; their ports and settings change only while they do not",
+          "the servers in " + dir + " are running, so their ports and settings cannot be changed",
           "Stop them first: caxton cluster stop --dir " + dir);
     }
     List<String> before = file.options();
@@ -237,7 +243,7 @@ public final class LocalCluster {
 
   /** Refuses what would not start before anything is written. */
   private void checkStart(List<LocalNode> starting, List<String> newOptions) throws IOException {
-    Ports.requireFree(starting, "Free it, or choose another --base-port.");
+    Ports.requireFree(starting, "Free the port, or choose another --base-port.");
     if (!newOptions.isEmpty()) {
       LocalNode.Answer answer = starting.getFirst().ask("config", file.peers(), file.options());
       if (answer.exitCode() != 0) {
@@ -253,8 +259,8 @@ public final class LocalCluster {
     if (isFormed()) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "the cluster in " + dir + " has formed meanwhile",
-          "Start it as it is: caxton cluster start --dir " + dir);
+          "the cluster in " + dir + " finished forming while this command ran",
+          "Start it with its existing settings: caxton cluster start --dir " + dir);
     }
     for (LocalNode node : nodes()) {
       NodeData.forget(node.dataDir());
@@ -283,10 +289,10 @@ public final class LocalCluster {
     if (2 * whole.size() > nodes.size()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "the data of "
+          "no rescue is needed, because a majority of the nodes ("
               + String.join(", ", whole)
-              + " is there: that is a majority, and nothing is lost",
-          "Start them: caxton cluster start --dir " + dir);
+              + ") still have their data",
+          "Start those nodes: caxton cluster start --dir " + dir);
     }
   }
 

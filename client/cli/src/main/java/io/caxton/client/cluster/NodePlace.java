@@ -31,8 +31,8 @@ public record NodePlace(String id, int clientPort, int raftPort, int adminPort) 
   Map<Integer, String> ports() {
     return Map.of(
         clientPort, "the clients of " + id,
-        raftPort, "the Raft log of " + id,
-        adminPort, "the metrics of " + id);
+        raftPort, "the Raft traffic of " + id,
+        adminPort, "the console and metrics of " + id);
   }
 
   /** As the server's --peers wants it. */

@@ -39,7 +39,8 @@ public final class Readiness {
   /** Waits until a leader serves. */
   public GetNodeResponse awaitLeader(Duration atMost) throws IOException {
     GetNodeResponse leader =
-        leader(await(atMost, "no leader serves", views -> leader(views).isPresent())).orElseThrow();
+        leader(await(atMost, "no leader is available", views -> leader(views).isPresent()))
+            .orElseThrow();
     cluster.served();
     return leader;
   }
@@ -79,7 +80,7 @@ public final class Readiness {
         throw new CommandFailure(
             ExitCode.UNAVAILABLE,
             complaint + " after " + Text.millis(atMost.toMillis()),
-            "The nodes' logs are " + cluster.dir() + "/*/server.log.");
+            "Check the nodes' logs in " + cluster.dir() + "/*/server.log.");
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
@@ -88,7 +89,7 @@ public final class Readiness {
   private static CommandFailure ended(LocalNode node) {
     return new CommandFailure(
         ExitCode.FAILED,
-        "the server " + node.id() + " ended; its last words:\n" + node.lastWords(LAST_LINES),
-        "The whole log is " + node.log() + ".");
+        "the server " + node.id() + " exited. Its log ends with:\n" + node.lastWords(LAST_LINES),
+        "The full log is in " + node.log() + ".");
   }
 }

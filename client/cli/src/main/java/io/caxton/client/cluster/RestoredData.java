@@ -35,8 +35,9 @@ public record RestoredData(Path dataDir) {
     if (foreign || NodeData.of(dataDir) == NodeData.MEMBER) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          dataDir + " has the data of a node; nothing was changed",
-          "A restore founds a new cluster: name another folder, or move this one away.");
+          dataDir + " already has the data of a node; nothing was changed",
+          "A restore creates a new cluster. Choose another folder, or move the existing data"
+              + " away.");
     }
   }
 
@@ -75,8 +76,11 @@ public record RestoredData(Path dataDir) {
     if (process.waitFor() != 0) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "not restored: " + last,
-          said.contains("OutOfMemoryError") ? "Set CAXTON_SERVER_OPTS as for the servers." : "");
+          "the backup was not restored: " + last,
+          said.contains("OutOfMemoryError")
+              ? "The restore needs as much heap as a server. Set CAXTON_SERVER_OPTS to the JVM"
+                  + " options of your servers."
+              : "");
     }
     return Long.parseLong(last);
   }

@@ -57,7 +57,7 @@ public final class TemporaryCluster implements AutoCloseable {
   /** Starts or restarts servers, unless the end has begun. */
   public synchronized void start(ServerStart start) throws IOException {
     if (ended) {
-      throw new IOException("this process is ending");
+      throw new IOException("cannot start a server while the command is shutting down");
     }
     start.run();
   }

@@ -24,7 +24,7 @@ public final class Range {
       throw new CommandFailure(
           ExitCode.USAGE,
           option + " is " + value.toMillis() + " ms, must be at most " + max.toMillis() + " ms",
-          "That is " + Text.millis((double) max.toMillis()) + ".");
+          "The limit equals " + Text.millis((double) max.toMillis()) + ".");
     }
     return Math.toIntExact(value.toMillis());
   }

@@ -19,8 +19,8 @@ public final class WallConverter implements ITypeConverter<Long> {
       throw new TypeConversionException(
           "'"
               + text
-              + "' is no moment: write date, time and offset, such as 2026-12-24T18:00:00Z or"
-              + " 2026-12-24T18:00:00+01:00");
+              + "' is not a valid time: write a date, time and UTC offset, such as"
+              + " 2026-12-24T18:00:00Z or 2026-12-24T18:00:00+01:00");
     }
   }
 }

@@ -64,6 +64,14 @@ class CommandsTest {
   }
 
   @Test
+  void shouldListConnectionOptionsAfterTheCommandsOwn() {
+    assertThat(run("task", "list", "--help")).isEqualTo(ExitCode.OK);
+    String[] sections = out.toString().split("Connection options:", 2);
+    assertThat(sections[0]).contains("--limit", "--json").doesNotContain("--addresses", "--tls-ca");
+    assertThat(sections[1]).contains("--addresses", "--tls-ca").doesNotContain("--limit=");
+  }
+
+  @Test
   void shouldRefuseValuesThatMeanNothing() {
     assertThat(runAt("task", "list", "--state", "sleeping")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("'sleeping'").contains("PENDING");

@@ -6,7 +6,8 @@ import picocli.CommandLine.Command;
     name = "backup",
     mixinStandardHelpOptions = true,
     description =
-        "Copies a running cluster to a folder or a bucket, and founds a new one from that.",
+        "Backs up a running cluster to a folder or an S3 bucket, and restores a backup as a new"
+            + " cluster.",
     subcommands = {
       BackupCreate.class,
       BackupList.class,

@@ -35,10 +35,13 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "create",
-    description =
-        "Copies all fleets of a running cluster as they are at one position, with all that was"
-            + " acknowledged before. Files of the previous backup are verified and reused. Large"
-            + " objects are not copied; with --store they are checked.")
+    description = {
+      "Takes a consistent backup of a running cluster.",
+      "The backup covers all fleets (namespaces) and every write acknowledged before the command"
+          + " started. Unchanged files of the previous backup are verified and reused. Large"
+          + " payloads in an object store are not copied; with --store, the command checks that"
+          + " they exist."
+    })
 final class BackupCreate extends ClientCommand {
   @Mixin private BackupPlace place;
 
@@ -47,17 +50,21 @@ final class BackupCreate extends ClientCommand {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "Again and again, until Ctrl-C; after the first backup a failure does not end it.")
+          "Repeat the backup at this interval, such as 1h, until Ctrl-C (default: back up once)."
+              + " After the first backup, failures are reported and do not stop the command.")
   private Duration every;
 
   @Option(
       names = "--keep",
       paramLabel = "N",
       description =
-          "Then verify the newest N backups and, if they are intact, remove the older ones.")
+          "After each backup, verify the newest N backups and, if they are intact, delete the older"
+              + " ones (default: keep all).")
   private Integer keep;
 
-  @Option(names = "--full", description = "Also copy what the backup before has.")
+  @Option(
+      names = "--full",
+      description = "Copy every file instead of reusing files of the previous backup.")
   private boolean full;
 
   @Override
@@ -110,7 +117,7 @@ final class BackupCreate extends ClientCommand {
     print(
         () -> object,
         () ->
-            "Backup %s has all up to position %d: %s, of which %s were copied from %s in %s."
+            "Backup %s contains all writes up to position %d: %s, of which %s were copied from %s in %s."
                 .formatted(
                     written.id(),
                     written.backup().getPosition(),
@@ -173,10 +180,14 @@ final class BackupCreate extends ClientCommand {
         if (i == nodes.size() - 1 || failure.reason() == ErrorReason.PERMISSION_DENIED) {
           throw failure;
         }
-        err().println(nodes.get(i).address() + ": " + failure.getMessage() + "; asks another node");
+        err()
+            .println(
+                nodes.get(i).address() + ": " + failure.getMessage() + "; trying another node");
       }
     }
     throw new CommandFailure(
-        ExitCode.UNAVAILABLE, "no node answers", "See 'caxton cluster status'.");
+        ExitCode.UNAVAILABLE,
+        "no node responded, so no backup was taken",
+        "See 'caxton cluster status'.");
   }
 }

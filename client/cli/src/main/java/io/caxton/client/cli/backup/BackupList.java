@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-@Command(name = "list", description = "Lists the backups, the oldest first.")
+@Command(name = "list", description = "Lists the backups in a folder or bucket, oldest first.")
 final class BackupList extends StoredBackupsCommand {
   @Override
   int run(Backups backups, List<String> ids) throws IOException {
@@ -30,7 +30,7 @@ final class BackupList extends StoredBackupsCommand {
             backup.getClusterKey());
       } catch (DamagedBackupException e) {
         all.add(Json.object("id", id, "damaged", List.of(e.getMessage())));
-        table.row(id, "", "", "", "(damaged)");
+        table.row(id, "", "", "", "(corrupt)");
       }
     }
     print(Json.object("backups", all), table);

@@ -15,8 +15,8 @@ public final class BackupPlace {
       index = "0",
       paramLabel = "PLACE",
       description =
-          "A folder, or s3://BUCKET/FOLDER. Append ?addressing=virtual or ?addressing=path to"
-              + " choose the S3 addressing style.")
+          "The location of the backups: a folder, or s3://BUCKET/FOLDER. Append ?addressing=virtual"
+              + " or ?addressing=path to choose the S3 addressing style.")
   private String place;
 
   @Option(
@@ -35,7 +35,9 @@ public final class BackupPlace {
   public Optional<URI> endpoint() {
     if (endpoint != null && !endpoint.matches("https?://[\\w.:\\[\\]-]+[\\w./-]*")) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--s3-endpoint is '" + endpoint + "'", "Give it as https://HOST:PORT.");
+          ExitCode.USAGE,
+          "--s3-endpoint is '" + endpoint + "'",
+          "Give an HTTP or HTTPS URL, such as https://HOST:PORT.");
     }
     return Optional.ofNullable(endpoint).map(URI::create);
   }

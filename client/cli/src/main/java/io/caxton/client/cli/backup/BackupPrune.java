@@ -22,7 +22,7 @@ final class BackupPrune extends StoredBackupsCommand {
       names = "--keep",
       paramLabel = "N",
       required = true,
-      description = "The number of backups to keep.")
+      description = "The number of newest backups to keep, 1 to 100000.")
   private int keep;
 
   @Override

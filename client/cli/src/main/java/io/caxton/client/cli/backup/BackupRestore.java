@@ -25,11 +25,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description =
-        "Founds a new cluster from a backup. What was acknowledged after the backup is not in it.",
+        "Creates a new cluster from a backup. Writes acknowledged after the backup are not"
+            + " restored.",
     footer = {
       "",
-      "Every session, epoch, fence and watch of before is refused; agents begin anew by themselves,"
-          + " and tasks that ran are granted again.",
+      "The new cluster rejects the old cluster's sessions, agent epochs, fencing tokens and"
+          + " watches. Agents that use the Java client register again automatically, and tasks that"
+          + " were running are leased to agents again.",
       "",
       "Relative task delays do not count the time since the backup. For a wall-clock time, use"
           + " 'caxton task submit --at'."
@@ -41,7 +43,7 @@ final class BackupRestore extends StoredBackupsCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "BACKUP",
-      description = "Its id or number (default: the newest).")
+      description = "The id or sequence number of the backup to restore (default: the newest).")
   private String which;
 
   @Option(
@@ -49,28 +51,32 @@ final class BackupRestore extends StoredBackupsCommand {
       paramLabel = "DIR",
       defaultValue = ".caxton",
       description =
-          "Start it on this machine, in this folder (default: ${DEFAULT-VALUE}). One whose nodes"
-              + " have lost their data keeps its addresses.")
+          "Start the restored cluster on this machine, in this folder (default: ${DEFAULT-VALUE})."
+              + " If the folder holds a cluster whose data is lost, its addresses are reused.")
   private Path dir;
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Its servers (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of nodes in the restored cluster, 1 to 9 (default: ${DEFAULT-VALUE}).")
   private int nodes;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
-      description = "As for 'caxton cluster start'.")
+      description =
+          "The first node's client port. Further nodes use the next ports. A node's Raft port is"
+              + " 100 higher and its admin port 200 higher (default: free ports).")
   private Integer basePort;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       description =
-          "For several machines: only make this data directory, of which each node gets a copy.")
+          "Write the restored data to this directory and start no nodes. To restore onto several"
+              + " machines, give each node a copy of the directory.")
   private Path dataDir;
 
   @Option(
@@ -106,11 +112,12 @@ final class BackupRestore extends StoredBackupsCommand {
     } else {
       object.put(
           "new_position", Restoring.restore(backups, backup, List.of(new RestoredData(dataDir))));
-      next = "Next: give each node a copy of " + dataDir + ", then start all with --bootstrap.";
+      next =
+          "Next: give each node a copy of " + dataDir + ", then start every node with --bootstrap.";
     }
     print(
         object,
-        "Backup %s is restored: at position %d it has the digest that the cluster had, %s.%nWhat was acknowledged after %s is not in it.%n%s"
+        "Backup %s is restored. Its state at position %d matches the original cluster's digest, %s.%nWrites acknowledged after %s are not included.%n%s"
                 .formatted(
                     id,
                     backup.getPosition(),
@@ -134,7 +141,9 @@ final class BackupRestore extends StoredBackupsCommand {
   private void check() {
     if (skipObjects && store != null) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--skip-objects does not read --store", "Leave out one of them.");
+          ExitCode.USAGE,
+          "--skip-objects and --store cannot be combined",
+          "Omit one of the two options.");
     }
     Range.check("--nodes", nodes, 1, 9);
     if (basePort != null) {
@@ -143,8 +152,9 @@ final class BackupRestore extends StoredBackupsCommand {
     if (dataDir != null && (typed("--dir") || typed("--nodes") || basePort != null)) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "--data-dir starts no servers",
-          "Leave out --dir, --nodes and --base-port.");
+          "--data-dir starts no servers, so it cannot be combined with --dir, --nodes or"
+              + " --base-port",
+          "Omit --dir, --nodes and --base-port.");
     }
   }
 

@@ -22,13 +22,13 @@ import picocli.CommandLine.Parameters;
     description =
         "Reads every byte of the backups and of the large objects that they refer to, and reports"
             + " what is missing or corrupt.",
-    footer = {"", "Exit code 1 if one is damaged."})
+    footer = {"", "Exits with code 1 if a backup is corrupt or incomplete."})
 final class BackupVerify extends StoredBackupsCommand {
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "BACKUP",
-      description = "Its id or number (default: all).")
+      description = "The id or sequence number of the backup to verify (default: all backups).")
   private String which;
 
   @Option(
@@ -82,7 +82,9 @@ final class BackupVerify extends StoredBackupsCommand {
                   "id", id, "damaged", found, "objects_unchecked", unchecked.containsKey(id)));
           lines.add(
               id
-                  + (found.isEmpty() ? " is whole" : " is DAMAGED: " + BackupObjects.summary(found))
+                  + (found.isEmpty()
+                      ? " is intact"
+                      : " is CORRUPT: " + BackupObjects.summary(found))
                   + (unchecked.containsKey(id) ? "; " + unchecked.get(id) : ""));
         });
     boolean whole = damages.values().stream().allMatch(List::isEmpty);

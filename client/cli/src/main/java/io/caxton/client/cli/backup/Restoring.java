@@ -40,7 +40,8 @@ public final class Restoring {
       return position;
     } catch (IOException e) {
       throw new IOException(
-          "not restored into " + all.getFirst().dataDir() + ": " + e.getMessage(), e);
+          "the backup was not restored into " + all.getFirst().dataDir() + ": " + e.getMessage(),
+          e);
     } finally {
       for (RestoredData data : all) {
         data.discard();

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 abstract class StoredBackupsCommand implements Callable<Integer> {
   @Mixin private BackupPlace place;
 
-  @Option(names = "--json", description = "Print one JSON object, for scripts.")
+  @Option(names = "--json", description = "Print JSON instead of text, for scripts.")
   private boolean json;
 
   @Spec CommandSpec spec;
@@ -42,7 +42,7 @@ abstract class StoredBackupsCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.NOT_FOUND,
             "there is no backup in " + backups,
-            "Name the place that 'caxton backup create' was given.");
+            "Use the folder or bucket that you passed to 'caxton backup create'.");
       }
       return run(backups, ids);
     }
@@ -65,7 +65,9 @@ abstract class StoredBackupsCommand implements Callable<Integer> {
                 new CommandFailure(
                     ExitCode.NOT_FOUND,
                     "there is no backup '" + typed + "'",
-                    "'caxton backup list' shows all; the newest is " + ids.getLast() + "."));
+                    "Run 'caxton backup list' to see all backups; the newest is "
+                        + ids.getLast()
+                        + "."));
   }
 
   static Map<String, Object> describe(String id, Backup backup) {

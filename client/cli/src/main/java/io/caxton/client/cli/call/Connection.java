@@ -43,23 +43,25 @@ public final class Connection {
       paramLabel = "HOST:PORT",
       split = ",",
       description =
-          "Client addresses of some nodes; the others are found. Otherwise --dir counts if it is"
-              + " given, or else $CAXTON_ADDRESSES, then the cluster in .caxton, then"
-              + " 127.0.0.1:7001.")
+          "The client addresses of one or more nodes; the other nodes are discovered. Without this"
+              + " option, the command uses --dir if given, then $CAXTON_ADDRESSES, then the cluster"
+              + " in .caxton, then 127.0.0.1:7001.")
   private List<String> addresses = List.of();
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
       defaultValue = ".caxton",
-      description = "Folder of a cluster started by 'caxton cluster start' (default: .caxton).")
+      description =
+          "Connect to the local cluster that 'caxton dev' or 'caxton cluster start' created in this"
+              + " folder (default: .caxton).")
   private Path dir;
 
   @Option(
       names = "--fleet",
       paramLabel = "NAME",
       defaultValue = "default",
-      description = "The fleet to work in (default: ${DEFAULT-VALUE}).")
+      description = "The fleet (namespace) to use (default: ${DEFAULT-VALUE}).")
   private String fleet;
 
   @Option(
@@ -67,32 +69,38 @@ public final class Connection {
       paramLabel = "DURATION",
       defaultValue = "10s",
       converter = DurationConverter.class,
-      description = "How long a call may take with all its tries (default: ${DEFAULT-VALUE}).")
+      description =
+          "The time limit for each request, including retries (default: ${DEFAULT-VALUE}).")
   private Duration timeout;
 
   @Option(
       names = "--tls-ca",
       paramLabel = "FILE",
-      description = "Use TLS and trust servers with certificates of this authority (PEM).")
+      description =
+          "Use TLS, and trust server certificates signed by this certificate authority (PEM).")
   private Path tlsCa;
 
   @Option(
       names = "--tls-certificate",
       paramLabel = "FILE",
-      description = "This client's certificate chain (PEM).")
+      description = "The client's certificate chain for mutual TLS (PEM).")
   private Path tlsCertificate;
 
-  @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key (PEM, PKCS#8).")
+  @Option(
+      names = "--tls-key",
+      paramLabel = "FILE",
+      description = "The private key for --tls-certificate (PEM, PKCS#8).")
   private Path tlsKey;
 
-  @Option(names = "--json", description = "Print one JSON object, for scripts.")
+  @Option(names = "--json", description = "Print JSON instead of text, for scripts.")
   private boolean json;
 
   @Option(
       names = "--store",
       paramLabel = "PLACE",
       description =
-          "For what has more than 64 KiB: a folder, or s3://BUCKET/FOLDER as AWS's variables say.")
+          "The object store for payloads larger than 64 KiB: a folder, or s3://BUCKET/FOLDER with"
+              + " the standard AWS settings (default: none).")
   private String store;
 
   /** Where large things lie, if that was said. */
@@ -130,14 +138,15 @@ public final class Connection {
       return builder.build();
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(
-          ExitCode.USAGE, e.getMessage(), "See --addresses, --store and --tls-… .");
+          ExitCode.USAGE, e.getMessage(), "Check --addresses, --store and the TLS options.");
     }
   }
 
   /** A client's settings as this command line gives them. */
   ClientBuilder builder(List<String> hostPorts) {
     if (timeout.isZero()) {
-      throw new CommandFailure(ExitCode.USAGE, "--timeout is 0", "Give it some time, such as 10s.");
+      throw new CommandFailure(
+          ExitCode.USAGE, "--timeout is 0", "Use a duration above 0, such as 10s.");
     }
     ClientBuilder builder =
         CaxtonClient.builder()
@@ -168,7 +177,7 @@ public final class Connection {
     }
     throw new CommandFailure(
         ExitCode.UNAVAILABLE,
-        "no cluster: there is none in " + dir + ", and no addresses are given",
+        "no cluster was found in " + dir + ", and no addresses were given",
         "Start one with 'caxton dev' or 'caxton cluster start', or give --addresses HOST:PORT.");
   }
 

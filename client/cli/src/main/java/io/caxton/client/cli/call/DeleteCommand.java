@@ -22,12 +22,17 @@ public abstract class DeleteCommand extends ClientCommand {
   /** Calls under way at once. */
   private static final int TOGETHER = 100;
 
-  @Parameters(paramLabel = "NAME", arity = "0..*", description = "Which ones; or give conditions.")
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "0..*",
+      description =
+          "The names or ids to act on. Omit them to select with the filter options instead.")
   private List<String> names = List.of();
 
   @Option(
       names = "--yes",
-      description = "Do it to all that meet the conditions, do not only show how many and which.")
+      description =
+          "Confirm the operation. Without --yes, filter options only preview what they match.")
   private boolean yes;
 
   private final String noun;
@@ -57,7 +62,10 @@ public abstract class DeleteCommand extends ClientCommand {
   @Override
   public final int run(CaxtonClient client) {
     if (names.isEmpty() == !isFiltered()) {
-      throw new CommandFailure(ExitCode.USAGE, "give either names or conditions", "See --help.");
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "give either names or filter options, but not both",
+          "Run the command with --help to see its filter options.");
     }
     if (names.isEmpty()) {
       List<String> found = find(client);
@@ -66,7 +74,7 @@ public abstract class DeleteCommand extends ClientCommand {
     for (String name : yes ? List.<String>of() : names) {
       String warning = warning(client, name);
       if (!warning.isEmpty()) {
-        throw new CommandFailure(ExitCode.USAGE, warning, "Add --yes if you mean it.");
+        throw new CommandFailure(ExitCode.USAGE, warning, "Add --yes to confirm.");
       }
     }
     return delete(client, names);
@@ -84,7 +92,7 @@ public abstract class DeleteCommand extends ClientCommand {
                     + Text.plural(found.size(), noun)
                     + " would be "
                     + done
-                    + ". Add --yes to do it.");
+                    + ". Add --yes to confirm.");
     return ExitCode.OK;
   }
 

@@ -16,23 +16,24 @@ public final class ListOptions {
       names = "--limit",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "At most so many (default: ${DEFAULT-VALUE}).")
+      description = "The maximum number of results to list (default: ${DEFAULT-VALUE}).")
   private int limit;
 
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "Only those with this label; repeatable, all must match.")
+      description =
+          "List only results with this label. Repeat the option to require several labels.")
   private Map<String, String> labels = Map.of();
 
   @Option(
       names = "--stale",
-      description = "Take any node's state, however old; works without a quorum.")
+      description = "Read from any node, even if its state is out of date. Works without a quorum.")
   private boolean stale;
 
   public int limit() {
     if (limit < 1) {
-      throw new CommandFailure(ExitCode.USAGE, "--limit is " + limit + ", at least 1", "");
+      throw new CommandFailure(ExitCode.USAGE, "--limit is " + limit + ", must be at least 1", "");
     }
     return limit;
   }

@@ -22,7 +22,7 @@ public final class Pages {
     }
 
     public String note() {
-      return more ? "… and more: raise --limit\n" : "";
+      return more ? "More results exist; raise --limit to see them.\n" : "";
     }
   }
 

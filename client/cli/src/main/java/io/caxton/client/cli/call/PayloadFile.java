@@ -36,7 +36,9 @@ public final class PayloadFile {
   @Option(
       names = "--payload-file",
       paramLabel = "FILE",
-      description = "The payload from a file; - for standard input.")
+      description =
+          "Read the payload from this file, or from standard input if FILE is -. A file named"
+              + " *.json must contain valid JSON.")
   private String file;
 
   @Spec(Spec.Target.MIXEE)
@@ -59,7 +61,7 @@ public final class PayloadFile {
       throw new CommandFailure(
           ExitCode.USAGE,
           "the payload in " + file + " has more than " + bytesMax + " bytes",
-          "With --store, which its agents need too, it may have 256 MiB.");
+          "Payloads of up to 256 MiB are possible with --store. Agents must use the same store.");
     }
     boolean json = file.toLowerCase(Locale.ROOT).endsWith(".json");
     if (encoding.raw() || (!json && !encoding.given())) {
@@ -85,8 +87,10 @@ public final class PayloadFile {
       Matcher place = PLACE.matcher(String.valueOf(e.getMessage()));
       throw new CommandFailure(
           ExitCode.USAGE,
-          Path.of(file).getFileName() + " is no JSON" + (place.find() ? ", " + place.group(1) : ""),
-          "Mend it, or send it as it is with --encoding bytes.");
+          Path.of(file).getFileName()
+              + " is not valid JSON"
+              + (place.find() ? ", " + place.group(1) : ""),
+          "Fix the file, or send it unchecked with --encoding bytes.");
     }
   }
 }

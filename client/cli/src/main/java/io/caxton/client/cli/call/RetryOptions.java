@@ -16,15 +16,15 @@ public final class RetryOptions {
       names = "--attempts",
       paramLabel = "N",
       description =
-          "Attempts before a task is DEAD (built in: 5). A task inherits each retry setting that it"
-              + " omits from its queue.")
+          "The maximum number of attempts before a task moves to the dead-letter queue (built-in"
+              + " default: 5). A task inherits each retry setting that it omits from its queue.")
   private int attempts;
 
   @Option(
       names = "--backoff",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Wait before the second attempt, at most 1h (built in: 100ms).")
+      description = "The delay before the first retry, at most 1h (built-in default: 100ms).")
   private Duration initial = Duration.ZERO;
 
   @Option(
@@ -32,22 +32,24 @@ public final class RetryOptions {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "Longest wait between attempts, at most 1d (built in: 1m, or --backoff if that is"
-              + " longer).")
+          "The longest delay between attempts, at most 1d (built-in default: 1m, or --backoff if"
+              + " that is longer).")
   private Duration max = Duration.ZERO;
 
   @Option(
       names = "--backoff-percent",
       paramLabel = "100-1000",
       description =
-          "Each wait as a percentage of the previous one: 100 keeps it constant, and 200 doubles it"
-              + " (built in: 200).")
+          "Each retry delay as a percentage of the previous one: 100 keeps it constant, and 200"
+              + " doubles it (built-in default: 200).")
   private int percent;
 
   @Option(
       names = "--jitter-percent",
       paramLabel = "1-100",
-      description = "Shorten each wait by a random share of up to this percentage (built in: 20).")
+      description =
+          "Shorten each retry delay by a random share of up to this percentage (built-in default:"
+              + " 20).")
   private int jitter;
 
   /** The settings that were given, or empty if there are none. */

@@ -15,34 +15,37 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "add",
-    description =
-        "Adds a server that was started with --join, on whatever machine: first as a listener, and"
-            + " as a voter once it has caught up.",
+    description = {
+      "Adds a node that was started with 'caxton server --join' on any machine.",
+      "The node joins as a listener (non-voting member) and becomes a voter once it has caught up."
+    },
     footer = {
       "",
-      "May be broken off and given again. A server that lost its disk comes back so, under an id"
-          + " that was never used.",
+      "It is safe to interrupt and repeat this command. A node that lost its disk must be added"
+          + " under a new id.",
       "",
       "Example:",
       "  caxton cluster add n4 --client-address 10.0.0.4:7001 --raft-address 10.0.0.4:7101 \\",
       "    --addresses 10.0.0.2:7001"
     })
 final class ClusterAdd extends ClientCommand {
-  @Parameters(paramLabel = "NODE", description = "Its id, as it was started.")
+  @Parameters(
+      paramLabel = "NODE",
+      description = "The --node-id that the new node was started with.")
   private String id;
 
   @Option(
       names = "--client-address",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "Where clients and the other nodes reach its API.")
+      description = "The address at which clients and other nodes reach the new node's API.")
   private String clientAddress;
 
   @Option(
       names = "--raft-address",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "Where the other nodes reach its Raft port.")
+      description = "The address at which other nodes reach the new node's Raft port.")
   private String raftAddress;
 
   @Option(
@@ -50,7 +53,7 @@ final class ClusterAdd extends ClientCommand {
       paramLabel = "DURATION",
       defaultValue = "5m",
       converter = DurationConverter.class,
-      description = "How long it may take to catch up (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for the new node to catch up (default: ${DEFAULT-VALUE}).")
   private Duration wait;
 
   @Override
@@ -66,7 +69,7 @@ final class ClusterAdd extends ClientCommand {
         new Members(client, System.nanoTime() + wait.toNanos(), () -> {}).add(node);
     print(
         () -> Json.object("members", members.stream().map(ProtoJson::of).toList()),
-        () -> id + " votes; the members are " + Members.names(members));
+        () -> id + " is now a voter; the members are " + Members.names(members));
     return ExitCode.OK;
   }
 }

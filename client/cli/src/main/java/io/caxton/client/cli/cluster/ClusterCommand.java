@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
     name = "cluster",
     mixinStandardHelpOptions = true,
     description =
-        "Starts, stops and kills the servers of a cluster on this machine; changes its members.",
+        "Runs a local cluster, and inspects, upgrades or changes the membership of any cluster.",
     subcommands = {
       ClusterStart.class,
       ClusterStop.class,
@@ -28,7 +28,8 @@ import picocli.CommandLine.Command;
     },
     footer = {
       "",
-      "The servers are real processes; DIR/NODE/server.log is what each one says.",
+      "A local cluster runs on this machine, with one process per node. Each node logs to"
+          + " DIR/NODE/server.log, where DIR is the value of --dir.",
       "",
       "Examples:",
       "  caxton cluster start --nodes 3 --dir /tmp/c",

@@ -8,10 +8,13 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "digest",
-    description = "Prints the digest of each node's state: at equal positions they are equal.",
+    description =
+        "Prints a digest (hash) of each node's state. Nodes at the same position (cluster-wide"
+            + " revision) must have the same digest.",
     footer = {
       "",
-      "'caxton cluster verify' compares them at one position, also while work goes on."
+      "To compare all nodes at one position while the cluster is taking writes, use 'caxton cluster"
+          + " verify'."
     })
 final class ClusterDigest extends EachNode<GetDigestResponse> {
   @Override

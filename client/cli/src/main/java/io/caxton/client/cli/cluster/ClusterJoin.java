@@ -16,18 +16,22 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "join",
-    description =
-        "Starts a new server on this machine, adds it as a listener, and makes it a voter once it"
-            + " has caught up.",
+    description = {
+      "Starts a new node on this machine and adds it to a local cluster.",
+      "The node joins as a listener (non-voting member) and becomes a voter once it has caught up."
+    },
     footer = {
       "",
-      "A server that lost its disk comes back so, under an id that was never used.",
+      "A node that lost its disk must join under a new id. For a node on another machine, use"
+          + " 'caxton cluster add'.",
       "",
       "Example:",
       "  caxton cluster join n4"
     })
 final class ClusterJoin extends LocalCommand {
-  @Parameters(paramLabel = "NODE", description = "Its id, never used before.")
+  @Parameters(
+      paramLabel = "NODE",
+      description = "The new node's id, which this cluster must never have used.")
   private String id;
 
   @Override
@@ -36,8 +40,8 @@ final class ClusterJoin extends LocalCommand {
     if (cluster.find(id).isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "the node '" + id + "' exists already",
-          "Choose an id never used before.");
+          "the node '" + id + "' already exists",
+          "Choose a node id that this cluster has never used.");
     }
     long until = System.nanoTime() + timeout.toNanos();
     LocalNode node = cluster.join(id);
@@ -52,7 +56,7 @@ final class ClusterJoin extends LocalCommand {
       List<NodeAddress> members = new Members(client, until, () -> requireAlive(node)).add(address);
       print(
           () -> Json.object("members", members.stream().map(ProtoJson::of).toList()),
-          () -> id + " votes; the members are " + Members.names(members));
+          () -> id + " is now a voter; the members are " + Members.names(members));
     }
     return ExitCode.OK;
   }
@@ -62,8 +66,8 @@ final class ClusterJoin extends LocalCommand {
       if (node.process().isEmpty()) {
         throw new CommandFailure(
             ExitCode.FAILED,
-            "the server " + node.id() + " ended; its last words:\n" + node.lastWords(5),
-            "The whole log is " + node.log() + ".");
+            "the server " + node.id() + " exited. Its log ends with:\n" + node.lastWords(5),
+            "The full log is in " + node.log() + ".");
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -16,10 +16,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "kill",
-    description = "Kills servers at once (SIGKILL), as a crash would.",
+    description = "Kills nodes of a local cluster with SIGKILL to simulate a crash.",
     footer = {"", "Examples:", "  caxton cluster kill leader", "  caxton cluster kill n1 n2 n3"})
 final class ClusterKill extends LocalCommand {
-  @Parameters(paramLabel = "NODE", arity = "1..*", description = "Which ones; 'leader' is one too.")
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "1..*",
+      description = "The ids of the nodes to kill, or 'leader' for the current leader.")
   private List<String> names;
 
   @Override
@@ -35,7 +38,7 @@ final class ClusterKill extends LocalCommand {
       Optional<ProcessMark> process = node.process();
       if (process.isEmpty()) {
         throw new CommandFailure(
-            ExitCode.NOT_FOUND, node.id() + " does not run", "See: caxton cluster status");
+            ExitCode.NOT_FOUND, node.id() + " is not running", "See: caxton cluster status");
       }
       process.get().kill();
       Map<String, Object> one = new LinkedHashMap<>();

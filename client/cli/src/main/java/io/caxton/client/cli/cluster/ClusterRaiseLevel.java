@@ -10,12 +10,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "raise-level",
     description =
-        "Ends an upgrade: the cluster begins to use what its new build brings, and the old build"
-            + " cannot open its data any more.",
+        "Completes a rolling upgrade by raising the feature level, which enables the new build's"
+            + " features. Builds that lack that level can no longer open the data.",
     footer = {
       "",
-      "Every member must run, with a build that knows the level. It also rises by itself, a day"
-          + " after the last node was upgraded (setting feature-level-raise-millis).",
+      "Every member must be running a build that supports the level. By default, the level also"
+          + " rises automatically one day after the last node is upgraded (setting"
+          + " feature-level-raise-millis).",
       "",
       "Example:",
       "  caxton cluster status && caxton cluster raise-level"
@@ -24,7 +25,9 @@ final class ClusterRaiseLevel extends ClientCommand {
   @Option(
       names = "--level",
       paramLabel = "N",
-      description = "Not above this one (default: the highest that every member knows).")
+      description =
+          "The highest feature level to raise the cluster to (default: the highest that every"
+              + " member supports).")
   private int level;
 
   @Override

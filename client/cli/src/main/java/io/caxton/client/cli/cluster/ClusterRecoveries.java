@@ -20,12 +20,14 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "recoveries",
-    description = "Shows what befell the cluster, and how long each phase of coming back took.",
+    description =
+        "Lists incidents, such as a lost leader, node or agent, and how long each phase of recovery"
+            + " took.",
     footer = {"", "Example:", "  caxton cluster recoveries --json"})
 public final class ClusterRecoveries extends ClientCommand {
   @Option(
       names = "--stale",
-      description = "Take any node's state, however old; works without a quorum.")
+      description = "Read from any node, even if its state is out of date. Works without a quorum.")
   private boolean stale;
 
   @Override
@@ -42,7 +44,7 @@ public final class ClusterRecoveries extends ClientCommand {
   private static String waiting(Degradation degradation) {
     return degradation.getCause().isEmpty()
         ? ""
-        : "Work of low criticality waits since %s: %s.%n"
+        : "Low-criticality work has been held back since %s: %s.%n"
             .formatted(Names.wall(degradation.getSinceWallMillis()), degradation.getCause());
   }
 
@@ -72,11 +74,11 @@ public final class ClusterRecoveries extends ClientCommand {
     List<String> facts = new ArrayList<>();
     facts.add(
         row.getOpen()
-            ? "under way"
+            ? "in progress"
             : time(row.getTookMillis())
-                + (row.getMissed() ? ", MISSED " : ", within ")
+                + (row.getMissed() ? ", MISSED the objective of " : ", within the objective of ")
                 + time(row.getObjectiveMillis()));
-    facts.add(row.getAwayMillis() == 0 ? "" : "away for " + time(row.getAwayMillis()));
+    facts.add(row.getAwayMillis() == 0 ? "" : "unavailable for " + time(row.getAwayMillis()));
     facts.add(counted(row.getEntries(), "log record"));
     facts.add(counted(row.getAgents(), "agent"));
     facts.add(counted(row.getTasks(), "task"));

@@ -15,17 +15,18 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "remove",
-    description = "Takes a node out of the members, for good: its id must not be used again.",
+    description = "Permanently removes a node from the cluster. Its id must not be used again.",
     footer = {
       "",
-      "Add the new node first: a majority of the members must run. Of a cluster in --dir the server"
-          + " is stopped too, and its folder is left as it is.",
+      "A majority of the members must be running. If you are replacing the node, add the new node"
+          + " first. In a local cluster, this command also stops the removed node and keeps its"
+          + " folder.",
       "",
       "Example:",
       "  caxton cluster remove n1"
     })
 final class ClusterRemove extends ClientCommand {
-  @Parameters(paramLabel = "NODE", description = "Which one.")
+  @Parameters(paramLabel = "NODE", description = "The id of the node to remove.")
   private String id;
 
   @Override
@@ -40,7 +41,7 @@ final class ClusterRemove extends ClientCommand {
     }
     print(
         () -> Json.object("members", members.stream().map(ProtoJson::of).toList()),
-        () -> id + " is no member any more; the members are " + Members.names(members));
+        () -> id + " is no longer a member; the members are " + Members.names(members));
     return ExitCode.OK;
   }
 }

@@ -23,11 +23,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "replace",
     description =
-        "Lets a new node take the place of an old one, which goes only when the new one has caught"
-            + " up.",
+        "Replaces a node: adds a new node, waits for it to catch up, then removes the old node.",
     footer = {
       "",
-      "On several machines start the new one with --join first. May be broken off and given again.",
+      "Unless the cluster is local, first start the new node with 'caxton server --join' and give"
+          + " its addresses with --at. It is safe to interrupt and repeat this command.",
       "",
       "Examples:",
       "  caxton cluster replace n1 n4",
@@ -37,16 +37,21 @@ final class ClusterReplace extends ClientCommand {
   @Parameters(
       index = "0",
       paramLabel = "OLD",
-      description = "The member that goes; it may be dead.")
+      description = "The id of the node to remove. The node does not need to be running.")
   private String old;
 
-  @Parameters(index = "1", paramLabel = "NEW", description = "An id that was never used.")
+  @Parameters(
+      index = "1",
+      paramLabel = "NEW",
+      description = "The new node's id, which this cluster must never have used.")
   private String id;
 
   @Option(
       names = "--at",
       paramLabel = "CLIENT/RAFT",
-      description = "The new node's addresses, as in --peers. Not needed for a local cluster.")
+      description =
+          "The new node's client and Raft addresses, as HOST:PORT/HOST:PORT. Not needed for a local"
+              + " cluster.")
   private String at;
 
   @Option(
@@ -54,7 +59,7 @@ final class ClusterReplace extends ClientCommand {
       paramLabel = "DURATION",
       defaultValue = "5m",
       converter = DurationConverter.class,
-      description = "How long it may take to catch up (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for the new node to catch up (default: ${DEFAULT-VALUE}).")
   private Duration wait;
 
   @Override
@@ -79,7 +84,7 @@ final class ClusterReplace extends ClientCommand {
             client,
             System.nanoTime() + wait.toNanos(),
             () -> started.ifPresent(ClusterJoin::requireAlive));
-    err().println("1 of 2: " + id + " catches up");
+    err().println("1 of 2: " + id + " is catching up");
     members.add(
         NodeAddress.newBuilder()
             .setNodeId(id)
@@ -87,7 +92,7 @@ final class ClusterReplace extends ClientCommand {
             .setRaftAddress(addresses[1])
             .setListener(true)
             .build());
-    err().println("2 of 2: " + id + " votes, " + old + " goes");
+    err().println("2 of 2: " + id + " is now a voter; removing " + old);
     List<NodeAddress> left = members.remove(old);
     if (local.isPresent()) {
       local.get().forget(old, connection.timeout());
@@ -103,7 +108,7 @@ final class ClusterReplace extends ClientCommand {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--at is " + (at == null ? "missing" : "'" + at + "'"),
-          "Give the new node's addresses as HOST:PORT/HOST:PORT.");
+          "Give the new node's client and Raft addresses as HOST:PORT/HOST:PORT.");
     }
     if (!id.equals(old) && isRepeat(members, local)) {
       return;
@@ -116,15 +121,21 @@ final class ClusterReplace extends ClientCommand {
     }
     if (!id.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,31}")) {
       throw new CommandFailure(
-          ExitCode.USAGE, "'" + id + "' is no id", "Use up to 32 letters and digits.");
+          ExitCode.USAGE,
+          "'" + id + "' is not a valid node id",
+          "Use up to 32 letters, digits, dots, underscores or dashes, starting with a letter or"
+              + " digit.");
     }
     if (id.equals(old)
         || members.stream()
             .anyMatch(member -> member.getNodeId().equals(id) && !member.getListener())) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          id + " is a member already",
-          "Choose a new id; or, if it has come for " + old + ": caxton cluster remove " + old);
+          id + " is already a member",
+          "Choose a new id. If that node was added to replace "
+              + old
+              + ", finish with: caxton cluster remove "
+              + old);
     }
   }
 

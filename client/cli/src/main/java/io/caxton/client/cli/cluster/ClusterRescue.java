@@ -21,11 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rescue",
     description =
-        "Founds a new cluster from the data of one node, when most of the cluster is gone for"
-            + " good.",
+        "Rebuilds a local cluster from one node's data after a majority of the nodes is permanently"
+            + " lost.",
     footer = {
       "",
-      "Says first what may be lost. For servers on several machines there is 'caxton rescue'.",
+      "Writes that the surviving node had not received are lost. Run the command without --yes"
+          + " first to see what may be lost. For nodes on several machines, use 'caxton rescue'.",
       "",
       "Example:",
       "  caxton cluster rescue --yes --start && caxton cluster join n4"
@@ -34,20 +35,27 @@ final class ClusterRescue extends LocalCommand {
   @Parameters(
       paramLabel = "NODE",
       arity = "0..1",
-      description = "The one whose data is left (default: the best, as 'caxton inspect' finds).")
+      description =
+          "The id of the surviving node (default: the node that 'caxton inspect' recommends).")
   private String id;
 
   @Option(
       names = "--yes",
-      description = "Do it: stops the node if it runs. Without this it only says what is lost.")
+      description =
+          "Perform the rescue, stopping the node if it is running. Without --yes, the command only"
+              + " reports what may be lost and exits with code 2.")
   private boolean yes;
 
   @Option(
       names = "--copy",
-      description = "The folder is a copy; its cluster may live on beside the new one.")
+      description =
+          "Declare that --dir is a copy, so that the rescue is allowed while the original cluster"
+              + " still exists.")
   private boolean copy;
 
-  @Option(names = "--start", description = "With --yes: start the new cluster, too.")
+  @Option(
+      names = "--start",
+      description = "Start the new cluster after the rescue. Takes effect only with --yes.")
   private boolean start;
 
   @Override
@@ -65,8 +73,12 @@ final class ClusterRescue extends LocalCommand {
       if (!yes) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            id + " runs; what it has can be told only when it does not",
-            "Stop it with 'caxton cluster stop " + id + " --dir " + dir + "', or say --yes.");
+            id + " is running, and its data can be inspected only while it is stopped",
+            "Stop it with 'caxton cluster stop "
+                + id
+                + " --dir "
+                + dir
+                + "', or add --yes to stop and rescue it.");
       }
       node.stop(timeout);
     }
@@ -78,10 +90,12 @@ final class ClusterRescue extends LocalCommand {
       }
     }
     String next =
-        start ? "\nIt was started, and serves" : "\nNext: caxton cluster start --dir " + dir;
+        start
+            ? "\nThe new cluster is running. Verify its data"
+            : "\nNext: caxton cluster start --dir " + dir;
     print(
         () -> Map.of("node_id", id, "done", yes, "message", told),
-        () -> told + (yes ? next + "; then add others with 'caxton cluster join NODE'" : ""));
+        () -> told + (yes ? next + "; then add nodes with 'caxton cluster join NODE'." : ""));
     return yes ? ExitCode.OK : ExitCode.USAGE;
   }
 
@@ -102,10 +116,11 @@ final class ClusterRescue extends LocalCommand {
               () ->
                   new CommandFailure(
                       ExitCode.FAILED,
-                      "no node in " + dir + " has data to go on from",
-                      "'caxton inspect "
+                      "no node in " + dir + " has usable data",
+                      "Run 'caxton inspect "
                           + dir
-                          + "/*/data' says why; 'caxton backup restore' may help."));
+                          + "/*/data' to see why, or restore a backup with 'caxton backup"
+                          + " restore'."));
     }
   }
 }

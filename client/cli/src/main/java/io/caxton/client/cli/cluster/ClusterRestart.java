@@ -15,12 +15,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "restart",
-    description = "Stops a server if it runs, starts it, and waits until it has caught up.",
+    description =
+        "Restarts a running or stopped node of a local cluster, and waits until it has caught up.",
     footer = {"", "Example:", "  caxton cluster kill n1 && caxton cluster restart n1"})
 final class ClusterRestart extends LocalCommand {
   private static final long PAUSE_NANOS = 50_000_000;
 
-  @Parameters(paramLabel = "NODE", description = "Which one; 'leader' is one too.")
+  @Parameters(
+      paramLabel = "NODE",
+      description = "The id of the node to restart, or 'leader' for the current leader.")
   private String name;
 
   @Override
@@ -29,7 +32,9 @@ final class ClusterRestart extends LocalCommand {
     LocalNode node = named(cluster, name);
     if (!node.stop(timeout)) {
       throw new CommandFailure(
-          ExitCode.FAILED, node.id() + " does not stop", "Look at " + node.log() + ".");
+          ExitCode.FAILED,
+          node.id() + " did not stop within --timeout",
+          "Look at " + node.log() + ".");
     }
     long began = System.nanoTime();
     cluster.start(node);
@@ -61,14 +66,16 @@ final class ClusterRestart extends LocalCommand {
         if (node.process().isEmpty()) {
           throw new CommandFailure(
               ExitCode.FAILED,
-              "the server " + node.id() + " ended; its last words:\n" + node.lastWords(5),
-              "The whole log is " + node.log() + ".");
+              "the server " + node.id() + " exited. Its log ends with:\n" + node.lastWords(5),
+              "The full log is in " + node.log() + ".");
         }
         if (System.nanoTime() - began > timeout.toNanos()) {
           throw new CommandFailure(
               ExitCode.UNAVAILABLE,
-              node.id() + " runs but has not caught up after " + Text.millis(timeout.toMillis()),
-              "A majority of the nodes must run: caxton cluster status.");
+              node.id()
+                  + " is running but has not caught up after "
+                  + Text.millis(timeout.toMillis()),
+              "A majority of the nodes must be running. Check with 'caxton cluster status'.");
         }
         LockSupport.parkNanos(PAUSE_NANOS);
       }

@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "roll",
     description =
-        "Restarts or upgrades one node after the other, the leader last. Goes on only while every"
-            + " member has caught up.",
+        "Performs a rolling restart or upgrade, one node at a time with the leader last. Waits for"
+            + " every member to catch up before each restart.",
     footer = {
       "",
       "Examples:",
@@ -41,7 +41,9 @@ final class ClusterRoll extends ClientCommand {
   @Option(
       names = "--command",
       paramLabel = "SHELL",
-      description = "Restarts the node $NODE on the machine $HOST. Not needed for a local cluster.")
+      description =
+          "The shell command that restarts one node. It runs on this machine with $NODE set to the"
+              + " node's id and $HOST to its host. Not needed for a local cluster.")
   private String command;
 
   @Option(
@@ -49,7 +51,8 @@ final class ClusterRoll extends ClientCommand {
       paramLabel = "DURATION",
       defaultValue = "5m",
       converter = DurationConverter.class,
-      description = "How long a node may take to come back (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait for each node to restart and catch up (default: ${DEFAULT-VALUE}).")
   private Duration wait;
 
   private final List<String> done = new ArrayList<>();
@@ -62,8 +65,8 @@ final class ClusterRoll extends ClientCommand {
     if (command == null && (connection.remote() || LocalCluster.open(connection.dir()).isEmpty())) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "this is no local cluster",
-          "Say with --command how a node is restarted.");
+          "--command is required, because the cluster is not a local cluster in --dir",
+          "Give a command that restarts one node: --command 'ssh $HOST systemctl restart caxton'");
     }
     try (ServiceGap gap = new ServiceGap(client)) {
       GetNodeResponse leader =
@@ -71,13 +74,13 @@ final class ClusterRoll extends ClientCommand {
                   join(client.cluster().status()).stream()
                       .flatMap(node -> node.view().stream())
                       .toList())
-              .orElseThrow(() -> doubt("no leader serves"));
+              .orElseThrow(() -> doubt("no leader is available"));
       members =
           leader.getMembersList().stream()
               .sorted(Comparator.comparing(member -> member.getNodeId().equals(leader.getNodeId())))
               .toList();
       if (members.stream().filter(member -> !member.getListener()).count() < 3) {
-        throw doubt("fewer than three voters have no majority while one restarts");
+        throw doubt("a cluster with fewer than three voters loses its majority while one restarts");
       }
       for (NodeAddress member : members) {
         roll(member);
@@ -105,7 +108,7 @@ final class ClusterRoll extends ClientCommand {
         member,
         view -> view.getUptimeMillis() <= (System.nanoTime() - began) / 1_000_000,
         wait,
-        "does not answer as a new process");
+        "has not responded as a new process");
     done.add(member.getNodeId());
     awaitAll(wait);
     err()
@@ -122,7 +125,7 @@ final class ClusterRoll extends ClientCommand {
       LocalCluster cluster = LocalCluster.open(connection.dir()).orElseThrow();
       LocalNode node = cluster.node(member.getNodeId());
       if (!node.stop(wait)) {
-        throw doubt(node.id() + " does not stop");
+        throw doubt(node.id() + " did not stop within --wait");
       }
       cluster.start(node);
       return;
@@ -176,10 +179,10 @@ final class ClusterRoll extends ClientCommand {
   private CommandFailure doubt(String why) {
     return new CommandFailure(
         ExitCode.FAILED,
-        "stopped: "
+        "the rolling restart stopped: "
             + why
             + "; restarted so far: "
             + (done.isEmpty() ? "none" : String.join(", ", done)),
-        "See 'caxton cluster status' and that node's log.");
+        "See 'caxton cluster status' and the affected node's log.");
   }
 }

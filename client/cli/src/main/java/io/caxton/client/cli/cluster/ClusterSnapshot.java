@@ -8,10 +8,11 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "snapshot",
-    description = "Lets nodes write a snapshot now; ends when it is on their disks.",
+    description = "Makes nodes write a snapshot now, and waits until it is on disk.",
     footer = {
       "",
-      "They also do it by themselves (setting snapshot-log-bytes). After one a restart is quick.",
+      "A recent snapshot shortens a restart, because less of the log is replayed. Nodes also take"
+          + " snapshots automatically (setting snapshot-log-bytes).",
       "",
       "Example:",
       "  caxton cluster snapshot n1"

@@ -21,10 +21,11 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "start",
-    description = "Starts the servers that do not run, and waits until a leader serves.",
+    description =
+        "Starts a local cluster in the background, or its stopped nodes, and waits for a leader.",
     footer = {
       "",
-      "The first start of a folder forms a new cluster; later ones find their data again.",
+      "The first start creates a cluster in --dir. Later starts reuse its data.",
       "",
       "Examples:",
       "  caxton cluster start",
@@ -37,28 +38,30 @@ final class ClusterStart extends LocalCommand {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many servers a new cluster has, 1 to 9 (default: 3).")
+      description = "The number of nodes in a new cluster, 1 to 9 (default: 3).")
   private Integer nodes;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
       description =
-          "The client ports count up from here, Raft's from 100 above, metrics' from 200 above"
-              + " (default: free ones, remembered in the folder). A cluster that is stopped moves.")
+          "The first node's client port. Further nodes use the next ports. A node's Raft port is"
+              + " 100 higher and its admin port 200 higher (default: free ports, saved for later"
+              + " starts). Stop an existing cluster before changing its ports.")
   private Integer basePort;
 
   @Option(
       names = "--set",
       paramLabel = "SETTING=VALUE",
       description =
-          "A setting for each server, also of a cluster that is stopped; repeatable. It is"
-              + " remembered. See 'caxton config'.")
+          "Apply a server setting to every node and save it for later starts. Repeat the option for"
+              + " several settings. Stop an existing cluster first. 'caxton server --help' lists"
+              + " the settings.")
   private Map<String, String> settings = Map.of();
 
   @Option(
       names = "--bootstrap",
-      description = "Begin with an empty cluster where the data of all nodes is gone.")
+      description = "Start an empty cluster in a folder whose nodes have all lost their data.")
   private boolean bootstrap;
 
   @Override
@@ -94,13 +97,13 @@ final class ClusterStart extends LocalCommand {
       LocalCluster cluster, List<LocalNode> started, GetNodeResponse leader, long millis) {
     String which = dir.toString().equals(".caxton") ? "" : " --dir " + dir;
     return (started.isEmpty()
-            ? "All servers run already; " + leader.getNodeId() + " leads."
+            ? "All servers are already running; " + leader.getNodeId() + " is the leader."
             : Text.plural(started.size(), "server")
                 + " started in "
                 + Text.millis(millis)
                 + "; "
                 + leader.getNodeId()
-                + " leads.")
+                + " is the leader.")
         + "\nAddresses: "
         + String.join(",", cluster.addresses())
         + "\nConsole: http://"
@@ -138,8 +141,8 @@ final class ClusterStart extends LocalCommand {
     if (nodes != null && nodes != has) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          dir + " has a cluster of " + has + " already",
-          "'caxton cluster join NODE' adds one, 'caxton cluster remove NODE' takes one out; or name"
+          dir + " already has a cluster of " + Text.plural(has, "node"),
+          "Resize it with 'caxton cluster join NODE' or 'caxton cluster remove NODE', or choose"
               + " another folder with --dir.");
     }
   }

@@ -25,8 +25,12 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "status",
-    description = "Asks every node for its own view.",
-    footer = {"", "Exit code 4 if no leader serves."})
+    description = "Shows each node's role, readiness and progress, as reported by that node.",
+    footer = {
+      "",
+      "TERM is the Raft term, POSITION is the last cluster-wide revision that the node applied, and"
+          + " LEVEL is the active feature level. Exits with code 4 if no leader is available."
+    })
 final class ClusterStatus extends ClientCommand {
   @Override
   public int run(CaxtonClient client) throws IOException {
@@ -65,7 +69,8 @@ final class ClusterStatus extends ClientCommand {
             table
                 + (leader.isPresent()
                     ? upgrade(statuses)
-                    : "No leader serves: a majority of the nodes must run and reach each other."));
+                    : "No leader is available. A majority of the nodes must be running and able to"
+                        + " reach each other."));
     return leader.isPresent() ? ExitCode.OK : ExitCode.UNAVAILABLE;
   }
 
@@ -112,11 +117,11 @@ final class ClusterStatus extends ClientCommand {
     }
     return known <= level
         ? ""
-        : "All nodes know feature level "
+        : "All nodes support feature level "
             + known
-            + ", the cluster is at "
+            + ", but the cluster is at level "
             + level
-            + ": 'caxton cluster raise-level' ends the upgrade.";
+            + ". Run 'caxton cluster raise-level' to complete the upgrade.";
   }
 
   private static Map<String, Object> object(NodeStatus status, Optional<LocalCluster> local) {
@@ -153,7 +158,7 @@ final class ClusterStatus extends ClientCommand {
     boolean runs = node.isPresent() && node.get().process().isPresent();
     table.row(
         node.map(LocalNode::id).orElse("?"),
-        runs || node.isEmpty() ? "(does not answer)" : "(not running)",
+        runs || node.isEmpty() ? "(no response)" : "(not running)",
         "no",
         "",
         "",

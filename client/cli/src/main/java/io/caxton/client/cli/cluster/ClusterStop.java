@@ -16,10 +16,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "stop",
-    description = "Stops servers in order (SIGTERM) and waits until they are gone; all by default.",
+    description =
+        "Stops nodes of a local cluster gracefully with SIGTERM, and waits until they exit.",
     footer = {"", "Example:", "  caxton cluster stop n2"})
 final class ClusterStop extends LocalCommand {
-  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Which ones; 'leader' is one too.")
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "0..*",
+      description =
+          "The ids of the nodes to stop, or 'leader' for the current leader (default: all nodes).")
   private List<String> names = List.of();
 
   @Override
@@ -44,13 +49,20 @@ final class ClusterStop extends LocalCommand {
       if (!node.stop(timeout)) {
         throw new CommandFailure(
             ExitCode.FAILED,
-            node.id() + " still runs after " + Text.millis(timeout.toMillis()),
-            "Look at " + node.log() + ", or end it with 'caxton cluster kill " + node.id() + "'.");
+            node.id() + " is still running after " + Text.millis(timeout.toMillis()),
+            "Look at "
+                + node.log()
+                + ", or kill the node with 'caxton cluster kill "
+                + node.id()
+                + "'.");
       }
     }
     print(
         () -> Map.of("stopped", stopped),
-        () -> stopped.isEmpty() ? "nothing ran" : "stopped " + String.join(", ", stopped));
+        () ->
+            stopped.isEmpty()
+                ? "no running nodes to stop"
+                : "stopped " + String.join(", ", stopped));
     return ExitCode.OK;
   }
 }

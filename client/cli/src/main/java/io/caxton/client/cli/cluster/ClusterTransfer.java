@@ -10,19 +10,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "transfer",
-    description = "Hands leadership over, for example before the leader's machine is serviced.",
+    description =
+        "Transfers leadership to another node, for example before maintenance on the leader's"
+            + " machine.",
     footer = {"", "Example:", "  caxton cluster transfer n2"})
 final class ClusterTransfer extends ClientCommand {
   @Parameters(
       paramLabel = "NODE",
       arity = "0..1",
-      description = "To this one (default: to any other).")
+      description = "The id of the node that should become the leader (default: any other voter).")
   private String node;
 
   @Override
   public int run(CaxtonClient client) {
     String leader = join(client.cluster().transferLeadership(Optional.ofNullable(node)));
-    print(() -> Json.object("leader", leader), () -> leader + " leads");
+    print(() -> Json.object("leader", leader), () -> leader + " is the leader");
     return ExitCode.OK;
   }
 }

@@ -20,12 +20,12 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "verify",
-    description = "Compares the states of all nodes at one position of the log.",
+    description = "Checks that all nodes have the same state at the same point in the log.",
     footer = {
       "",
-      "The leader does it by itself every few seconds while there is work; a node that differs gets"
-          + " its state from the others. Exit code 1 if a node differs, does not answer, or has a"
-          + " damaged file.",
+      "The leader also runs this comparison every few seconds while there are writes, and a node"
+          + " that has diverged reloads its state from the others. Exits with code 1 if a node"
+          + " differs, does not respond or has a corrupt file.",
       "",
       "Example:",
       "  caxton cluster verify --deep"
@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 final class ClusterVerify extends ClientCommand {
   @Option(
       names = "--deep",
-      description = "Also read every file of every node's log and snapshots, and check each byte.")
+      description = "Also verify the checksums of every node's log and snapshot files.")
   private boolean deep;
 
   @Override
@@ -82,7 +82,7 @@ final class ClusterVerify extends ClientCommand {
 
   private static String text(
       VerifyReplicasResponse states, Map<String, VerifyFilesResponse> files) {
-    Table table = new Table("NODE", "STATE", "DIGEST", ">FILES", ">BYTES", ">DAMAGED");
+    Table table = new Table("NODE", "STATE", "DIGEST", ">FILES", ">BYTES", ">CORRUPT");
     StringBuilder damages = new StringBuilder();
     for (ReplicaDigest replica : states.getReplicasList()) {
       VerifyFilesResponse found = files.get(replica.getNodeId());
@@ -101,14 +101,14 @@ final class ClusterVerify extends ClientCommand {
     }
     return table
         + damages.toString()
-        + "At position "
+        + "Compared at position "
         + states.getPosition()
         + (states.getAgreed() ? "." : ": no majority has the same state.");
   }
 
   private static String state(VerifyReplicasResponse states, ReplicaDigest replica) {
     if (!replica.getAnswered()) {
-      return "(does not answer)";
+      return "(no response)";
     }
     return replica.getSame() ? "same" : states.getAgreed() ? "DIFFERENT" : "?";
   }

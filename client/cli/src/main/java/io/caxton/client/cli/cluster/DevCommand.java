@@ -26,12 +26,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dev",
     mixinStandardHelpOptions = true,
-    description = "Runs one server in this terminal, and keeps its data.",
+    description = "Runs a single-node cluster in this terminal, for development.",
     footer = {
       "",
-      "It listens on this machine only, on the ports where other commands look for it: 7001 for"
-          + " clients, 7101, and 7201 for metrics; or on the next ones that are free, and says so.",
-      "Ctrl-C ends it. The next start in the same folder finds its data again.",
+      "The node listens on 127.0.0.1 only: port 7001 for clients, 7101 for Raft, and 7201 for the"
+          + " console and metrics. If those ports are in use at the first start, it picks the next"
+          + " free ports and prints its address.",
+      "Press Ctrl-C to stop the node. The next start in the same folder reuses its data.",
       "",
       "Examples:",
       "  caxton dev",
@@ -45,16 +46,16 @@ public final class DevCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Where data and log are kept (default: .caxton here, or in the home folder if nothing"
-              + " can be written here).")
+          "The folder for the node's data and log (default: .caxton, or ~/.caxton if the current"
+              + " folder is not writable).")
   private Path dir;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description =
-          "The port for clients; that 100 above is Raft's, that 200 above for metrics (default: the"
-              + " one of before, first 7001).")
+          "The client port. The Raft port is 100 higher, and the port for the console and metrics"
+              + " is 200 higher (default: the port of the previous start, or 7001).")
   private Integer port;
 
   @Option(
@@ -62,17 +63,19 @@ public final class DevCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "60s",
       converter = DurationConverter.class,
-      description = "How long to wait until it serves (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for the node to become ready (default: ${DEFAULT-VALUE}).")
   private Duration timeout;
 
   @Option(
       names = "--demo",
       description =
-          "Let a small bookshop of agents work in it, some of it stuck on purpose, to be looked at"
-              + " in the console. Its data goes to .caxton-demo unless --dir is given.")
+          "Run a sample bookshop workload to explore in the web console, including some"
+              + " deliberately stuck tasks. Its data goes to .caxton-demo unless --dir is given.")
   private boolean demo;
 
-  @Option(names = "--json", description = "Print one JSON object when it serves, for scripts.")
+  @Option(
+      names = "--json",
+      description = "Print one JSON object when the node is ready, for scripts.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -142,7 +145,7 @@ public final class DevCommand implements Callable<Integer> {
   private static CommandFailure ended(LocalNode node) {
     return new CommandFailure(
         ExitCode.FAILED,
-        "the server ended by itself; its last words:\n" + node.lastWords(LAST_LINES),
-        "The whole log is " + node.log() + ".");
+        "the server exited unexpectedly. Its log ends with:\n" + node.lastWords(LAST_LINES),
+        "The full log is in " + node.log() + ".");
   }
 }

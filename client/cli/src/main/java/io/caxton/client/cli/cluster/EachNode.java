@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
 
 /** A command that every node answers for itself. */
 abstract class EachNode<R extends Message> extends ClientCommand {
-  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Only these (default: all).")
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "0..*",
+      description = "The ids of the nodes to include (default: all nodes).")
   private List<String> names = List.of();
 
   /** Asks one; {@code position} is the lowest of which every node can say something. */
@@ -46,7 +49,7 @@ abstract class EachNode<R extends Message> extends ClientCommand {
     for (String name : names) {
       if (!calls.containsKey(name)) {
         throw new CommandFailure(
-            ExitCode.NOT_FOUND, "no node '" + name + "' answers", "See: caxton cluster status");
+            ExitCode.NOT_FOUND, "no node '" + name + "' responded", "See: caxton cluster status");
       }
     }
     return show(calls);

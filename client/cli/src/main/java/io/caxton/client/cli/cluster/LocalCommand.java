@@ -29,7 +29,8 @@ abstract class LocalCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "DIR",
       defaultValue = ".caxton",
-      description = "The cluster's folder (default: ${DEFAULT-VALUE}).")
+      description =
+          "The folder that holds the local cluster's data and logs (default: ${DEFAULT-VALUE}).")
   protected Path dir;
 
   @Option(
@@ -37,10 +38,12 @@ abstract class LocalCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "60s",
       converter = DurationConverter.class,
-      description = "How long to wait (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait for nodes to start, stop or elect a leader (default:"
+              + " ${DEFAULT-VALUE}).")
   protected Duration timeout;
 
-  @Option(names = "--json", description = "Print one JSON object, for scripts.")
+  @Option(names = "--json", description = "Print JSON instead of text, for scripts.")
   protected boolean json;
 
   @Spec protected CommandSpec spec;

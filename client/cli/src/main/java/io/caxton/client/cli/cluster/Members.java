@@ -48,8 +48,8 @@ final class Members {
           if (!member.get().getRaftAddress().equals(node.getRaftAddress())) {
             throw new CommandFailure(
                 ExitCode.USAGE,
-                "the node " + id + " is a member already, at " + member.get().getRaftAddress(),
-                "Choose an id never used before.");
+                "the node " + id + " is already a member, at " + member.get().getRaftAddress(),
+                "Choose a node id that this cluster has never used.");
           }
           return member.get().getListener()
               ? Optional.of(ChangeMembersRequest.newBuilder().setPromote(id).build())
@@ -101,8 +101,9 @@ final class Members {
             ? refused.get()
             : new CommandFailure(
                 ExitCode.UNAVAILABLE,
-                "no leader serves",
-                "A majority of the nodes must run and reach each other: caxton cluster status.");
+                "no leader is available",
+                "A majority of the nodes must be running and able to reach each other. Check with"
+                    + " 'caxton cluster status'.");
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }

@@ -23,10 +23,10 @@ public final class NodeShell {
     process.getOutputStream().close();
     String which = "the command for " + node.getNodeId();
     if (!process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-      return Optional.of(which + " still runs, as process " + process.pid());
+      return Optional.of(which + " timed out and is still running as process " + process.pid());
     }
     return process.exitValue() == 0
         ? Optional.empty()
-        : Optional.of(which + " ended with " + process.exitValue());
+        : Optional.of(which + " exited with code " + process.exitValue());
   }
 }

@@ -23,7 +23,7 @@ record Welcome(LocalNode node, Path dir, Map<String, String> environment) {
     if (node.place().clientPort() != ForegroundNode.PORT) {
       text.append(" (not at its default port, ").append(ForegroundNode.PORT).append(")");
     }
-    text.append(". Ctrl-C ends it; its data stays.");
+    text.append(". Press Ctrl-C to stop it; the data is kept.");
     line(text, "data, log", dir.toString());
     line(text, "console", "http://" + node.place().adminAddress() + "/");
     line(text, "metrics", "http://" + node.place().adminAddress() + "/metrics");

@@ -43,7 +43,7 @@ final class Shelf {
         client, task("orders", "open the doors").setId("open-tomorrow").setDelayMillis(43_200_000));
     schedule(client, "count-the-till", 15_000, task("money", "count the till"));
     schedule(client, "wind-the-clock", 86_400_000, task("orders", "wind the clock"));
-    CaxtonException.join(client.schedules().pause("wind-the-clock", "the clock is being mended"));
+    CaxtonException.join(client.schedules().pause("wind-the-clock", "the clock is being repaired"));
   }
 
   private static NewTask.Builder task(String queue, String text) {
@@ -86,8 +86,7 @@ final class Shelf {
             .submit(
                 SubmitSagaRequest.newBuilder()
                     .setSagaId(id)
-                    .addSteps(
-                        step(task("orders", "put aside " + book(number))).setCompensation(undo))
+                    .addSteps(step(task("orders", "reserve " + book(number))).setCompensation(undo))
                     .addSteps(step(task("money", paid)))
                     .addSteps(step(task("letters", "send " + book(number))))
                     .build()));

@@ -73,7 +73,7 @@ public final class Shop implements AutoCloseable {
       }
     } catch (CaxtonException | IOException | InterruptedException over) {
       if (!closed) {
-        System.err.println("caxton: the demo ends: " + over.getMessage());
+        System.err.println("caxton: the demo stopped: " + over.getMessage());
       }
     }
   }

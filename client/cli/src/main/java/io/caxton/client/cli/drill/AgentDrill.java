@@ -21,7 +21,9 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "agent",
-    description = "Loses an agent of its own, with a state and a task, and brings it back.",
+    description =
+        "Lets a test agent's lease expire while it holds state and a task, then measures its"
+            + " recovery.",
     footer = {"", "Example:", "  caxton drill agent --yes"})
 final class AgentDrill extends Drill {
   private static final String FLEET = "drill";
@@ -40,8 +42,8 @@ final class AgentDrill extends Drill {
 
   @Override
   String plan() {
-    return "Lets an agent of its own fall silent in the fleet 'drill', recovers it, and removes"
-        + " it.";
+    return "This drill creates a test agent in the fleet 'drill', lets its lease expire, recovers"
+        + " it and deletes it.";
   }
 
   @Override
@@ -67,7 +69,9 @@ final class AgentDrill extends Drill {
                   OptionalLong.empty()));
       join(fleet.tasks().submit(NewTask.newBuilder().setId(name).setQueue(name).build()));
       join(fleet.tasks().of(first).claim(1, Duration.ZERO, name));
-      awaitRow("nobody misses the agent", row -> row.getSubject().equals(FLEET + "/" + name));
+      awaitRow(
+          "the cluster did not detect the loss of the agent",
+          row -> row.getSubject().equals(FLEET + "/" + name));
       note.addIncidentIds(recover());
     } finally {
       remove(fleet, first);
@@ -86,7 +90,7 @@ final class AgentDrill extends Drill {
       if (events != EVENTS) {
         throw new CommandFailure(
             ExitCode.FAILED,
-            "the agent came back with " + events + " of " + EVENTS + " events",
+            "the agent recovered " + events + " of " + EVENTS + " events",
             "Run 'caxton cluster verify --deep', and keep the logs.");
       }
       return awaitEnded(IncidentKind.INCIDENT_KIND_AGENTS_LOST, FLEET + "/" + name);
@@ -100,7 +104,7 @@ final class AgentDrill extends Drill {
       join(fleet.agents().delete(name));
       join(fleet.queues().delete(name));
     } catch (CaxtonException left) {
-      err().println(name + " is left in the fleet 'drill': " + left.getMessage());
+      err().println(name + " could not be deleted from the fleet 'drill': " + left.getMessage());
     }
   }
 }

@@ -31,7 +31,9 @@ import picocli.CommandLine.Option;
 abstract class Drill extends ClientCommand {
   private static final long PAUSE_NANOS = 100_000_000;
 
-  @Option(names = "--yes", description = "Do it; without this nothing is changed.")
+  @Option(
+      names = "--yes",
+      description = "Run the drill. Without --yes, the command only prints its plan.")
   private boolean yes;
 
   @Option(
@@ -39,7 +41,9 @@ abstract class Drill extends ClientCommand {
       paramLabel = "DURATION",
       defaultValue = "2m",
       converter = DurationConverter.class,
-      description = "Undo it and give up after this time (default: ${DEFAULT-VALUE}).")
+      description =
+          "Undo the fault and fail the drill if recovery takes longer than this (default:"
+              + " ${DEFAULT-VALUE}).")
   Duration within;
 
   @Option(
@@ -47,7 +51,9 @@ abstract class Drill extends ClientCommand {
       paramLabel = "DURATION",
       defaultValue = "1d",
       converter = DurationConverter.class,
-      description = "Refuse unless a backup is younger (default: ${DEFAULT-VALUE}).")
+      description =
+          "Run the drill only if the cluster has a backup newer than this (default:"
+              + " ${DEFAULT-VALUE}).")
   private Duration backupAgeMax;
 
   CaxtonClient client;
@@ -70,7 +76,7 @@ abstract class Drill extends ClientCommand {
     if (!yes) {
       print(
           () -> Json.object("drill", spec.name(), "plan", plan, "done", false),
-          () -> plan + "\nNothing was changed: add --yes.");
+          () -> plan + "\nNothing was changed. To run the drill, add --yes.");
       return ExitCode.OK;
     }
     err().println(plan);
@@ -78,7 +84,7 @@ abstract class Drill extends ClientCommand {
     NoteDrillRequest.Builder note = NoteDrillRequest.newBuilder().setDrill(spec.name());
     try {
       cause(note);
-      await("not every node serves", () -> Optional.of(unready()).filter(List::isEmpty));
+      await("not all nodes are ready", () -> Optional.of(unready()).filter(List::isEmpty));
     } catch (CommandFailure failure) {
       markWhatItCaused();
       throw failure;
@@ -116,7 +122,7 @@ abstract class Drill extends ClientCommand {
                         .build()));
       }
     } catch (CaxtonException notNow) {
-      err().println("its rows are not marked as a drill: " + notNow.getMessage());
+      err().println("the incidents could not be marked as a drill: " + notNow.getMessage());
     }
   }
 
@@ -125,11 +131,11 @@ abstract class Drill extends ClientCommand {
         join(client.cluster().status()).stream().flatMap(node -> node.view().stream()).toList();
     leader =
         Readiness.leader(views)
-            .orElseThrow(() -> refused("no leader serves", "See 'caxton cluster status'."));
+            .orElseThrow(() -> refused("no leader is available", "See 'caxton cluster status'."));
     List<String> unready = unready();
     if (!unready.isEmpty()) {
       throw refused(
-          "it wants every member to serve, and misses " + String.join(", ", unready),
+          "these members are not ready: " + String.join(", ", unready),
           "See 'caxton cluster status'.");
     }
     if (views.stream()
@@ -138,8 +144,8 @@ abstract class Drill extends ClientCommand {
                 view.hasBackupAgeSeconds()
                     && view.getBackupAgeSeconds() < backupAgeMax.toSeconds())) {
       throw refused(
-          "no backup is younger than " + Text.millis((double) backupAgeMax.toMillis()),
-          "Make one: caxton backup create backups");
+          "no backup is newer than " + Text.millis((double) backupAgeMax.toMillis()),
+          "Take a backup first: caxton backup create backups");
     }
   }
 
@@ -164,14 +170,14 @@ abstract class Drill extends ClientCommand {
             .toList();
     if (voters.size() < 3) {
       throw refused(
-          "fewer than three voters have no majority without one",
-          "Try it on 'caxton cluster start'.");
+          "a cluster with fewer than three voters loses its majority when one fails",
+          "Use a cluster of at least three nodes, such as one from 'caxton cluster start'.");
     }
     return voters;
   }
 
   private static CommandFailure refused(String why, String advice) {
-    return new CommandFailure(ExitCode.UNAVAILABLE, "no drill: " + why, advice);
+    return new CommandFailure(ExitCode.UNAVAILABLE, "cannot run the drill: " + why, advice);
   }
 
   private List<Incident> incidents() {
@@ -191,13 +197,13 @@ abstract class Drill extends ClientCommand {
 
   final long awaitEnded(IncidentKind kind, String subject) {
     return awaitRow(
-        "the recovery is not reported",
+        "the cluster did not report a recovery",
         row -> row.getKind() == kind && row.getSubject().equals(subject) && !row.getOpen());
   }
 
   final long awaitElection() {
     return awaitRow(
-        "no new leader is reported",
+        "the cluster did not report a new leader",
         row -> row.getKind() == IncidentKind.INCIDENT_KIND_LEADER_LOST);
   }
 
@@ -222,7 +228,7 @@ abstract class Drill extends ClientCommand {
   final CommandFailure givenUp(String complaint) {
     return new CommandFailure(
         ExitCode.FAILED,
-        "given up after " + Text.millis((double) within.toMillis()) + ": " + complaint,
+        "the drill timed out after " + Text.millis((double) within.toMillis()) + ": " + complaint,
         "See 'caxton cluster status' and 'caxton cluster recoveries'.");
   }
 }

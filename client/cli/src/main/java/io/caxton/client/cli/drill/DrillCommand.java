@@ -6,7 +6,8 @@ import picocli.CommandLine.Command;
     name = "drill",
     mixinStandardHelpOptions = true,
     description =
-        "Causes a loss on purpose, undoes it, and holds the recovery against its objective.",
+        "Injects a failure into a running cluster, undoes it, and compares the recovery time with"
+            + " its objective.",
     subcommands = {
       AgentDrill.class,
       KillDrill.OfNode.class,
@@ -17,7 +18,8 @@ import picocli.CommandLine.Command;
     },
     footer = {
       "",
-      "Without --yes it only says what it would do. Exit code 1 if an objective is missed.",
+      "A drill requires a recent backup and that every node is ready. Without --yes, it only prints"
+          + " its plan. Exits with code 1 if a recovery time objective is missed.",
       "",
       "Examples:",
       "  caxton backup create backups && caxton drill leader --yes",

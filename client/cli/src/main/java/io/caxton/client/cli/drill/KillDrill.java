@@ -21,7 +21,8 @@ abstract class KillDrill extends Drill {
       names = "--command",
       paramLabel = "SHELL",
       description =
-          "Kills the node $NODE on the machine $HOST, whose service manager starts it again. Not"
+          "The shell command that kills one node. It runs on this machine with $NODE set to the"
+              + " node's id and $HOST to its host. A service manager must restart the node. Not"
               + " needed for a local cluster.")
   private String command;
 
@@ -43,12 +44,13 @@ abstract class KillDrill extends Drill {
     if (command == null && local.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "this is no local cluster",
-          "Say how a node is killed: --command 'ssh $HOST systemctl kill -s KILL caxton'");
+          "--command is required, because the cluster is not a local cluster in --dir",
+          "Give a command that kills one node: --command 'ssh $HOST systemctl kill -s KILL"
+              + " caxton'");
     }
-    return "Kills "
+    return "This drill kills "
         + victims.stream().map(NodeAddress::getNodeId).collect(Collectors.joining(", "))
-        + " as a crash would, and waits for the new start.";
+        + " to simulate a crash, and waits for the restart.";
   }
 
   @Override
@@ -90,7 +92,7 @@ abstract class KillDrill extends Drill {
 
   @Command(
       name = "node",
-      description = "Kills a follower.",
+      description = "Kills a follower and measures its recovery.",
       footer = {"", "Example:", "  caxton drill node --yes"})
   static class OfNode extends KillDrill {
     @Override
@@ -105,7 +107,7 @@ abstract class KillDrill extends Drill {
     @Override
     void awaitLoss(NoteDrillRequest.Builder note) {
       awaitRow(
-          "nobody misses " + victim(),
+          "the cluster did not detect the loss of " + victim(),
           row ->
               row.getKind() == IncidentKind.INCIDENT_KIND_NODE_LOST
                   && row.getSubject().equals(victim()));
@@ -119,7 +121,7 @@ abstract class KillDrill extends Drill {
 
   @Command(
       name = "leader",
-      description = "Kills the leader.",
+      description = "Kills the leader, and measures the failover and the node's recovery.",
       footer = {"", "Example:", "  caxton drill leader --yes"})
   static final class OfLeader extends OfNode {
     @Override
@@ -129,7 +131,7 @@ abstract class KillDrill extends Drill {
 
     @Override
     String plan() throws IOException {
-      return super.plan() + " Calls wait for an election.";
+      return super.plan() + " Requests wait until a new leader is elected.";
     }
 
     @Override
@@ -141,7 +143,9 @@ abstract class KillDrill extends Drill {
 
   @Command(
       name = "all",
-      description = "Kills every node.",
+      description =
+          "Kills every node and measures the cluster's recovery. The cluster is unavailable until"
+              + " it restarts.",
       footer = {"", "Example:", "  caxton drill all --yes"})
   static final class OfAll extends KillDrill {
     @Override
@@ -151,7 +155,7 @@ abstract class KillDrill extends Drill {
 
     @Override
     String plan() throws IOException {
-      return super.plan() + " Nothing is served meanwhile.";
+      return super.plan() + " The cluster is unavailable until then.";
     }
 
     @Override

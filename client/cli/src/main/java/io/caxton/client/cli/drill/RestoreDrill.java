@@ -33,7 +33,9 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "restore",
-    description = "Restores the newest backup on trial, beside the living cluster.",
+    description =
+        "Restores the newest backup into a temporary node on this machine and measures how long"
+            + " that takes. The running cluster keeps serving.",
     footer = {"", "Example:", "  caxton drill restore backups --yes"})
 final class RestoreDrill extends Drill {
   @Mixin private BackupPlace place;
@@ -43,7 +45,9 @@ final class RestoreDrill extends Drill {
       paramLabel = "DURATION",
       defaultValue = "1m",
       converter = DurationConverter.class,
-      description = "What fetching, checking and starting may take (default: ${DEFAULT-VALUE}).")
+      description =
+          "The recovery time objective for fetching and verifying the backup and starting the node"
+              + " (default: ${DEFAULT-VALUE}).")
   private Duration objective;
 
   private String id;
@@ -56,28 +60,28 @@ final class RestoreDrill extends Drill {
         throw new CommandFailure(
             ExitCode.NOT_FOUND,
             "there is no backup in " + backups,
-            "Name the place that 'caxton backup create' was given.");
+            "Use the folder or bucket that you passed to 'caxton backup create'.");
       }
       id = ids.getLast();
       Backup backup = backups.get(id);
       if (!backup.getClusterKey().equals(leader.getClusterKey())) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "backup " + id + " is of another cluster, " + backup.getClusterKey(),
-            "Name the place of this cluster's backups.");
+            "backup " + id + " belongs to another cluster, " + backup.getClusterKey(),
+            "Use the folder or bucket that holds this cluster's backups.");
       }
       Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
       if (Files.getFileStore(temporary).getUsableSpace() < 2 * Backups.bytes(backup)) {
         throw new CommandFailure(
             ExitCode.UNAVAILABLE,
-            "no drill: "
+            "cannot run the drill: "
                 + temporary
                 + " has less than "
                 + Text.bytes(2 * Backups.bytes(backup))
                 + " free",
-            "Run it on a machine that has.");
+            "Free disk space there, or run the drill on another machine.");
       }
-      return "Restores backup %s (%s) into a temporary server on this machine, and removes that."
+      return "This drill restores backup %s (%s) into a temporary node on this machine, then deletes that node."
           .formatted(id, Text.bytes(Backups.bytes(backup)));
     }
   }
@@ -96,7 +100,7 @@ final class RestoreDrill extends Drill {
       new Readiness(trial.cluster(), restored).awaitLeader(within);
       Incident.Builder row =
           await(
-              "the restore is not reported",
+              "the temporary node did not report the restore",
               () ->
                   join(restored.cluster().incidents(ReadOptions.getDefaultInstance()))
                       .getIncidentsList()
@@ -127,7 +131,7 @@ final class RestoreDrill extends Drill {
           };
       aside.invokeAny(List.of(restore), within.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
-      throw givenUp("the backup is not fetched");
+      throw givenUp("the backup was still being fetched");
     } catch (ExecutionException failed) {
       switch (failed.getCause()) {
         case IOException ofFiles -> throw ofFiles;

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "split",
-    description = "Cuts the leader off from the other nodes.",
+    description =
+        "Simulates a network partition that isolates the leader, and measures the recovery.",
     footer = {"", "Example:", "  caxton drill split --yes"})
 final class SplitDrill extends Drill {
   /** The nodes end it by themselves then, whatever becomes of this command. */
@@ -18,9 +19,10 @@ final class SplitDrill extends Drill {
 
   @Override
   String plan() {
-    return "Cuts "
+    return "This drill isolates "
         + votersToSpare().getFirst().getNodeId()
-        + " off from the others until they miss it, for 30 s at most. Calls wait for an election.";
+        + " until the other nodes detect the partition, for at most 30 s. Requests wait until a new"
+        + " leader is elected.";
   }
 
   @Override
@@ -30,7 +32,7 @@ final class SplitDrill extends Drill {
       join(cut(CUT_MAX));
       note.addIncidentIds(awaitElection());
       awaitRow(
-          "nobody misses " + alone,
+          "the cluster did not detect the loss of " + alone,
           row ->
               row.getKind() != IncidentKind.INCIDENT_KIND_LEADER_LOST
                   && row.getSubject().equals(alone));

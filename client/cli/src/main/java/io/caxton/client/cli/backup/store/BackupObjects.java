@@ -42,7 +42,9 @@ public final class BackupObjects {
     int count = backup.getReferences().getSha256Count();
     return count > 0 && place(backup).isEmpty()
         ? Optional.of(
-            "it refers to " + Text.plural(count, "large object") + ", not checked without --store")
+            "the backup refers to "
+                + Text.plural(count, "large object")
+                + ", not checked without --store")
         : Optional.empty();
   }
 

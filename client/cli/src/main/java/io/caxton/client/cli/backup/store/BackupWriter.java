@@ -92,9 +92,10 @@ public final class BackupWriter {
     if (before.isPresent() && !before.get().getClusterKey().equals(told.getClusterKey())) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "%s has backups of the cluster %s, and this is %s"
+          "%s has backups of the cluster %s, but the connected cluster is %s"
               .formatted(backups, before.get().getClusterKey(), told.getClusterKey()),
-          "Each cluster needs a place of its own, a restored one too.");
+          "Use a separate folder for each cluster's backups. A restored cluster counts as a new"
+              + " cluster.");
     }
     long bytes =
         told.getFilesList().stream()
@@ -127,7 +128,10 @@ public final class BackupWriter {
     for (long left = file.getLengthBytes(); left > 0; ) {
       ByteString data = parts.hasNext() ? parts.next().getData() : ByteString.EMPTY;
       if (data.isEmpty() || data.size() > left) {
-        throw new IOException("the node did not send " + file.getName() + " in its length");
+        throw new IOException(
+            "the node sent the wrong number of bytes for "
+                + file.getName()
+                + ". Run the backup again.");
       }
       piece = piece.concat(data);
       left -= data.size();

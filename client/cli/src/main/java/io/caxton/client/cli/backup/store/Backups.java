@@ -72,7 +72,7 @@ public final class Backups implements AutoCloseable {
     if (place.isBlank() || place.matches("[A-Za-z0-9]+:/.*")) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "'" + place + "' is no place for backups",
+          "'" + place + "' is not a valid backup location",
           "Name a folder, or s3://BUCKET/FOLDER.");
     }
     return new Backups(place, ObjectStore.folder(Path.of(place)));
@@ -107,13 +107,13 @@ public final class Backups implements AutoCloseable {
     Backup backup = Backup.parser().parseFrom(bytes, 0, end);
     if (backup.getVersion() != VERSION) {
       throw new IOException(
-          "backup %s has format %d, this build knows %d: use a newer Caxton"
+          "backup %s has format %d, but this build reads only format %d: use a newer Caxton"
               .formatted(id, backup.getVersion(), VERSION));
     }
     if (!backup.getFilesList().stream().map(BackupFile::getName).allMatch(FILE.asMatchPredicate())
         || !backup.getReferences().getSha256List().stream().allMatch(SHA256.asMatchPredicate())
         || !pieces(backup).map(BackupPiece::getSha256).allMatch(SHA256.asMatchPredicate())) {
-      throw damaged(id + INDEX, "names a file that no backup has");
+      throw damaged(id + INDEX, "contains an invalid file name or hash");
     }
     return backup;
   }
@@ -133,7 +133,10 @@ public final class Backups implements AutoCloseable {
   /** Makes pieces that were put a backup; gives its id. */
   String add(Backup backup) throws IOException {
     if (presentFiles(backup).size() < backup.getFilesCount()) {
-      throw new IOException("files in " + place + " were removed while the backup was written");
+      throw new IOException(
+          "files in "
+              + place
+              + " were removed while the backup was written. Run the backup again.");
     }
     List<String> ids = ids();
     String id =

@@ -120,9 +120,9 @@ class BackupsTest {
 
     assertThatThrownBy(
             () -> writer.write(parts("c", Set.of("c.run"), "a.run", "b.run", "c.run").iterator()))
-        .hasMessageContaining("did not send c.run");
+        .hasMessageContaining("wrong number of bytes for c.run");
     assertThatThrownBy(() -> writer.write(parts("other", Set.of(), "b.run").iterator()))
-        .hasMessageContaining("of the cluster c, and this is other");
+        .hasMessageContaining("of the cluster c, but the connected cluster is other");
     assertThat(backups.ids()).containsExactly(id);
     readAll(id);
     assertThat(files()).hasSize(2);
@@ -166,6 +166,6 @@ class BackupsTest {
     Files.write(index, Hashing.sha256().hashBytes(newer).asBytes(), StandardOpenOption.APPEND);
 
     assertThatThrownBy(() -> backups.get(id))
-        .hasMessageContaining("has format 2, this build knows 1");
+        .hasMessageContaining("has format 2, but this build reads only format 1");
   }
 }
