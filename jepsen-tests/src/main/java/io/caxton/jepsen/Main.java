@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "caxton",
     mixinStandardHelpOptions = true,
-    description = "Tests of Caxton under faults.",
+    description = "Tests Caxton under injected faults.",
     subcommands = {JepsenCommand.class, SimCommand.class})
 public final class Main {
   private Main() {}

@@ -17,8 +17,10 @@ import picocli.CommandLine.Option;
     name = "campaign",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the whole matrix: each workload under mixed faults and under power loss, each nemesis,",
-      "five nodes split, each seeded bug on and off. What has a verdict is not run again."
+      "Runs the full matrix of fault tests. Requires root.",
+      "The matrix covers each workload under mixed faults and power loss, each nemesis (fault"
+          + " type), partitions of five nodes, and each seeded bug enabled and disabled. Test runs"
+          + " that already have a verdict in --out are skipped."
     })
 final class CampaignCommand implements Callable<Integer> {
   @Option(
@@ -26,40 +28,47 @@ final class CampaignCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "60",
       description =
-          "Faults phase of each run (default: ${DEFAULT-VALUE}); seeded bugs have their own.")
+          "How long to inject faults in each test run, in seconds (default: ${DEFAULT-VALUE})."
+              + " Seeded bugs use their own durations.")
   private int seconds;
 
   @Option(
       names = "--seed",
       paramLabel = "S",
       defaultValue = "1",
-      description = "Of every run (default: ${DEFAULT-VALUE}).")
+      description = "The random seed for every test run (default: ${DEFAULT-VALUE}).")
   private long seed;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "The folder of all runs (default: target/jepsen/campaign-SEED).")
+      description =
+          "The folder for the results of all test runs (default: target/jepsen/campaign-SEED).")
   private Optional<Path> out;
 
   @Option(
       names = "--runs",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Stops after so many runs; the next call goes on.")
+      description =
+          "Stop after this number of test runs (default: ${DEFAULT-VALUE}). Repeat the command to"
+              + " continue.")
   private int runs;
 
   @Option(
       names = "--only",
       paramLabel = "REGEX",
       defaultValue = ".*",
-      description = "Only runs whose folder's name matches, such as 'bug-.*' or 'tasks-.*'.")
+      description =
+          "Run only tests whose folder name matches this pattern, such as 'bug-.*' or 'tasks-.*'"
+              + " (default: all).")
   private String only;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
     if (!Shell.isRoot()) {
-      System.err.println("The campaign needs root: namespaces and disks are in most of its runs.");
+      System.err.println(
+          "Run the campaign as root: most of its tests need network namespaces and loop devices.");
       return 2;
     }
     Tools.require();

@@ -8,7 +8,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "clean",
     mixinStandardHelpOptions = true,
-    description = "Removes what killed runs left: processes, namespaces, mounts, images.")
+    description =
+        "Removes the processes, network namespaces, mounts and disk images left by killed test"
+            + " runs.")
 final class CleanCommand implements Callable<Integer> {
   @Override
   public Integer call() {

@@ -27,11 +27,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "jepsen",
     mixinStandardHelpOptions = true,
-    description = "Runs a workload on a real cluster while faults strike, and judges the history.",
+    description =
+        "Runs a workload on a real cluster while injecting faults, and checks the history of"
+            + " operations for consistency.",
     subcommands = {CampaignCommand.class, CleanCommand.class},
     footer = {
       "",
-      "Exit codes: 0 valid; 1 invalid; 2 unknown (the run does not count, or usage).",
+      "Exits with code 0 if the history is valid, 1 if it is invalid, and 2 if the result is"
+          + " inconclusive or the command line is wrong.",
       "The last line of the output is the verdict.",
       "",
       "Examples:",
@@ -50,28 +53,32 @@ public final class JepsenCommand implements Callable<Integer> {
   @Option(
       names = "--workload",
       paramLabel = "W",
-      description = "One of --list; all, one after the other, unless given.")
+      description = "The workload to run, from --list (default: every workload in turn).")
   private Optional<String> workload;
 
   @Option(
       names = "--nemesis",
       paramLabel = "A,B",
       defaultValue = "none",
-      description = "Some of --list, 'all' for everything mixed but upgrade, or 'none' (default).")
+      description =
+          "The fault types to inject: names from --list, 'all' for every type except upgrade, or"
+              + " 'none' (default).")
   private String nemesis;
 
   @Option(
       names = "--seeded-bug",
       paramLabel = "NAME",
       description =
-          "Puts one of the bugs of --list into the servers; workload, nemesis and seconds are those"
-              + " that find it unless given.")
+          "Inject a deliberate bug from --list into the servers, to test that the checkers find it."
+              + " --workload, --nemesis and --seconds default to values that expose the bug.")
   private Optional<String> seededBug;
 
-  @Option(names = "--list", description = "Prints what there is, and ends.")
+  @Option(
+      names = "--list",
+      description = "List the workloads, nemeses (fault types) and seeded bugs, and exit.")
   private boolean list;
 
-  @Option(names = "--json", description = "Prints one JSON object.")
+  @Option(names = "--json", description = "Print one JSON object, for scripts.")
   private boolean json;
 
   @Override
@@ -164,8 +171,8 @@ public final class JepsenCommand implements Callable<Integer> {
   private void requireRoot() {
     if (!Shell.isRoot()) {
       System.err.println(
-          "not root: plain processes with proxies between them, as with --plain. No power loss,"
-              + " no disks of their own.");
+          "Not running as root, so --plain is implied: nodes connect through proxies, and there are"
+              + " no separate disks or power-loss faults.");
       options.plain = true;
     }
   }

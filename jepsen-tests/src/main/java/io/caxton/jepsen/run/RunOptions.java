@@ -11,45 +11,51 @@ final class RunOptions {
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "60",
-      description = "Length of the faults phase (default: ${DEFAULT-VALUE}).")
+      description = "How long to inject faults, in seconds (default: ${DEFAULT-VALUE}).")
   int seconds;
 
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description = "Repeats the schedule of a run; drawn and printed unless given.")
+      description =
+          "The random seed. Reuse a seed to repeat a fault schedule (default: random, shown in the"
+              + " output).")
   Optional<Long> seed;
 
   @Option(
       names = "--nodes",
       paramLabel = "3|5",
       defaultValue = "3",
-      description = "Servers (default: ${DEFAULT-VALUE}).")
+      description = "The number of nodes (default: ${DEFAULT-VALUE}).")
   int nodes;
 
   @Option(
       names = "--rate",
       paramLabel = "R",
       defaultValue = "0",
-      description = "Operations a second at most; 0: as the workload likes (default).")
+      description =
+          "The maximum number of operations per second (default: 0, which uses the workload's own"
+              + " rate).")
   double rate;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
       description =
-          "The run's folder (default: target/jepsen/WORKLOAD-NEMESIS-SEED-TIME). With several"
-              + " runs, the folder of their folders.")
+          "The folder for the results (default: target/jepsen/WORKLOAD-NEMESIS-SEED-TIME). With"
+              + " several workloads, each gets a subfolder.")
   Optional<Path> out;
 
   @Option(
       names = "--plain",
-      description = "Plain processes on 127.0.0.0/8 with proxies between them, also as root.")
+      description =
+          "Run nodes on loopback addresses with proxies between them, instead of in network"
+              + " namespaces. Implied when not running as root.")
   boolean plain;
 
   @Option(
       names = "--relaxed",
-      description = "Election time-outs of 500 to 1 000 ms instead of the product's 200 to 400.")
+      description = "Use election timeouts of 500 to 1000 ms instead of the default 200 to 400 ms.")
   boolean relaxed;
 
   @Option(

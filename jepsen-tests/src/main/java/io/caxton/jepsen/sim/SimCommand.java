@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "sim",
     description =
-        "Simulate clusters on the deterministic core: three replicas, a bad network, restarts and"
-            + " snapshots anywhere, all from a seed.",
+        "Runs deterministic simulations of three state machine replicas with network faults,"
+            + " restarts and snapshots. A seed reproduces a simulation exactly.",
     mixinStandardHelpOptions = true)
 public final class SimCommand implements Callable<Integer> {
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -25,19 +25,27 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--seeds",
       paramLabel = "N",
-      description = "How many seeds; 1000 unless --seconds is given.")
+      description =
+          "The number of consecutive seeds to simulate (default: 1000, or no limit with"
+              + " --seconds).")
   private Optional<Long> seeds = Optional.empty();
 
-  @Option(names = "--from", paramLabel = "S", description = "The first seed; default: 1.")
+  @Option(
+      names = "--from",
+      paramLabel = "S",
+      description = "The first seed to simulate (default: 1).")
   private long from = 1;
 
-  @Option(names = "--seconds", paramLabel = "T", description = "Stop after so many seconds.")
+  @Option(
+      names = "--seconds",
+      paramLabel = "T",
+      description = "Stop after this number of seconds (default: no limit).")
   private Optional<Long> seconds = Optional.empty();
 
-  @Option(names = "--json", description = "One JSON object at the end instead of words.")
+  @Option(names = "--json", description = "Print the result as one JSON object, for scripts.")
   private boolean json;
 
-  @Option(names = "--print", description = "Print every event.")
+  @Option(names = "--print", description = "Print every simulated event.")
   private boolean print;
 
   @Override

@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
     description = "Prints a shell script that enables Tab completion of commands and options.",
     footer = {
       "",
+      "To enable completion, add the line for your shell to its startup file:",
       "  bash   source <(caxton completion bash)          in ~/.bashrc",
       "  zsh    source <(caxton completion zsh)           in ~/.zshrc, after compinit",
       "  fish   caxton completion fish | source           in ~/.config/fish/config.fish"

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 class ExitCodeTest {
   @Test
   void shouldBeInTheReference() throws IOException, IllegalAccessException {
-    String page = Files.readString(Path.of(System.getProperty("caxton.home"), "docs/reference.md"));
+    String page =
+        Files.readString(
+            Path.of(System.getProperty("caxton.home"), "docs/reference/exit-codes.md"));
 
     for (Field code : ExitCode.class.getFields()) {
       assertThat(page).as(code.getName()).contains("\n| " + code.getInt(null) + " | ");

@@ -48,6 +48,6 @@ class AnswersTest {
 
   @Test
   void shouldSayThatAnswersAreStillOwed() {
-    assertThat(new Answers(3).faults()).containsExactly("3 answers are still owed");
+    assertThat(new Answers(3).faults()).containsExactly("3 questions have no reply");
   }
 }

@@ -23,9 +23,9 @@ import picocli.CommandLine.Command;
     name = "bench",
     mixinStandardHelpOptions = true,
     description = {
-      "Measures a cluster through the public client library. An operation counts when it is"
-          + " answered.",
-      "Starts three servers of its own in a temporary folder unless --addresses is given."
+      "Measures the throughput and latency of a cluster.",
+      "Benchmarks use the Java client, and count an operation when its response arrives. By"
+          + " default, they start a temporary three-node cluster on this machine."
     },
     subcommands = {
       BenchCommand.TasksCommand.class,
@@ -45,7 +45,7 @@ import picocli.CommandLine.Command;
     },
     footer = {
       "",
-      "Exit code 1 if what the cluster stored differs from what it acknowledged.",
+      "Exits with code 1 if what the cluster stored differs from what it acknowledged.",
       "",
       "Examples:",
       "  caxton bench tasks submit --in-flight 1000",
@@ -59,7 +59,8 @@ public final class BenchCommand implements AddedCommand {
   @Command(
       name = "tasks",
       mixinStandardHelpOptions = true,
-      description = "Submits tasks, takes them through their whole life, or only claims them.",
+      description =
+          "Measures task submissions, claims, or complete cycles of submit, claim and complete.",
       subcommands = {SubmitBench.class, CycleBench.class, ClaimBench.class})
   static final class TasksCommand {}
 }

@@ -38,19 +38,21 @@ import picocli.CommandLine.Option;
       WorkCommand.class,
       ApartCommand.class
     },
-    description =
-        "Indexes every file of a folder with a real cluster and real agents, kills leaders and"
-            + " agents while they work, and compares the result with a plain sequential pass.",
+    description = {
+      "Runs agents on a real cluster while agents and leaders are killed, and checks the result.",
+      "Without a subcommand, the demo starts a temporary three-node cluster and agent processes"
+          + " that hash every file in a folder. It then compares their results with a sequential"
+          + " pass over the same files."
+    },
     footer = {
       "",
-      "Processes are killed with SIGKILL: every --crash-every, and when 20, 40, 60 and 80 percent"
-          + " are done;",
-      "in turns an agent that holds a file, and the leader. At least three agents and two leaders"
-          + " die.",
-      "Each further fifth of the files is handed out when the one before is done.",
+      "The demo alternately kills a busy agent and the leader with SIGKILL, at every --crash-every"
+          + " interval and when 20, 40, 60 and 80 percent of the files are done. At least three"
+          + " agents and two leaders are killed. Files are submitted in five waves, each when the"
+          + " previous wave is done.",
       "",
-      "Exit code 1 if a file was lost, indexed twice or differs, or an agent exited without being"
-          + " killed. Ctrl-C leaves nothing running.",
+      "Exits with code 1 if a file was lost, indexed twice or has a wrong result, or if an agent"
+          + " exited without being killed. Ctrl-C stops all processes of the demo.",
       "",
       "Examples:",
       "  caxton demo",
@@ -68,22 +70,23 @@ public final class DemoCommand implements AddedCommand, Callable<Integer> {
       names = "--input",
       paramLabel = "DIR",
       description =
-          "The folder, without .git, target and .caxton in it; no symbolic link is followed"
-              + " (default: Caxton's own sources).")
+          "The folder to index. Symbolic links and folders named .git, target or .caxton are"
+              + " skipped (default: Caxton's own source or installation folder).")
   private Path input;
 
   @Option(
       names = "--agents",
       paramLabel = "N",
       defaultValue = "6",
-      description = "Agent processes (default: ${DEFAULT-VALUE}).")
+      description = "The number of agent processes, 1 to 100 (default: ${DEFAULT-VALUE}).")
   private int agents;
 
   @Option(
       names = "--concurrency",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Files an agent works on at once (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of files that each agent processes concurrently (default: ${DEFAULT-VALUE}).")
   private int concurrency;
 
   @Option(
@@ -91,27 +94,30 @@ public final class DemoCommand implements AddedCommand, Callable<Integer> {
       paramLabel = "DURATION",
       defaultValue = "2s",
       converter = DurationConverter.class,
-      description = "Time between kills; 0: none at all (default: ${DEFAULT-VALUE}).")
+      description = "The interval between kills, or 0 to kill nothing (default: ${DEFAULT-VALUE}).")
   private Duration crashEvery;
 
   @Option(
       names = "--work-millis",
       paramLabel = "N",
       description =
-          "How long an agent deliberately takes for each file (default: so that all files take"
-              + " about five seconds, at most 1000, and 5000 for fewer than five files).")
+          "The simulated work per file in milliseconds (default: chosen so that all files take"
+              + " about five seconds, and at most 1000, or 5000 for fewer than five files).")
   private Long workMillis;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Chooses the victims (default: a random one, printed).")
+      description =
+          "The random seed that selects the agents to kill (default: random, shown in the report).")
   private Long seed;
 
   @Option(
       names = "--out",
       paramLabel = "FILE",
-      description = "Writes a line for each file: path, sha256, attempts, agent's pid, fence.")
+      description =
+          "Write one tab-separated line per indexed file to FILE: path, SHA-256, attempts, agent"
+              + " process id and fencing token.")
   private Path out;
 
   @Mixin private DemoOutput output;
@@ -136,7 +142,7 @@ public final class DemoCommand implements AddedCommand, Callable<Integer> {
               + Text.bytes(files.bytes())
               + ", in "
               + files.root()
-              + (files.skipped() > 0 ? "; " + files.skipped() + " could not be looked at" : ""));
+              + (files.skipped() > 0 ? "; " + files.skipped() + " could not be accessed" : ""));
       report = new FilesRun(options(), files).run(progress);
     }
     if (out != null) {

@@ -23,7 +23,13 @@ import picocli.CommandLine.Option;
     description =
         "Lists incidents, such as a lost leader, node or agent, and how long each phase of recovery"
             + " took.",
-    footer = {"", "Example:", "  caxton cluster recoveries --json"})
+    footer = {
+      "",
+      "An incident is marked MISSED if its recovery took longer than its recovery time objective.",
+      "",
+      "Example:",
+      "  caxton cluster recoveries --json"
+    })
 public final class ClusterRecoveries extends ClientCommand {
   @Option(
       names = "--stale",

@@ -33,17 +33,22 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "compare",
-    description =
-        "Runs the same work on new clusters of Caxton and of a rival, alternately: task cycles"
-            + " beside RabbitMQ's quorum queues; writes, reads and failover beside etcd.",
+    description = {
+      "Compares Caxton with RabbitMQ or etcd by alternating the same workload on new clusters.",
+      "Task cycles (submit, claim, complete) are compared with RabbitMQ's quorum queues. Writes,"
+          + " reads and failover are compared with etcd. The other system must be installed."
+    },
     footer = {
       "",
-      "Ratios are Caxton's figure by the rival's. RabbitMQ answers no ack: its cycle ends when the"
-          + " ack is sent. A write is a submit, or the put of a new key; reads are linearizable.",
+      "Each ratio is Caxton's figure divided by the other system's. RabbitMQ does not confirm"
+          + " consumer acknowledgements, so its cycle ends when the acknowledgement is sent. A"
+          + " write is a task submission in Caxton and a put of a new key in etcd. Reads are"
+          + " linearizable. Caxton's client batches concurrent calls unless --no-gather is given;"
+          + " the etcd client does not.",
       "",
       "Examples:",
       "  caxton bench compare",
-      "  caxton bench compare --rate 1000      latency at a fixed load",
+      "  caxton bench compare --rate 1000      # latency at a fixed load",
       "  caxton bench compare --work failover"
     })
 public final class CompareBench extends Bench {
@@ -72,28 +77,29 @@ public final class CompareBench extends Bench {
       names = "--work",
       paramLabel = "KIND",
       defaultValue = "cycles",
-      description = "cycles, writes, reads or failover (default: ${DEFAULT-VALUE}).")
+      description =
+          "The workload to compare: cycles, writes, reads or failover (default: ${DEFAULT-VALUE}).")
   private Kind kind;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Runs of each (default: ${DEFAULT-VALUE}).")
+      description = "The number of times to measure each system (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
       names = "--rabbitmq-server",
       paramLabel = "FILE",
       defaultValue = "/usr/lib/rabbitmq/bin/rabbitmq-server",
-      description = "RabbitMQ's own start script (default: ${DEFAULT-VALUE}).")
+      description = "The path of RabbitMQ's start script (default: ${DEFAULT-VALUE}).")
   private Path rabbitServer;
 
   @Option(
       names = "--etcd",
       paramLabel = "FILE",
       defaultValue = "/usr/bin/etcd",
-      description = "etcd's server (default: ${DEFAULT-VALUE}).")
+      description = "The path of the etcd server binary (default: ${DEFAULT-VALUE}).")
   private Path etcd;
 
   private final List<Stored> stored = new ArrayList<>();
@@ -131,7 +137,7 @@ public final class CompareBench extends Bench {
     if (!Files.isRegularFile(program) || !Files.isExecutable(program)) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "there is no program " + program,
+          "no executable was found at " + program,
           "Install %s (Debian: apt-get install %s), or give %s.".formatted(name, debian, flag));
     }
   }
@@ -208,7 +214,7 @@ public final class CompareBench extends Bench {
     try {
       for (int i = 0; i < millis.length; i++) {
         millis[i] = kill.outageMillis();
-        say("leader killed, served again after " + millis[i] + " ms");
+        say("killed the leader; service resumed after " + millis[i] + " ms");
       }
     } finally {
       loop.stop(DRAIN_MILLIS);

@@ -67,7 +67,9 @@ final class RabbitWork implements Work {
         (tag, all) -> settle(tag, all, Cycle::confirmed),
         (tag, all) ->
             settle(
-                tag, all, cycle -> cycle.abandoned(1, new IOException("a publish was refused"))));
+                tag,
+                all,
+                cycle -> cycle.abandoned(1, new IOException("RabbitMQ rejected a publish"))));
     for (int i = 0; i < CONSUMERS; i++) {
       consume(Math.max(1, inFlight / CONSUMERS));
     }

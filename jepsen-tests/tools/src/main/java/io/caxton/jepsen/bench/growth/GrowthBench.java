@@ -32,12 +32,15 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "growth",
-    description =
-        "Fills a cluster with agents, conversations and tasks, first a tenth and then the rest, and"
-            + " tells time and heap for each item. Then comes a burst of messages.",
+    description = {
+      "Measures how time and heap per item change as a cluster's state grows.",
+      "The benchmark creates agents, conversations and tasks, measuring after 10 and after 100"
+          + " percent of each. It then measures latency before, during and after a burst of"
+          + " messages."
+    },
     footer = {
       "",
-      "The heap is a follower's, with its caches of the log and of changes.",
+      "Heap is measured on a follower, and includes its caches of log entries and changes.",
       "",
       "Example:",
       "  caxton bench growth --agents 100000 --conversations 500000"
@@ -59,21 +62,22 @@ public final class GrowthBench extends Bench {
       names = "--agents",
       paramLabel = "N",
       defaultValue = "10000",
-      description = "Registered agents (default: ${DEFAULT-VALUE}).")
+      description = "The number of agents to register (default: ${DEFAULT-VALUE}).")
   private int agents;
 
   @Option(
       names = "--conversations",
       paramLabel = "N",
       defaultValue = "50000",
-      description = "Open conversations (default: ${DEFAULT-VALUE}).")
+      description = "The number of conversations to open (default: ${DEFAULT-VALUE}).")
   private int conversations;
 
   @Option(
       names = "--tasks",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "Tasks that wait in one queue (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of pending tasks to store in one queue (default: ${DEFAULT-VALUE}).")
   private int tasks;
 
   @Option(
@@ -81,7 +85,8 @@ public final class GrowthBench extends Bench {
       paramLabel = "N",
       defaultValue = "100000",
       description =
-          "Messages of the burst, 100 times the load around it (default: ${DEFAULT-VALUE}).")
+          "The number of messages in the burst. The background load runs at 1 percent of the"
+              + " burst's rate (default: ${DEFAULT-VALUE}).")
   private int burst;
 
   @Option(
@@ -89,7 +94,8 @@ public final class GrowthBench extends Bench {
       paramLabel = "N",
       defaultValue = "10",
       description =
-          "Length of the burst, and of the looks before and after it (default: ${DEFAULT-VALUE}).")
+          "The length in seconds of the burst, and of the measurements before and after it"
+              + " (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   private final BenchReport report = new BenchReport("growth");
@@ -181,16 +187,16 @@ public final class GrowthBench extends Bench {
 
   private void burst(Chatter chatter, List<Long> pids) throws InterruptedException {
     double perSecond = (double) burst / seconds;
-    say("the usual messages ...");
+    say("measuring the background load ...");
     Loop usual = new OpenLoop(IN_FLIGHT, perSecond / BURST_FACTOR);
     usual.start(chatter::slot);
     Lap before = Timeline.watch(usual.meter(), pids, seconds, this::say).warm();
-    say("the burst ...");
+    say("measuring the burst ...");
     Loop many = new OpenLoop(Math.min(burst, BURST_IN_FLIGHT), perSecond);
     many.start(chatter::slot);
     Lap during = Lap.of(Timeline.watch(many.meter(), pids, seconds, this::say).seconds());
     many.stop(0);
-    say("the usual messages again ...");
+    say("measuring the background load again ...");
     List<Lap> after = Timeline.watch(usual.meter(), pids, seconds, this::say).seconds();
     many.stop(DRAIN_MILLIS);
     usual.stop(DRAIN_MILLIS);

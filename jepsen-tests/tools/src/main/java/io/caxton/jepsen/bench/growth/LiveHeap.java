@@ -21,7 +21,7 @@ final class LiveHeap {
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     Matcher total = TOTAL.matcher(said);
     if (!total.find()) {
-      throw new IOException("jcmd does not tell the heap of process " + pid + ": " + said);
+      throw new IOException("jcmd did not report the heap size of process " + pid + ": " + said);
     }
     return Long.parseLong(total.group(1));
   }

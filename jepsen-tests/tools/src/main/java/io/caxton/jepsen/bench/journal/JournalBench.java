@@ -35,14 +35,16 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "journal",
-    description =
-        "Fills journals with much more than a server's heap: one agent with many small events,"
-            + " others with large ones, while one server is down. Then that one comes back (by a"
-            + " snapshot), all are killed and started again, and every event is read back.",
+    description = {
+      "Measures a cluster whose agent journals (event logs) are much larger than the heap.",
+      "One agent appends many small events. Other agents then append large events while one node is"
+          + " down. That node catches up from a snapshot, all nodes are killed and restarted, and"
+          + " every event is read back."
+    },
     footer = {
       "",
-      "The servers' heap is what bin/caxton gives them, at most 960 MB; node_peak_rss_bytes is what"
-          + " the kernel counted at most for each process, mapped files included.",
+      "By default, each node has at most 960 MiB of heap. node_peak_rss_bytes is each node's peak"
+          + " resident memory, including mapped files.",
       "",
       "Example:",
       "  caxton bench journal --total-megabytes 2048"
@@ -60,21 +62,22 @@ public final class JournalBench extends Bench {
       names = "--events",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "Of the agent with many (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of small events that the first agent appends (default: ${DEFAULT-VALUE}).")
   private int events;
 
   @Option(
       names = "--event-bytes",
       paramLabel = "N",
       defaultValue = "200",
-      description = "Of each of these (default: ${DEFAULT-VALUE}).")
+      description = "The size of each small event in bytes (default: ${DEFAULT-VALUE}).")
   private int eventBytes;
 
   @Option(
       names = "--total-megabytes",
       paramLabel = "N",
       defaultValue = "2048",
-      description = "Of all events together (default: ${DEFAULT-VALUE}).")
+      description = "The total size of all events in MiB (default: ${DEFAULT-VALUE}).")
   private int totalMegabytes;
 
   /**

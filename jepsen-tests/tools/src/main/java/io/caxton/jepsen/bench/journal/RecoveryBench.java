@@ -27,15 +27,19 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "recovery",
-    description =
-        "Measures how agents come back: from 10 000 events, from a million, from a checkpoint, and"
-            + " ten thousand agents at once; and what appending events costs.",
+    description = {
+      "Measures agent recovery time and the cost of appending events.",
+      "The benchmark recovers an agent from 10,000 events, from a large journal (--events) and from"
+          + " a checkpoint, and then recovers many agents concurrently (--agents)."
+    },
     footer = {
       "",
-      "Times are from the begin of a recovery to RUNNING; of several the median.",
-      "write_amplification: bytes a node wrote to its disk for each byte of an event.",
-      "append_p99_micros: single events offered at 1 000 a second, from when each was due, before"
-          + " all else and after a warm-up of three times the measurement.",
+      "A recovery is timed from its start until the agent is RUNNING. Times are medians over"
+          + " --trials.",
+      "write_amplification is the number of bytes that a node writes to disk per byte of event"
+          + " data.",
+      "append_p99_micros is the latency of single appends at 1,000 per second after the warm-up,"
+          + " measured from each append's scheduled time.",
       "",
       "Example:",
       "  caxton bench recovery --events 100000 --agents 1000"
@@ -52,42 +56,44 @@ public final class RecoveryBench extends Bench {
       names = "--events",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "Of the agent with many (default: ${DEFAULT-VALUE}).")
+      description = "The number of events in the large journal (default: ${DEFAULT-VALUE}).")
   private int events;
 
   @Option(
       names = "--event-bytes",
       paramLabel = "N",
       defaultValue = "200",
-      description = "Of each event (default: ${DEFAULT-VALUE}).")
+      description = "The size of each event in bytes (default: ${DEFAULT-VALUE}).")
   private int eventBytes;
 
   @Option(
       names = "--agents",
       paramLabel = "N",
       defaultValue = "10000",
-      description = "Agents that recover at once (default: ${DEFAULT-VALUE}).")
+      description = "The number of agents that recover concurrently (default: ${DEFAULT-VALUE}).")
   private int agentCount;
 
   @Option(
       names = "--trials",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Recoveries of each kind (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of times to repeat each single-agent recovery (default: ${DEFAULT-VALUE}).")
   private int trials;
 
   @Option(
       names = "--append-seconds",
       paramLabel = "N",
       defaultValue = "20",
-      description = "Length of the measurement of appends (default: ${DEFAULT-VALUE}).")
+      description = "How long to measure append latency, in seconds (default: ${DEFAULT-VALUE}).")
   private int appendSeconds;
 
   @Option(
       names = "--warmup-seconds",
       paramLabel = "N",
       defaultValue = "80",
-      description = "Of the same load, before it is measured (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to append events before measuring, in seconds (default: ${DEFAULT-VALUE}).")
   private int warmupSeconds;
 
   private final List<Stored> stored = new ArrayList<>();
@@ -169,7 +175,7 @@ public final class RecoveryBench extends Bench {
       Comeback comeback = agents.comeback(id, false);
       say(
           String.format(
-              "%s: back in %.1f ms, %s events applied",
+              "agent %s recovered in %.1f ms, %s events applied",
               id, comeback.millis(), Text.count(comeback.applied())));
       stored.add(new Stored("events_of_" + id, expected, comeback.events()));
       comebacks.add(comeback);
@@ -184,7 +190,7 @@ public final class RecoveryBench extends Bench {
       ManyRecoveries all = new ManyRecoveries(clients, agents, agentCount);
       all.fill();
       double millis = all.recoverMillis();
-      say(Text.count(agentCount) + " agents back in " + Text.millis(millis));
+      say(Text.count(agentCount) + " agents recovered in " + Text.millis(millis));
       stored.add(all.stored());
       report.put("recover_10k_agents_millis", millis).put("recoveries_put_off", all.busy());
     } finally {
@@ -198,7 +204,12 @@ public final class RecoveryBench extends Bench {
     AgentJournal journal = home.client().journals().of(agent);
     Loop loop = new OpenLoop(APPENDS_A_SECOND, APPENDS_A_SECOND);
     loop.start(owner -> new AppendSlot(owner, journal, agents));
-    say("warms up for " + warmupSeconds + " s; measures appends for " + appendSeconds + " s ...");
+    say(
+        "warming up for "
+            + warmupSeconds
+            + " s, then measuring appends for "
+            + appendSeconds
+            + " s ...");
     Thread.sleep(warmupSeconds * 1_000L);
     loop.meter().measure();
     Thread.sleep(appendSeconds * 1_000L);

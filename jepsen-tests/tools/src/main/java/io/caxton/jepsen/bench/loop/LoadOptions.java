@@ -16,7 +16,7 @@ public final class LoadOptions {
       paramLabel = "N",
       defaultValue = "1000",
       description =
-          "Items that are under way at once; with --rate at most so many (default:"
+          "The number of operations in flight. With --rate, this is an upper limit (default:"
               + " ${DEFAULT-VALUE}).")
   public int inFlight;
 
@@ -24,15 +24,18 @@ public final class LoadOptions {
       names = "--batch",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Items for each library call (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of tasks in each client call. Must be 1 for reads (default:"
+              + " ${DEFAULT-VALUE}).")
   public int batch;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "Items offered per second, whether or not earlier ones are answered; latency then counts"
-              + " from when an item was due (default: as fast as --in-flight allows).")
+          "Start this many operations per second without waiting for earlier responses. Latency is"
+              + " then measured from each operation's scheduled time (default: as fast as"
+              + " --in-flight allows).")
   public int rate;
 
   @Option(
@@ -40,15 +43,16 @@ public final class LoadOptions {
       paramLabel = "N",
       defaultValue = "72",
       description =
-          "Load before the measurement, reported apart: whole cycles (reads for reads) to get the"
-              + " JVMs hot, then 5 seconds of what is measured (default: ${DEFAULT-VALUE}).")
+          "The length of the JVM warm-up in seconds. It runs complete task cycles (or reads, in the"
+              + " read benchmark), then up to 5 seconds of the measured workload (default:"
+              + " ${DEFAULT-VALUE}).")
   public int warmupSeconds;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Length of the measurement (default: ${DEFAULT-VALUE}).")
+      description = "The length of the measurement in seconds (default: ${DEFAULT-VALUE}).")
   public int seconds;
 
   public void check() {

@@ -23,39 +23,53 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "core",
     mixinStandardHelpOptions = true,
-    description = "Measures the state machine alone: apply with dedup, no network, no disk.")
+    description =
+        "Measures how fast the state machine applies and deduplicates commands, without network or"
+            + " disk.")
 public final class CoreBench implements Callable<Integer> {
   private static final int COMMANDS_IN_A_RECORD = 100;
   private static final int RECORDS_PREPARED = 64;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print one JSON object, for scripts.")
   private boolean json;
 
   @Option(
       names = {"--commands", "--tasks"},
       defaultValue = "3000000",
-      description = "Timed commands, after a fourth as many to warm up. Default: ${DEFAULT-VALUE}.")
+      description =
+          "The number of commands to time, after a warm-up of a quarter as many (default:"
+              + " ${DEFAULT-VALUE}).",
+      paramLabel = "N")
   private long commands;
 
   @Option(
       names = "--batch",
       defaultValue = "1",
-      description = "Tasks in each command. Default: ${DEFAULT-VALUE}.")
+      description = "The number of tasks in each command (default: ${DEFAULT-VALUE}).",
+      paramLabel = "N")
   private int items;
 
   @Option(
       names = "--payload-bytes",
       defaultValue = "256",
-      description = "Payload of each task. Default: ${DEFAULT-VALUE}.")
+      description = "The size of each task's payload in bytes (default: ${DEFAULT-VALUE}).",
+      paramLabel = "N")
   private int payloadBytes;
 
   @Option(
       names = "--pending",
       defaultValue = "0",
-      description = "Ready tasks that lie in another queue. Default: ${DEFAULT-VALUE}.")
+      description =
+          "The number of pending tasks to store in another queue before measuring (default:"
+              + " ${DEFAULT-VALUE}).",
+      paramLabel = "N")
   private int pendingTasks;
 
-  @Option(names = "--freeze", description = "Freeze a view after every record, as for readers.")
+  @Option(
+      names = "--freeze",
+      description =
+          "Create a read-only view of the state after every log record, as a server does for"
+              + " reads.")
   private boolean freezes;
 
   @Spec private CommandSpec spec;
@@ -104,7 +118,7 @@ public final class CoreBench implements Callable<Integer> {
             || (reply.hasCompleteTasks() && reply.getCompleteTasks().getResults(0).hasRefusal())
             || (reply.hasClaimTasks() && reply.getClaimTasks().getGrantsCount() == 0);
     if (refused) {
-      throw new IllegalStateException("command " + index + " was refused: " + reply);
+      throw new IllegalStateException("command " + index + " was rejected: " + reply);
     }
   }
 
@@ -116,7 +130,7 @@ public final class CoreBench implements Callable<Integer> {
         json
             ? "{\"operations_per_second\":%.0f,\"items_per_second\":%.0f,\"nanos_per_item\":%.0f,"
                 + "\"commands\":%d,\"seconds\":%.3f}%n"
-            : "%.0f commands/s, %.0f tasks' steps/s, %.0f ns each (%d commands in %.1f s)%n",
+            : "%.0f commands/s, %.0f task operations/s, %.0f ns each (%d commands in %.1f s)%n",
         applied / seconds,
         applied * (double) items / seconds,
         nanos / ((double) applied * items),

@@ -21,12 +21,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "machine",
     mixinStandardHelpOptions = true,
-    description =
-        "Measures the machine alone: threads that wake each other in a chain, as a write goes"
-            + " through three nodes. No cluster on it answers faster.",
+    description = {
+      "Measures this machine's thread wake-up latency, a lower limit for a local cluster's write"
+          + " latency.",
+      "Threads wake each other in a chain, as they do when a write passes through three nodes."
+    },
     footer = {
       "",
-      "Compare with no memory held: some machines stop a processor to look through what is held.",
+      "Compare the result with --held-mib 0: some machines pause a CPU to scan allocated memory.",
       "",
       "Example:",
       "  caxton bench machine --held-mib 0"
@@ -41,28 +43,33 @@ public final class MachineBench implements Callable<Integer> {
       names = "--hops",
       paramLabel = "N",
       defaultValue = "8",
-      description = "Threads in the chain; each works 20 us (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of threads in the chain. Each works for 20 microseconds (default:"
+              + " ${DEFAULT-VALUE}).")
   private int hops;
 
   @Option(
       names = "--held-mib",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Memory that is held meanwhile, in small pages (default: ${DEFAULT-VALUE}).")
+      description =
+          "The memory to keep allocated in small pages during the measurement, in MiB (default:"
+              + " ${DEFAULT-VALUE}).")
   private int heldMib;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "250",
-      description = "Runs through the chain a second (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of passes through the chain per second (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Length of the measurement (default: ${DEFAULT-VALUE}).")
+      description = "The length of the measurement in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(names = "--json", description = "Print one JSON object, for scripts.")

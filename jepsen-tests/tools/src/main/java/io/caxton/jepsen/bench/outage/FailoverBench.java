@@ -19,12 +19,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "failover",
     description =
-        "Kills the leader with SIGKILL again and again, under a modest load, and measures how long"
-            + " until a call that was sent after the kill succeeds.",
+        "Repeatedly kills the leader with SIGKILL under load, and measures the time until a new"
+            + " write succeeds.",
     footer = {
       "",
-      "false_elections counts changes of the term that no kill explains. back_ figures are from a"
-          + " node's start until it serves.",
+      "false_elections counts Raft term changes that no kill caused. back_median_millis and"
+          + " back_max_millis measure from the killed node's restart until it is ready.",
       "",
       "Example:",
       "  caxton bench failover --trials 10 --rate 1000"
@@ -36,14 +36,15 @@ public final class FailoverBench extends Bench {
       names = "--trials",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How many times (default: ${DEFAULT-VALUE}).")
+      description = "The number of times to kill the leader (default: ${DEFAULT-VALUE}).")
   private int trials;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       defaultValue = "500",
-      description = "Submits offered per second meanwhile (default: ${DEFAULT-VALUE}).")
+      description =
+          "The background load, in task submissions per second (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Override

@@ -31,7 +31,7 @@ public final class LeaderKills {
       String nodeId, long outageMillis, long backMillis, long allReadyMillis, long terms) {
     @Override
     public String toString() {
-      return "%s killed, served again after %d ms, all in again after %d ms"
+      return "killed %s; service resumed after %d ms, and all nodes were ready after %d ms"
           .formatted(nodeId, outageMillis, allReadyMillis);
     }
   }

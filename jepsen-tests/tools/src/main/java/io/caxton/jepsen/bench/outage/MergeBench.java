@@ -51,12 +51,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "merge",
     mixinStandardHelpOptions = true,
-    description =
-        "Splits a cluster of its own, makes updates in the smaller part, and heals it: how long the"
-            + " merge takes, and what the majority's writes notice of it.",
+    description = {
+      "Measures how quickly writes buffered during a network partition are merged.",
+      "The benchmark partitions a temporary cluster, updates shared counters (CRDTs) on the"
+          + " minority side and heals the partition. It reports the merge time and the effect on"
+          + " the majority's write latency."
+    },
     footer = {
       "",
-      "Exit code 1 if an update was lost or counted twice.",
+      "Exits with code 1 if an update was lost or applied twice.",
       "",
       "Example:",
       "  caxton bench merge --updates 1000000"
@@ -85,31 +88,43 @@ public final class MergeBench implements Callable<Integer> {
   @Option(
       names = "--updates",
       paramLabel = "N",
-      description = "Made apart, of 1 000 counters (default: 1000000).")
+      description =
+          "The number of updates on the minority side in each round, spread over 1,000 counters"
+              + " (default: 1000000).")
   private int updates = 1_000_000;
 
-  @Option(names = "--batch", paramLabel = "N", description = "Updates in a call (default: 100).")
+  @Option(
+      names = "--batch",
+      paramLabel = "N",
+      description = "The number of updates in each request (default: 100).")
   private int batch = 100;
 
-  @Option(names = "--nodes", paramLabel = "N", description = "3 to 5 (default: 3).")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "The number of nodes, 3 to 5 (default: 3).")
   private int nodes = 3;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Writes a second in the majority (default: 100).")
+      description = "The number of writes per second on the majority side (default: 100).")
   private int rate = 100;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "Of those before the healing, after a warm-up (default: 20).")
+      description =
+          "How long to measure the majority's write latency before the partition heals, in seconds"
+              + " (default: 20).")
   private int seconds = 20;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Splits; in the first the servers still compile their merge (default: 3).")
+      description =
+          "The number of partitions to measure. The first includes JIT compilation of the merge"
+              + " code (default: 3).")
   private int rounds = 3;
 
   @Option(names = "--json", description = "End with one JSON object, for scripts.")
@@ -181,7 +196,7 @@ public final class MergeBench implements Callable<Integer> {
     }
 
     String text() {
-      return "kept apart in %s; %s %s after the healing, with %s of the servers' processor time%n  the majority's writes: p50 %.1f, p99 %.1f ms before; p50 %.1f, p99 %.1f ms meanwhile: %.2f times"
+      return "buffered in %s; %s %s after the partition healed, using %s of server CPU time%n  majority write latency: p50 %.1f, p99 %.1f ms before the merge; p50 %.1f, p99 %.1f ms during it; p99 ratio %.2f"
           .formatted(
               Text.millis((double) keepMillis),
               whole ? "merged" : "NOT EQUAL",
@@ -207,7 +222,7 @@ public final class MergeBench implements Callable<Integer> {
         all.add(round(bed, client, all.size() + 1));
         if (!json) {
           out.println(
-              "split "
+              "partition "
                   + all.size()
                   + ": "
                   + Text.plural(updates, "update")
@@ -239,7 +254,7 @@ public final class MergeBench implements Callable<Integer> {
     if (Calls.untilPresent(
             PATIENCE, () -> smaller.getFirst().raw().view().filter(GetNodeResponse::hasApart))
         .isEmpty()) {
-      throw new IllegalStateException("the split does not part the nodes");
+      throw new IllegalStateException("the minority side did not detect the network partition");
     }
     long keepMillis = keep(smaller.getFirst().raw(), "round-" + number);
     write(client, after(seconds / 2));

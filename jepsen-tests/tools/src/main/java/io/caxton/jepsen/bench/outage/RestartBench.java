@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restart",
     description =
-        "Stores many tasks, kills all servers with SIGKILL, starts them together, and measures how"
-            + " long until a linearizable read succeeds, and their memory.",
+        "Stores many tasks, kills all nodes with SIGKILL and restarts them. Measures the time until"
+            + " a linearizable read succeeds, and the nodes' memory use.",
     footer = {"", "Example:", "  caxton bench restart --tasks 1000000"})
 public final class RestartBench extends Bench {
   private static final Duration ALL_READY = Duration.ofMinutes(5);
@@ -42,14 +42,15 @@ public final class RestartBench extends Bench {
       names = "--tasks",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "Pending tasks to store first (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of pending tasks to store before the restart (default: ${DEFAULT-VALUE}).")
   private long tasks;
 
   @Option(
       names = "--batch",
       paramLabel = "N",
       defaultValue = "500",
-      description = "Items for each call of the loading (default: ${DEFAULT-VALUE}).")
+      description = "The number of tasks in each submit request (default: ${DEFAULT-VALUE}).")
   private int batch;
 
   @Override
@@ -72,7 +73,7 @@ public final class RestartBench extends Bench {
           Text.count(meter.acked())
               + " tasks stored in "
               + Text.millis(loaded.secondsSince(start) * 1e3)
-              + "; kills all servers");
+              + "; killing all servers");
 
       List<Long> peaks = home.pids().stream().map(NodeCost::peakRssBytes).toList();
       home.cluster().killAll();

@@ -27,7 +27,7 @@ public abstract class Bench implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--payload-bytes is for tasks, and this benchmark has none",
-          "Give --event-bytes.");
+          "Use --event-bytes to set the size of events.");
     }
   }
 

@@ -84,9 +84,7 @@ public final class BenchHome implements AutoCloseable {
     return own.orElseThrow(
         () ->
             new CommandFailure(
-                ExitCode.USAGE,
-                "this benchmark needs servers of its own",
-                "Leave --addresses out."));
+                ExitCode.USAGE, "this benchmark must start its own cluster", "Omit --addresses."));
   }
 
   public LocalCluster cluster() {

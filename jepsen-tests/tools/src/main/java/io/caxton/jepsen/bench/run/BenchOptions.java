@@ -20,35 +20,45 @@ public final class BenchOptions {
       names = "--addresses",
       paramLabel = "HOST:PORT",
       split = ",",
-      description = "A running cluster, which keeps what is stored in it (default: a fresh one).")
+      description =
+          "Measure the running cluster at these client addresses, and leave the benchmark's data in"
+              + " it. Only the submit, cycle, read and overload benchmarks accept this option"
+              + " (default: start a temporary cluster).")
   public List<String> addresses = List.of();
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Servers of a self-started cluster (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of nodes in the temporary cluster, 1 to 9 (default: ${DEFAULT-VALUE}).")
   public int nodes;
 
   @Option(
       names = "--set",
       paramLabel = "SETTING=VALUE",
-      description = "A setting of the self-started servers; repeatable.")
+      description =
+          "Apply a server setting to the temporary cluster. Repeat the option for several"
+              + " settings.")
   Map<String, String> settings = Map.of();
 
   @Option(
       names = "--payload-bytes",
       paramLabel = "N",
       defaultValue = "256",
-      description = "Bytes of each task's payload (default: ${DEFAULT-VALUE}).")
+      description =
+          "The size in bytes of each task payload, message or effect result. The journal and"
+              + " recovery benchmarks use --event-bytes instead (default: ${DEFAULT-VALUE}).")
   public int payloadBytes;
 
   @Option(
       names = "--no-gather",
-      description = "One wire call for each library call, instead of gathering them.")
+      description = "Send one request per client call instead of batching concurrent calls.")
   public boolean noGather;
 
-  @Option(names = "--keep", description = "Keep the self-started cluster's folder and say where.")
+  @Option(
+      names = "--keep",
+      description = "Keep the temporary cluster's data and logs, and print their location.")
   boolean keep;
 
   @Option(names = "--json", description = "Print one JSON object, for scripts.")
@@ -58,7 +68,10 @@ public final class BenchOptions {
     Range.check("--nodes", nodes, 1, 9);
     Range.check("--payload-bytes", payloadBytes, 0, 1 << 20);
     if (!addresses.isEmpty() && !settings.isEmpty()) {
-      throw new CommandFailure(ExitCode.USAGE, "--set is for a self-started cluster", "");
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--set applies only to a temporary cluster. Omit either --set or --addresses.",
+          "");
     }
   }
 

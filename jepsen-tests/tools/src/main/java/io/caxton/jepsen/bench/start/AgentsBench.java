@@ -25,14 +25,17 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "agents",
-    description = "Measures recorded effects: intent, an empty call, result.",
+    description =
+        "Measures effects (recorded external calls). Each effect records its intent, runs an empty"
+            + " call and records the result.",
     footer = {"", "Example:", "  caxton bench agents --batch 100"})
 public final class AgentsBench extends Bench {
   @Option(
       names = "--handlers",
       paramLabel = "N",
       defaultValue = "20",
-      description = "That run at once (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of task handlers that run concurrently (default: ${DEFAULT-VALUE}).")
   private int handlers;
 
   @Option(
@@ -40,22 +43,24 @@ public final class AgentsBench extends Bench {
       paramLabel = "N",
       defaultValue = "5",
       description =
-          "That a handler makes for one task, whose own cost counts too (default:"
-              + " ${DEFAULT-VALUE}).")
+          "The number of effect batches per task. The results include the cost of the task itself"
+              + " (default: ${DEFAULT-VALUE}).")
   private int batches;
 
   @Option(
       names = "--batch",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Effects that a handler makes at once (default: ${DEFAULT-VALUE}).")
+      description = "The number of concurrent effects in each batch (default: ${DEFAULT-VALUE}).")
   private int batch;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "120",
-      description = "Its first 10 are cold, its last 10 warm (default: ${DEFAULT-VALUE}).")
+      description =
+          "The length of the measurement in seconds. The first 10 are reported as cold and the last"
+              + " 10 as warm (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   private final Meter meter = new Meter();

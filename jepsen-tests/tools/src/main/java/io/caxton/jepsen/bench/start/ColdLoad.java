@@ -22,13 +22,14 @@ public final class ColdLoad {
       names = "--in-flight",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Cycles that are under way at once, at most (default: ${DEFAULT-VALUE}).")
+      description = "The maximum number of operations in flight (default: ${DEFAULT-VALUE}).")
   public int inFlight;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Cycles offered per second (default: as fast as --in-flight allows).")
+      description =
+          "The number of operations to start per second (default: as fast as --in-flight allows).")
   private int rate;
 
   @Option(
@@ -36,7 +37,8 @@ public final class ColdLoad {
       paramLabel = "N",
       defaultValue = "70",
       description =
-          "Length of a run; its first 10 are cold, its last 10 warm (default: ${DEFAULT-VALUE}).")
+          "The length of each measurement in seconds. The first 10 are reported as cold and the"
+              + " last 10 as warm (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   /** What came of it. */

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "overload",
     description =
-        "Measures critical submits at rest, and while a low queue is offered several times what the"
-            + " cluster bears.",
+        "Measures the latency of critical task submissions on an idle cluster, and while a"
+            + " low-criticality queue is overloaded.",
     footer = {"", "Example:", "  caxton bench overload --times 4"})
 public final class OverloadBench extends Bench {
   private static final int CRITICAL_PER_SECOND = 100;
@@ -42,8 +42,8 @@ public final class OverloadBench extends Bench {
       paramLabel = "N",
       defaultValue = "4",
       description =
-          "Of the cycles that it bears, as far as 50 000 under way allow (default:"
-              + " ${DEFAULT-VALUE}).")
+          "The low-criticality load as a multiple of the cluster's measured task throughput, with"
+              + " at most 50,000 submissions in flight (default: ${DEFAULT-VALUE}).")
   private int times;
 
   @Option(
@@ -51,8 +51,8 @@ public final class OverloadBench extends Bench {
       paramLabel = "N",
       defaultValue = "20",
       description =
-          "Of rest and of overload; the warm-up has three times as many (default:"
-              + " ${DEFAULT-VALUE}).")
+          "The length in seconds of the idle phase and of the overload phase. The warm-up takes"
+              + " three times as long (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Override
@@ -66,7 +66,7 @@ public final class OverloadBench extends Bench {
       Work work = new SubmitWork(urgent, options.payload(1), 1);
       critical.start(work::slot);
       double bears = bears(home);
-      say("critical submits at rest");
+      say("measuring critical submissions without other load");
       Lap rest = Lap.of(watch(critical, home).subList(SETTLE_SECONDS, SETTLE_SECONDS + seconds));
       BenchReport report =
           new BenchReport("overload")
@@ -85,7 +85,7 @@ public final class OverloadBench extends Bench {
   }
 
   private double bears(BenchHome home) throws InterruptedException {
-    say("cycles that the cluster bears");
+    say("measuring the cluster's maximum task throughput");
     LoadOptions load = new LoadOptions();
     load.inFlight = 1_000;
     load.batch = 1;
@@ -119,7 +119,7 @@ public final class OverloadBench extends Bench {
             .concurrency(1_000)
             .handler(task -> ByteString.EMPTY)
             .start()) {
-      say("critical submits while " + worker.id() + " is overloaded");
+      say("measuring critical submissions while queue " + worker.id() + " is overloaded");
       Loop low = new OpenLoop(50_000, times * bears);
       low.start(work::slot);
       List<Lap> laps = watch(critical, home);

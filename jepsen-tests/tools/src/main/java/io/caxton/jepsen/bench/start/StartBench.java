@@ -13,12 +13,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "start",
     description =
-        "Loads a new cluster with task cycles from its first second on, then leaves it idle.",
+        "Measures a new cluster's task throughput and latency as it warms up, then its idle CPU"
+            + " use.",
     footer = {
       "",
       "Examples:",
       "  caxton bench start",
-      "  caxton bench start --rate 100      what little work costs"
+      "  caxton bench start --rate 100      # CPU use under light load"
     })
 public final class StartBench extends Bench {
   @Mixin private ColdLoad load;
@@ -27,7 +28,9 @@ public final class StartBench extends Bench {
       names = "--idle-seconds",
       paramLabel = "N",
       defaultValue = "15",
-      description = "Without load at the end; the last 10 count (default: ${DEFAULT-VALUE}).")
+      description =
+          "The length in seconds of the final idle phase. The last 10 seconds are measured"
+              + " (default: ${DEFAULT-VALUE}).")
   private int idleSeconds;
 
   @Override

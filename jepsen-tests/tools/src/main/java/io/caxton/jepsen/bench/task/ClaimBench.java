@@ -15,11 +15,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "claim",
     description =
-        "Measures what a claim costs the servers while many tasks are pending in many queues, and"
-            + " what the same claim costs an empty system: two clusters, in turn.",
+        "Compares the server CPU time per task claim on a cluster with a large backlog and on an"
+            + " empty cluster.",
     footer = {
       "",
-      "Each run submits as many tasks as it claims to both; only the claims are measured.",
+      "Each round submits as many tasks to each cluster as it then claims. Only the claims are"
+          + " measured.",
       "",
       "Example:",
       "  caxton bench tasks claim --tasks 1000000 --json | jq .median_ratio"
@@ -29,28 +30,29 @@ public final class ClaimBench extends Bench {
       names = "--tasks",
       paramLabel = "N",
       defaultValue = "100000",
-      description = "Tasks pending in the loaded system (default: ${DEFAULT-VALUE}).")
+      description = "The number of pending tasks in the backlog (default: ${DEFAULT-VALUE}).")
   private int tasks;
 
   @Option(
       names = "--queues",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Queues they are in (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of queues that the tasks are spread over (default: ${DEFAULT-VALUE}).")
   private int queues;
 
   @Option(
       names = "--claims",
       paramLabel = "N",
       defaultValue = "20000",
-      description = "Claims of each run (default: ${DEFAULT-VALUE}).")
+      description = "The number of claims in each round (default: ${DEFAULT-VALUE}).")
   private int claims;
 
   @Option(
       names = "--runs",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Runs of each system, in turn (default: ${DEFAULT-VALUE}).")
+      description = "The number of rounds on each cluster (default: ${DEFAULT-VALUE}).")
   private int runs;
 
   @Override
@@ -61,14 +63,14 @@ public final class ClaimBench extends Bench {
     Range.check("--runs", runs, 1, 100);
     if (!options.addresses.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "this benchmark compares two clusters of its own", "No --addresses.");
+          ExitCode.USAGE, "this benchmark must start its own two clusters", "Omit --addresses.");
     }
     try (BenchHome emptyHome = BenchHome.open(options);
         BenchHome loadedHome = BenchHome.open(options)) {
       ClaimSide empty = new ClaimSide(emptyHome, queues, options.payload(7));
       ClaimSide loaded = new ClaimSide(loadedHome, queues, options.payload(7));
       loaded.fill(tasks);
-      say("warms up");
+      say("warming up");
       empty.run(claims);
       loaded.run(claims);
       List<Double> emptyMicros = new ArrayList<>();
@@ -78,7 +80,11 @@ public final class ClaimBench extends Bench {
         emptyMicros.add(BenchReport.rounded(empty.run(claims)));
         loadedMicros.add(BenchReport.rounded(loaded.run(claims)));
         ratios.add(BenchReport.rounded(loadedMicros.getLast() / emptyMicros.getLast()));
-        say("run " + (i + 1) + ": " + ratios.getLast());
+        say(
+            "CPU time with backlog divided by CPU time without, round "
+                + (i + 1)
+                + ": "
+                + ratios.getLast());
       }
       BenchReport report =
           new BenchReport("tasks claim")

@@ -11,22 +11,24 @@ import picocli.CommandLine.Option;
 @Command(
     name = "cycle",
     description =
-        "Takes tasks through their whole life: submit, grant to an agent, complete. One counts when"
-            + " its complete is answered.",
+        "Measures complete task cycles: submit, lease to an agent, and complete. A cycle counts"
+            + " when its completion is acknowledged.",
     footer = {
       "",
-      "--in-flight bounds the tasks in the system.",
+      "--in-flight limits the number of tasks that are submitted but not yet completed.",
       "",
       "Examples:",
       "  caxton bench tasks cycle",
-      "  caxton bench tasks cycle --rate 500      latency from submit to grant, and to the end"
+      "  caxton bench tasks cycle --rate 500      # latency at a fixed load"
     })
 public final class CycleBench extends LoadBench {
   @Option(
       names = "--agents",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Registered agents, each with a grant stream (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of agents, each of which receives tasks on its own stream (default:"
+              + " ${DEFAULT-VALUE}).")
   private int agents;
 
   private Histogram grants;

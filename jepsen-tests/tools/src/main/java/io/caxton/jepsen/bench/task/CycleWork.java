@@ -112,7 +112,8 @@ public final class CycleWork implements Work {
               : 0;
       submitted.add(batchSize - refused);
       if (refused > 0) {
-        abandoned(refused, new IllegalStateException(refused + " items of a call were refused"));
+        abandoned(
+            refused, new IllegalStateException(refused + " tasks of a request were rejected"));
       }
     }
 

@@ -42,7 +42,7 @@ abstract class LoadBench extends Bench {
   public final Integer call() throws IOException, InterruptedException {
     load.check();
     try (BenchHome home = BenchHome.open(options)) {
-      say("warms up for " + load.warmupSeconds + " s ...");
+      say("warming up for " + load.warmupSeconds + " s ...");
       heat(home);
       try (Work work = work(home)) {
         return run(home, work);
@@ -77,7 +77,10 @@ abstract class LoadBench extends Bench {
     double warmupSeconds = (System.nanoTime() - began) / 1e9;
     long warmup = meter.acked();
 
-    say(String.format("%.0f/s; measures for %d s ...", warmup / warmupSeconds, load.seconds));
+    say(
+        String.format(
+            "%.0f operations/s during warm-up; measuring for %d s ...",
+            warmup / warmupSeconds, load.seconds));
     Costs before = home.costs();
     measuring(work, true);
     meter.measure();
@@ -90,7 +93,7 @@ abstract class LoadBench extends Bench {
 
     boolean drained = loop.stop(DRAIN_MILLIS);
     if (!drained) {
-      say("not everything that was under way has been answered");
+      say("some requests were still in flight when the benchmark stopped waiting");
     }
     List<Stored> stored = work.stored(meter);
     long operations = latency.getTotalCount();

@@ -10,10 +10,11 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "read",
-    description = "Reads single tasks, linearizably unless told otherwise.",
+    description = "Measures reads of single tasks. Reads are linearizable unless --stale is given.",
     footer = {
       "",
-      "acked and stored are about the tasks that it stores first, to read them.",
+      "In the results, acked and stored count the tasks that the benchmark creates before reading"
+          + " them.",
       "",
       "Examples:",
       "  caxton bench read",
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
       "  caxton bench read --stale"
     })
 public final class ReadBench extends LoadBench {
-  @Option(names = "--stale", description = "Take any node's state, however old.")
+  @Option(names = "--stale", description = "Read from any node, even if its state is out of date.")
   private boolean stale;
 
   @Override

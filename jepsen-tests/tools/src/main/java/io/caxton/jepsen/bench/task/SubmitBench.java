@@ -5,13 +5,13 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "submit",
-    description = "Submits tasks that nobody takes.",
+    description = "Measures task submissions to a queue that no agent consumes.",
     footer = {
       "",
       "Examples:",
-      "  caxton bench tasks submit                         one task a library call, gathered",
-      "  caxton bench tasks submit --no-gather             one task a wire call",
-      "  caxton bench tasks submit --in-flight 1           latency of a single one",
+      "  caxton bench tasks submit                  # the client batches calls",
+      "  caxton bench tasks submit --no-gather      # one task per request",
+      "  caxton bench tasks submit --in-flight 1    # latency of a single submission",
       "  caxton bench tasks submit --rate 5000 --json"
     })
 public final class SubmitBench extends LoadBench {

@@ -90,7 +90,7 @@ public final class SubmitWork implements Work {
         answered(batch.size());
       } else {
         partlyAnswered(batch.size() - refused);
-        failed(refused, new IllegalStateException(refused + " items of a call were refused"));
+        failed(refused, new IllegalStateException(refused + " tasks of a request were rejected"));
       }
     }
   }

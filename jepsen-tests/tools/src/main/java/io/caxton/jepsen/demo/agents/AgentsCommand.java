@@ -11,17 +11,18 @@ import picocli.CommandLine.Command;
 @Command(
     name = "agents",
     mixinStandardHelpOptions = true,
-    description =
-        "Sends messages to many stateful agents while processes with agents are killed with"
-            + " SIGKILL, others are stopped and woken when their successors are at work, and"
-            + " leaders are killed. In the end every agent's state must be the chain of the"
-            + " messages that were acknowledged, each once.",
+    description = {
+      "Checks that stateful agents apply every message exactly once despite crashes.",
+      "While messages are sent, the demo kills agent processes and leaders with SIGKILL. It also"
+          + " pauses agent processes and resumes them after replacements have started. Each agent's"
+          + " final state must reflect every acknowledged message once, in order."
+    },
     footer = {
       "",
-      "Three servers, and a process for each 40 agents, of which there are 1 to 1000; all end with"
-          + " the command. 1 to 10000 messages are sent a second, for 5 to 86400 seconds.",
-      "Exit code 1 if a state differs, a message was lost or counted twice, or a process that was"
-          + " woken did not find out that it is over.",
+      "The demo runs three temporary nodes and one process per 40 agents. --agents accepts 1 to"
+          + " 1000, --rate 1 to 10000 messages per second, and --seconds 5 to 86400.",
+      "Exits with code 1 if an agent's state is wrong, a message was lost or applied twice, or a"
+          + " resumed process failed to exit after being replaced.",
       "",
       "Example:",
       "  caxton demo agents --agents 200 --seconds 120 --seed 7 --json"

@@ -65,7 +65,12 @@ final class AgentsLoad implements HavocLoad {
       chain = chain.and(body);
       // Answers stand between them.
       if (sent.getSeq() <= lastSeq) {
-        faults.add(agent + " message " + chain.count() + " stands at " + sent.getSeq());
+        faults.add(
+            agent
+                + " message "
+                + chain.count()
+                + " is out of order, at sequence number "
+                + sent.getSeq());
       }
       lastSeq = sent.getSeq();
     }

@@ -75,7 +75,7 @@ record AgentsReport(
     StringBuilder text = new StringBuilder();
     faults.stream().limit(SHOWN_MAX).forEach(fault -> text.append(fault).append('\n'));
     text.append(
-        "%s of %s have the state of their model; %s acknowledged, %s counted, %s asked for an answer.%n"
+        "%s of %s have the expected state; %s acknowledged, %s applied, %s required a reply.%n"
             .formatted(
                 Text.count(statesEqual),
                 Text.plural(options.agents(), "agent"),
@@ -83,9 +83,9 @@ record AgentsReport(
                 Text.count(counted),
                 Text.count(questions)));
     text.append(
-        "Agents came back %s times; killed: %d times their process, %d times the leader; %d processes"
+        "Agents recovered %s times. Agent processes killed: %d. Leaders killed: %d.%nProcesses paused and replaced: %d,"
                 .formatted(Text.count(recoveries), hostsKilled, leadersKilled, zombies)
-            + " woken too late, %d of them still there; %s ended by the load; seed %d."
+            + " of which %d failed to exit; %s expired under load; seed %d."
                 .formatted(haunting, Text.plural(lost, "lease"), options.seed()));
     return text.toString();
   }

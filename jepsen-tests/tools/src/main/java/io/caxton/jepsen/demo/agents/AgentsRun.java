@@ -60,7 +60,7 @@ final class AgentsRun {
     Havoc havoc = new Havoc(home, client, hosts, options.seed());
     havoc.rage(options, load, progress);
     load.ask();
-    progress.say("Asks every agent for its state.");
+    progress.say("Asking every agent for its state.");
     awaitStates(states);
     return report(load, states.all(), hosts, havoc);
   }
@@ -97,7 +97,7 @@ final class AgentsRun {
         equal++;
       } else {
         faults.add(
-            "%s must have %s, says %s, and the cluster holds %s"
+            "%s should have the state %s, but reports %s, and the cluster holds %s"
                 .formatted(agent, expected, said, stored));
       }
     }

@@ -70,7 +70,7 @@ final class Answers {
       }
     }
     if (owed > 0) {
-      faults.add(owed + " answers are still owed");
+      faults.add(owed + " questions have no reply");
     }
     return faults;
   }

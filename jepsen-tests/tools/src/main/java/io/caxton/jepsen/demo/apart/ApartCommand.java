@@ -17,20 +17,27 @@ import picocli.CommandLine.Option;
 @Command(
     name = "apart",
     mixinStandardHelpOptions = true,
-    description =
-        "Splits five nodes 2|3. An agent on each side counts 100 messages, and both sides set two"
-            + " fields. Then the split heals, and every node must show the same 200.",
+    description = {
+      "Shows agents working on both sides of a network partition, and the merge when it heals.",
+      "The demo partitions five nodes into groups of two and three. An agent on each side counts"
+          + " 100 messages in a shared value (CRDT), and both sides write to the same two fields."
+          + " After the partition heals, every node must show a count of 200."
+    },
     footer = {
       "",
-      "Nodes and agents are real processes, and end with the command. It needs Linux.",
-      "Exit code 1 if anything was lost, counted twice, or differs between nodes.",
+      "The demo requires Linux. Its nodes and agents are separate processes that stop when it"
+          + " exits.",
+      "Exits with code 1 if an update was lost or applied twice, or if the nodes disagree.",
       "",
       "Examples:",
       "  caxton demo apart",
       "  caxton demo apart --rounds 20 --kill any,smaller,agent --seed 7 --json"
     })
 public final class ApartCommand implements Callable<Integer> {
-  @Option(names = "--rounds", paramLabel = "N", description = "So many splits (default: 1).")
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "The number of times to partition and heal the cluster (default: 1).")
   private int rounds = 1;
 
   @Option(
@@ -38,14 +45,17 @@ public final class ApartCommand implements Callable<Integer> {
       paramLabel = "WHOM",
       split = ",",
       description =
-          "kill -9 before the healing, round by round: nobody (default), any node, all nodes of the"
-              + " smaller part, or its agent.")
+          "What to kill with SIGKILL before the partition heals: 'nobody' (default), 'any' (a"
+              + " random node), 'smaller' (both minority nodes) or 'agent' (the minority side's"
+              + " agent). Rounds cycle through the listed values.")
   private List<ApartRun.Victim> victims = List.of(ApartRun.Victim.NOBODY);
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Chooses the parts and who dies (default: a random one, printed).")
+      description =
+          "The random seed that selects the two groups and the nodes to kill (default: random,"
+              + " shown in the output).")
   private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
   @Mixin private DemoOutput output;

@@ -45,9 +45,9 @@ record ApartReport(long seed, List<Long> healMillis, List<Incident> incidents, L
       return "FAILED, with seed " + seed + ":\n  " + String.join("\n  ", faults);
     }
     List<Long> sorted = healMillis.stream().sorted().toList();
-    return "%s: every node shows the same 200 messages, each counted once, and the decision of one conflict.%n  after the healing  %s in the median, %s at most%n%s"
+    return "%s: every node shows the same 200 messages, each applied exactly once, and the same resolved conflict.%n  time to converge after healing: median %s, maximum %s%n%s"
         .formatted(
-            Text.plural(sorted.size(), "split"),
+            Text.plural(sorted.size(), "network partition"),
             Text.millis((double) sorted.get(sorted.size() / 2)),
             Text.millis((double) sorted.getLast()),
             ClusterRecoveries.text(incidents).stripTrailing());

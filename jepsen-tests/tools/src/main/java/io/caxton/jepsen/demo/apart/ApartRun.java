@@ -143,9 +143,9 @@ final class ApartRun implements AutoCloseable {
     List<TestNode> two = nodes.subList(0, 2);
     List<TestNode> three = nodes.subList(2, 5);
     bed.net().cut(Link.between(bed.hosts(two), bed.hosts(three)));
-    say("split: %s | %s".formatted(ids(two), ids(three)));
+    say("network partition: %s | %s".formatted(ids(two), ids(three)));
     await(
-        ids(two) + " to be apart",
+        ids(two) + " to detect the partition",
         () ->
             two.stream()
                 .allMatch(node -> node.raw().view().filter(GetNodeResponse::hasApart).isPresent()));
@@ -156,7 +156,8 @@ final class ApartRun implements AutoCloseable {
     set(value, three, "larger");
     KeptApart kept = set(value, two, "smaller").getApart();
     say(
-        "both sides set 'motto' (newest) and 'owner' (no rule); kept apart on "
+        "both sides set 'motto' (last write wins) and 'owner' (no merge rule); the minority's write"
+            + " is buffered on "
             + Text.plural(kept.getNodes(), "node"));
     long recoveries = smaller.recoveries();
     strike(victim, two, value);
@@ -171,11 +172,11 @@ final class ApartRun implements AutoCloseable {
                     all -> all.count("messages") >= 2 * MESSAGES && all.texts("owner").size() == 2)
                 .isPresent());
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-    say("healed: all five nodes show 200 after " + Text.millis((double) millis));
+    say("partition healed: all five nodes show 200 after " + Text.millis((double) millis));
     if (victim == Victim.AGENT) {
       smaller.start();
     }
-    await("the agent of the smaller part to recover", () -> smaller.recoveries() > recoveries);
+    await("the minority side's agent to recover", () -> smaller.recoveries() > recoveries);
     check(round, value, decide(value));
     return millis;
   }
@@ -217,7 +218,7 @@ final class ApartRun implements AutoCloseable {
     long[] saidNanos = {System.nanoTime()};
     String[] said = {""};
     await(
-        "both parts to show 100",
+        "both sides to count 100 messages",
         () -> {
           long few = shown(two, value);
           long many = shown(three, value);
@@ -243,14 +244,14 @@ final class ApartRun implements AutoCloseable {
           case AGENT, NOBODY -> List.of();
         };
     if (victim == Victim.AGENT) {
-      say("kill -9 of the smaller part's agent");
+      say("killing the minority side's agent");
       smaller.close();
     }
     dying.forEach(TestNode::killAsync);
     dying.forEach(TestNode::kill);
     dying.forEach(TestNode::start);
     if (!dying.isEmpty()) {
-      say("kill -9 and start of " + ids(dying));
+      say("killed and restarted " + ids(dying));
       await(ids(dying) + " to show 100 again", () -> shown(dying, value) == MESSAGES);
     }
   }
@@ -270,9 +271,14 @@ final class ApartRun implements AutoCloseable {
         one ->
             CaxtonException.join(
                 client.conflicts().resolve(one, new Decision.Side(1), "the demo")));
-    say("one conflict, " + value + "/owner: " + String.join(" | ", sides) + "; decided for side 1");
+    say(
+        "one conflict, "
+            + value
+            + "/owner: "
+            + String.join(" | ", sides)
+            + "; resolved in favor of side 1");
     await(
-        "the decision to hold on all nodes",
+        "the conflict resolution to reach all nodes",
         () ->
             agreed(bed.nodes(), value)
                 .filter(all -> all.texts("owner").equals(List.of("larger")))
@@ -291,13 +297,15 @@ final class ApartRun implements AutoCloseable {
     expect(value + ": messages", all.count("messages"), 2L * MESSAGES);
     expect(value + ": handled", all.texts("handled").size(), 2 * MESSAGES);
     expect(
-        value + ": different ones handled", Set.copyOf(all.texts("handled")).size(), 2 * MESSAGES);
+        value + ": distinct messages handled",
+        Set.copyOf(all.texts("handled")).size(),
+        2 * MESSAGES);
     expect(value + ": motto", all.texts("motto"), List.of(newest));
     for (Side side : List.of(larger, smaller)) {
       expect(value + ": state of " + side.id(), side.counted(), (long) round * MESSAGES);
     }
     await(
-        "the healing's report",
+        "the cluster to report the merge",
         () ->
             CaxtonException.join(client.cluster().incidents(ReadOptions.getDefaultInstance()))
                 .getIncidentsList()

@@ -11,7 +11,7 @@ final class Late extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   Late(String what) {
-    super("waited " + PATIENCE.toSeconds() + " s in vain for " + what);
+    super("timed out after " + PATIENCE.toSeconds() + " s waiting for " + what);
   }
 
   static void await(String what, BooleanSupplier reached) {

@@ -75,8 +75,8 @@ final class AgentProcesses {
         if (crashes > CRASHES_MAX) {
           throw new CommandFailure(
               ExitCode.FAILED,
-              "agents keep ending by themselves, the last one was " + agent.getKey(),
-              "Their logs are " + logs + "; --keep keeps them.");
+              "agents keep exiting unexpectedly; the last was " + agent.getKey(),
+              "Their logs are in " + logs + ". Run the demo with --keep to preserve them.");
         }
         start(agent.getKey());
       }

@@ -100,7 +100,7 @@ public record FilesReport(
             + attempts()
             + " ("
             + (attempts() - completed())
-            + " more than files, because of the kills)");
+            + " retries after kills)");
     lines.add(
         "  agents killed   "
             + killed(KilledProcess.Kind.AGENT)
@@ -128,7 +128,7 @@ public record FilesReport(
             .toList();
     return outages.isEmpty()
         ? ""
-        : ", without service for "
+        : "; the next write succeeded after "
             + outages.stream().map(Object::toString).collect(Collectors.joining(" "))
             + " ms";
   }
@@ -136,7 +136,12 @@ public record FilesReport(
   private static String complaint(FileOutcome outcome) {
     String path = Text.oneLine(outcome.path());
     return outcome.completed()
-        ? "differs: " + path + ": " + outcome.result() + ", but " + outcome.expected().json(0)
+        ? "differs: "
+            + path
+            + ": "
+            + outcome.result()
+            + ", but expected "
+            + outcome.expected().json(0)
         : "lost: " + path + " is " + outcome.state();
   }
 }

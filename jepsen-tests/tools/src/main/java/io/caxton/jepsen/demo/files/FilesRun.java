@@ -86,11 +86,11 @@ public final class FilesRun {
     progress.say(
         "Servers: "
             + home.cluster().nodes().stream().map(LocalNode::id).collect(Collectors.joining(", "))
-            + " serve after "
+            + " started in "
             + Text.millis((System.nanoTime() - began) / 1e6)
             + "; "
             + leader.getNodeId()
-            + " leads"
+            + " is the leader"
             + (options.keep() ? "; their folder is " + home.dir() : ""));
   }
 
@@ -100,11 +100,11 @@ public final class FilesRun {
     progress.say(
         "Agents:  "
             + options.agents()
-            + " processes, "
+            + " processes, each handling "
             + Text.plural(options.concurrency(), "file")
-            + " at once each, deliberately slow: "
+            + " at a time, with "
             + workMillis
-            + " ms a file");
+            + " ms of simulated work per file");
     AgentProcesses agents =
         new AgentProcesses(
             home.children(),
@@ -123,7 +123,7 @@ public final class FilesRun {
     killWhileWorking(client, agents, killer, progress);
     double seconds = (System.nanoTime() - began) / 1e9;
 
-    progress.say("Compares with a plain sequential pass.");
+    progress.say("Comparing the results with a sequential pass.");
     List<FileOutcome> outcomes = new Verification(client, input).outcomes();
     long completed = queue(client).getCompletedTotal();
     long distinct = outcomes.stream().filter(FileOutcome::completed).count();

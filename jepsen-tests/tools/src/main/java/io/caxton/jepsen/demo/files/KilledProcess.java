@@ -40,7 +40,7 @@ record KilledProcess(
 
   String line() {
     return String.format(
-        "%5.1f s  killed %-6s %s (pid %d)%s; a call sent then was answered after %d ms",
+        "%5.1f s  killed %-6s %s (pid %d)%s; the next write succeeded after %d ms",
         atMillis / 1e3,
         kind.word(),
         victim,

@@ -69,16 +69,16 @@ public final class Havoc {
         int host = random.nextInt(hosts.size());
         hosts.kill(host);
         hostsKilled++;
-        progress.say("killed the process of a " + share() + " of the agents");
+        progress.say("killed agent process " + (host + 1) + " of " + hosts.size());
       }
       case 1 -> {
         int host = random.nextInt(hosts.size());
         hosts.wake();
         if (hosts.pause(host)) {
           zombies++;
-          progress.say("stopped the process of a " + share() + " of the agents; another took over");
+          progress.say("paused agent process " + (host + 1) + " and started a replacement");
         } else {
-          progress.say("no pause: agents of that process are still coming back");
+          progress.say("skipped a pause, because the chosen process's agents are still recovering");
         }
       }
       default -> {
@@ -86,10 +86,6 @@ public final class Havoc {
         leadersKilled++;
       }
     }
-  }
-
-  private String share() {
-    return hosts.size() == 2 ? "half" : hosts.size() + "th";
   }
 
   private void killLeader(Progress progress) throws IOException {

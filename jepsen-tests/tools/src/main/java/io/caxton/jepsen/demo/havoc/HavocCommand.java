@@ -20,25 +20,29 @@ public abstract class HavocCommand implements Callable<Integer> {
   @Option(
       names = "--agents",
       paramLabel = "N",
-      description = "How many agents (default: ${DEFAULT-VALUE}).")
+      description = "The number of agents (default: ${DEFAULT-VALUE}).")
   private int agents;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "How much is sent to all together, a second (default: ${DEFAULT-VALUE}).")
+      description =
+          "The total number of messages or submissions per second (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "Length of the havoc, at least 5 (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to inject failures, in seconds, at least 5 (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Chooses victims and pauses (default: a random one, printed).")
+      description =
+          "The random seed that selects the failures and their timing (default: random, shown in"
+              + " the report).")
   private Long seed;
 
   @Mixin private DemoOutput output;

@@ -16,14 +16,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "hundred",
     mixinStandardHelpOptions = true,
-    description =
-        "Sends 100 messages to an agent that counts them, kills the agent with SIGKILL at one step"
-            + " of its loop, starts a new process under its id, and compares: exactly 100 counted,"
-            + " and the state of an agent that nobody killed.",
+    description = {
+      "Checks that an agent counts exactly 100 messages, whichever step it is killed at.",
+      "The demo sends 100 messages to a counting agent, kills it with SIGKILL at a chosen step, and"
+          + " starts a new process with the same agent id. The final state must equal that of an"
+          + " agent that never crashed."
+    },
     footer = {
       "",
-      "Three servers, a sender and the agent are real processes and end with the command.",
-      "Exit code 1 if a message was lost or counted twice, or the state differs.",
+      "The three nodes and the agent are separate processes that stop when the demo exits.",
+      "Exits with code 1 if a message was lost or counted twice, or if the final state differs.",
       "",
       "Examples:",
       "  caxton demo hundred --list",
@@ -34,19 +36,25 @@ public final class HundredCommand implements Callable<Integer> {
   @Option(
       names = "--kill-at",
       paramLabel = "STEP",
-      description = "Where the agent is killed (default: every step, an agent each).")
+      description =
+          "The step at which to kill the agent, from --list (default: every step, each with its own"
+              + " agent).")
   private String killAt;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Chooses after how many messages it dies (default: a random one, printed).")
+      description =
+          "The random seed that selects how many messages the agent handles before it is killed"
+              + " (default: random, shown in the report).")
   private Long seed;
 
-  @Option(names = "--kill-leader", description = "Kill the leader at the same moment.")
+  @Option(
+      names = "--kill-leader",
+      description = "Kill the cluster's leader together with the agent.")
   private boolean killLeader;
 
-  @Option(names = "--list", description = "List the steps, and do nothing.")
+  @Option(names = "--list", description = "List the steps that --kill-at accepts, and exit.")
   private boolean list;
 
   @Mixin private DemoOutput output;

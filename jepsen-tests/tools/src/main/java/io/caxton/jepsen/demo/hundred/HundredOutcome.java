@@ -44,12 +44,12 @@ record HundredOutcome(
 
   String line(String calm) {
     return String.format(
-        "%-20s killed after %2d counted%s: %d counted, the state %s; done %d ms after the kill",
+        "%-20s killed after %2d messages%s: %d counted, state %s; finished %d ms after the kill",
         step,
         atCount,
-        leaderKilled ? ", the leader too" : "",
+        leaderKilled ? ", with the leader" : "",
         counted,
-        equal(calm) ? "is that of a run without a crash" : "DIFFERS",
+        equal(calm) ? "correct" : "DIFFERS",
         backMillis);
   }
 }

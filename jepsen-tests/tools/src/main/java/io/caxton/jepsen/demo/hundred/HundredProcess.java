@@ -51,11 +51,11 @@ final class HundredProcess implements SpokenLines.Listener {
     if (line == null || !line.startsWith(beginning)) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "an agent did not come to say '"
+          "an agent did not print the expected line '"
               + beginning.strip()
               + "'"
-              + (line == null ? " in " + atMost.toSeconds() + " s" : ", but " + line),
-          "Its log is " + log + "; --keep keeps it.");
+              + (line == null ? " in " + atMost.toSeconds() + " s" : "; instead: " + line),
+          "Its log is " + log + ". Run the demo with --keep to preserve it.");
     }
     return line.substring(beginning.length());
   }

@@ -25,8 +25,8 @@ record HundredStep(Milestone milestone) {
             () ->
                 new CommandFailure(
                     ExitCode.USAGE,
-                    "--kill-at " + word + " is no step",
-                    "Steps are "
+                    "--kill-at " + word + " is not a known step",
+                    "The steps are "
                         + all().stream().map(HundredStep::word).collect(Collectors.joining(", "))
                         + "."));
   }
@@ -72,22 +72,22 @@ record HundredStep(Milestone milestone) {
 
   String what() {
     return switch (milestone) {
-      case RECOVERY_BEGUN -> "the cluster gave it a new epoch and a plan";
-      case CHECKPOINT_LOADED -> "its checkpoint is loaded, nothing is replayed";
-      case REPLAYING -> "some events are replayed, others not";
-      case REPLAYED -> "the state is rebuilt, the cluster does not know";
-      case RECOVERY_COMMITTED -> "it has recovered and takes nothing yet";
-      case MESSAGE_RECEIVED -> "a message is here, its handler has not been called";
-      case TASK_RECEIVED -> "a task is here, its handler has not been called";
-      case BEFORE_COMMIT -> "the handler has decided, nothing is sent";
-      case COMMIT_SENT -> "the step is on its way";
-      case COMMIT_ANSWERED -> "the cluster has the step, the agent's state has not";
-      case APPLIED -> "the step is in the agent's state";
-      case CHECKPOINT_BEGUN -> "a checkpoint is encoded, nothing of it is sent";
-      case CHECKPOINT_CHUNK -> "a part of a checkpoint is sent";
-      case CHECKPOINT_FINISHED -> "a checkpoint is saved, nothing is trimmed";
+      case RECOVERY_BEGUN -> "the cluster has issued the agent a new epoch and a recovery plan";
+      case CHECKPOINT_LOADED -> "the checkpoint is loaded, but no events are replayed yet";
+      case REPLAYING -> "some of the journal's events are replayed";
+      case REPLAYED -> "the state is rebuilt, but the recovery is not committed";
+      case RECOVERY_COMMITTED -> "the recovery is committed, but the agent has not taken work yet";
+      case MESSAGE_RECEIVED -> "a message has arrived, but its handler has not been called";
+      case TASK_RECEIVED -> "a task has arrived, but its handler has not been called";
+      case BEFORE_COMMIT -> "the handler has returned, but its commit has not been sent";
+      case COMMIT_SENT -> "the commit is in flight";
+      case COMMIT_ANSWERED -> "the commit is acknowledged, but not applied to the agent's state";
+      case APPLIED -> "the commit is applied to the agent's state";
+      case CHECKPOINT_BEGUN -> "a checkpoint is encoded, but its upload has not started";
+      case CHECKPOINT_CHUNK -> "a checkpoint is partly uploaded";
+      case CHECKPOINT_FINISHED -> "a checkpoint is saved, but the journal is not trimmed";
       case TRIMMED -> "the journal is trimmed";
-      case IDLE -> "every message that was there is counted";
+      case IDLE -> "every message delivered so far is counted";
     };
   }
 }

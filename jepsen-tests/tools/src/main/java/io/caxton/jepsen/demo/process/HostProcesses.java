@@ -118,7 +118,7 @@ public final class HostProcesses implements HostProcess.Listener {
   @Override
   public void stopped(String agent, String why) {
     if (!why.contains("STALE_EPOCH")) {
-      faults.add(agent + " stopped for another reason than a newer instance: " + why);
+      faults.add(agent + " stopped without having been replaced: " + why);
     }
   }
 

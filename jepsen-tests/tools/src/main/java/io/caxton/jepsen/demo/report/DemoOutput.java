@@ -10,10 +10,12 @@ import picocli.CommandLine.Spec;
 
 /** What every demo is told about its end. */
 public final class DemoOutput {
-  @Option(names = "--keep", description = "Keep the servers' data and all logs, and say where.")
+  @Option(
+      names = "--keep",
+      description = "Keep the nodes' data and all logs, and print their location.")
   private boolean keep;
 
-  @Option(names = "--json", description = "End with one JSON object, for scripts.")
+  @Option(names = "--json", description = "Print the final report as one JSON object, for scripts.")
   private boolean json;
 
   @Spec(Spec.Target.MIXEE)

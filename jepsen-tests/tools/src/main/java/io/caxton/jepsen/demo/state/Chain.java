@@ -35,7 +35,8 @@ public record Chain(long count, ByteString hash) {
 
   static Chain decoded(ByteString bytes) {
     if (bytes.size() != BYTES) {
-      throw new IllegalArgumentException("a chain has not " + bytes.size() + " bytes");
+      throw new IllegalArgumentException(
+          "an encoded chain has the wrong length: " + bytes.size() + " bytes");
     }
     return new Chain(
         bytes.substring(0, Long.BYTES).asReadOnlyByteBuffer().getLong(),

@@ -22,7 +22,8 @@ public record Tally(Chain chain) {
 
   private static Tally decoded(ByteString bytes) {
     if (bytes.size() != Chain.BYTES + BALLAST.size()) {
-      throw new IllegalArgumentException("a tally has not " + bytes.size() + " bytes");
+      throw new IllegalArgumentException(
+          "an encoded tally has the wrong length: " + bytes.size() + " bytes");
     }
     return new Tally(Chain.decoded(bytes.substring(0, Chain.BYTES)));
   }

@@ -24,7 +24,7 @@ final class KeyTrace {
     if (!lastEnded || SUBMISSION.compare(last, task) > 0) {
       findings.add(
           WorkFindings.Kind.KEY_NOT_IN_ORDER,
-          "%s is granted with fence %d, %s was before with fence %d and has %s"
+          "%s was leased out of order with fence %d; the key's previous task %s had fence %d and has %s"
               .formatted(
                   task.getId(),
                   task.getFence(),

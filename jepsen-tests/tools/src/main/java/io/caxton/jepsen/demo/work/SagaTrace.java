@@ -55,22 +55,22 @@ final class SagaTrace {
   private void begin(int step) {
     begun.add(step);
     if (!undoBegun.isEmpty()) {
-      fault("step " + step + " is begun although the saga is undone");
+      fault("step " + step + " started after compensation began");
     }
     if (step != begun.size() || completed.size() != step - 1) {
-      findings.add(WorkFindings.Kind.OTHER, id + ": step " + step + " is begun too early: " + this);
+      findings.add(WorkFindings.Kind.OTHER, id + ": step " + step + " started too early: " + this);
     }
   }
 
   private void beginUndo(int step) {
     if (undoBegun.size() != undone.size()) {
-      fault("step " + step + " is undone before the one after it was");
+      fault("step " + step + " began compensating before the previous compensation finished");
     }
     if (!undoBegun.isEmpty() && undoBegun.getLast() < step) {
-      fault("step " + step + " is undone after one before it");
+      fault("step " + step + " was compensated after an earlier step");
     }
     if (!completed.contains(step)) {
-      fault("step " + step + " is undone although it was not completed");
+      fault("step " + step + " was compensated although it had not completed");
     }
     undoBegun.add(step);
   }
@@ -99,7 +99,7 @@ final class SagaTrace {
     List<Integer> mustBe =
         state() == SagaState.SAGA_STATE_COMPLETED ? List.of() : undoable().reversed();
     if (!undone.equals(mustBe)) {
-      fault("must have undone " + mustBe);
+      fault("expected compensation of steps " + mustBe);
     }
   }
 

@@ -65,7 +65,7 @@ final class TaskTrace {
   /** The task is forgotten. */
   void removed() {
     if (end.isEmpty()) {
-      findings.add(WorkFindings.Kind.LOST, "removed before its end: " + this);
+      findings.add(WorkFindings.Kind.LOST, "task removed before it finished: " + this);
     }
   }
 

@@ -11,20 +11,23 @@ import picocli.CommandLine.Command;
 @Command(
     name = "work",
     mixinStandardHelpOptions = true,
-    description =
-        "Submits tasks and sagas while agent processes are killed with SIGKILL, others are stopped"
-            + " and woken when their successors are at work, and leaders are killed. Follows every"
-            + " change of every task meanwhile: none may be lost or end twice, fences must rise, an"
-            + " ordering key has one task at a time, and what was done must be undone in reverse"
-            + " order when a saga fails or is cancelled.",
+    description = {
+      "Checks the guarantees of tasks and sagas while agents and leaders crash.",
+      "The demo kills agent processes and leaders with SIGKILL. It also pauses agent processes and"
+          + " resumes them after replacements have started. It checks that no task is lost or"
+          + " finishes twice, that fencing tokens increase, that tasks with the same ordering key"
+          + " run one at a time, and that failed or cancelled sagas are compensated in reverse"
+          + " order."
+    },
     footer = {
       "",
-      "Three servers, and a process for each agent, 1 to 50; all end with the command. 1 to 200"
-          + " tasks and sagas are submitted a second, for 5 to 3600 seconds. Some tasks fail now"
-          + " and then, a few for good, and so do some last steps of sagas.",
-      "Once a second the page of metrics of each node is read: caxton_stuck_tasks must be 0.",
-      "Exit code 1 if anything is not as it must be, or a process that was woken did not find out"
-          + " that it is over.",
+      "The demo runs three temporary nodes and one process per agent. --agents accepts 1 to 50,"
+          + " --rate 1 to 200 submissions per second, and --seconds 5 to 3600. Some tasks and saga"
+          + " steps fail deliberately, a few of them permanently.",
+      "The demo also scrapes each node's metrics every second and requires caxton_stuck_tasks to be"
+          + " 0.",
+      "Exits with code 1 if a check fails, or a resumed process failed to exit after being"
+          + " replaced.",
       "",
       "Example:",
       "  caxton demo work --agents 12 --seconds 300 --seed 7 --json"

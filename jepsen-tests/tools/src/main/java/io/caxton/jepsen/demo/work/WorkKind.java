@@ -58,11 +58,11 @@ enum WorkKind {
       case PLAIN -> {}
       case FLAKY -> {
         if (ThreadLocalRandom.current().nextInt(3) == 0) {
-          throw new IllegalStateException("fails now and then");
+          throw new IllegalStateException("deliberate intermittent failure");
         }
       }
-      case FATAL -> throw new FinalFailure("fails for good");
-      case HOPELESS -> throw new IllegalStateException("fails always");
+      case FATAL -> throw new FinalFailure("deliberate permanent failure");
+      case HOPELESS -> throw new IllegalStateException("deliberate failure on every attempt");
     }
   }
 

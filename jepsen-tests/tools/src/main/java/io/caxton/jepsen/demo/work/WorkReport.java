@@ -36,12 +36,13 @@ record WorkReport(HavocOptions options, Map<String, Object> numbers, List<String
     faults.stream().limit(SHOWN_MAX).forEach(fault -> text.append(fault).append('\n'));
     text.append(
         says(
-            "Acknowledged: %s tasks and %s sagas, which made %s tasks.%n",
+            "Acknowledged: %s tasks and %s sagas, for %s tasks in total.%n",
             "submitted", "sagas", "tasks"));
     text.append(
         says(
-            "In %s attempts %s were completed, %s died, %s were cancelled; %s lost, %s ended twice,"
-                + " %s fences did not rise, %s out of the order of their key.%n",
+            "After %s attempts, %s tasks were completed, %s dead-lettered and %s"
+                + " cancelled.%nViolations: %s tasks lost, %s finished twice, %s fencing tokens not"
+                + " increasing, %s tasks out of key order.%n",
             "attempts",
             "completed",
             "dead",
@@ -52,13 +53,13 @@ record WorkReport(HavocOptions options, Map<String, Object> numbers, List<String
             "keys_out_of_order"));
     text.append(
         says(
-            "%s steps were undone, %s out of order; at most %s tasks stuck on %s pages of"
-                + " metrics.%n",
+            "%s saga steps were compensated, %s out of order. At most %s tasks were stuck in %s"
+                + " metric scrapes.%n",
             "compensations", "compensations_out_of_order", "stuck_tasks_max", "scrapes"));
     text.append(
         says(
-            "Killed: %s times an agent's process, %s times the leader; %s processes woken too late,"
-                + " %s of them still there; %s results not taken; ",
+            "Agent processes killed: %s. Leaders killed: %s.%nProcesses paused and replaced: %s, of"
+                + " which %s failed to exit; %s attempt results were not committed; ",
             "processes_killed", "leaders_killed", "zombies", "zombies_left", "results_not_taken"));
     return text.append("seed ").append(options.seed()).append('.').toString();
   }

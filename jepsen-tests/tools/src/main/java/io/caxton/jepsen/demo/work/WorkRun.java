@@ -72,17 +72,17 @@ final class WorkRun {
             words);
     Havoc havoc = new Havoc(home, client, hosts, options.seed());
     havoc.rage(options, load, progress);
-    progress.say("Waits until everything has ended.");
+    progress.say("Waiting for all tasks and sagas to finish.");
     WorkVerdict verdict = new WorkVerdict(load, findings);
     awaitEnd(verdict);
     int notTaken = judge(load, verdict);
     int haunting = hosts.haunting(ZOMBIES_END);
     hosts.faults().forEach(this::fault);
-    require(haunting == 0, haunting + " processes that were woken have not ended");
-    require(hosts.fallen() == 0, hosts.fallen() + " processes ended by themselves");
-    require(havoc.oneOfEach(), "there was not one of each kind of havoc");
-    require(stuck.scrapes() > 0, "no page of metrics was read");
-    require(stuck.max() == 0, stuck.max() + " tasks were stuck at once");
+    require(haunting == 0, haunting + " resumed processes failed to exit after being replaced");
+    require(hosts.fallen() == 0, hosts.fallen() + " processes exited unexpectedly");
+    require(havoc.oneOfEach(), "the demo did not inject every kind of failure");
+    require(stuck.scrapes() > 0, "no node's metrics could be scraped");
+    require(stuck.max() == 0, stuck.max() + " tasks were stuck at the same time");
     Map<String, Object> object = feed.ask(checker -> tasks(load, checker));
     object.put("results_not_taken", notTaken);
     object.put("stuck_tasks_max", stuck.max());
@@ -104,7 +104,7 @@ final class WorkRun {
   }
 
   private int judge(WorkLoad load, WorkVerdict verdict) {
-    feed.broken().ifPresent(failure -> fault("the feed ended: " + failure));
+    feed.broken().ifPresent(failure -> fault("the watch failed: " + failure));
     load.faults().forEach(this::fault);
     Map<String, Task> stored = verdict.read(client, feed.ask(WorkChecker::taskIds));
     return feed.ask(

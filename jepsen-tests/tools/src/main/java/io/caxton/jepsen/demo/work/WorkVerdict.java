@@ -59,7 +59,8 @@ final class WorkVerdict {
                     .ifPresent(
                         saga ->
                             findings.add(
-                                WorkFindings.Kind.OTHER, id + " may end " + ends + ": " + saga)));
+                                WorkFindings.Kind.OTHER,
+                                id + " should have finished as one of " + ends + ": " + saga)));
     checker.judgeSagas();
   }
 
@@ -67,7 +68,7 @@ final class WorkVerdict {
     boolean dies = asked.payload(id).map(WorkKind::of).map(WorkKind::dies).orElse(false);
     TaskState must = dies ? TaskState.TASK_STATE_DEAD : TaskState.TASK_STATE_COMPLETED;
     if (trace.end().isPresent() && trace.end().get() != must) {
-      findings.add(WorkFindings.Kind.LOST, "must be " + must + ": " + trace);
+      findings.add(WorkFindings.Kind.LOST, "the task should be " + must + ": " + trace);
     }
   }
 
@@ -126,7 +127,8 @@ final class WorkVerdict {
             (attempt, agent) -> {
               if (!granted(checker, attempt).equals(Optional.of(agent))) {
                 findings.add(
-                    WorkFindings.Kind.OTHER, agent + " was not granted what it began: " + attempt);
+                    WorkFindings.Kind.OTHER,
+                    agent + " started an attempt that was not leased to it: " + attempt);
               }
             });
     return (int) words.done().stream().filter(attempt -> !taken(checker, attempt)).count();
