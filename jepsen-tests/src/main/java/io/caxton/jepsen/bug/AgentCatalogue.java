@@ -25,7 +25,7 @@ final class AgentCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "journal-loses-event",
-                  "of some appends of several events the last one is acknowledged and left out",
+                  "some multi-event appends acknowledge their last event without storing it",
                   16,
                   "journal",
                   List.of("pause"),
@@ -50,7 +50,7 @@ final class AgentCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "event-lost-on-recovery",
-                  "a plan begins one event too late when there is a checkpoint",
+                  "recovery skips the first event after a checkpoint",
                   17,
                   "recovery",
                   List.of("pause"),
@@ -61,7 +61,7 @@ final class AgentCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "plan-not-one-position",
-                  "a plan tells of the inbox as it was at the recovery before",
+                  "a recovery plan reports the inbox as of the previous recovery",
                   17,
                   "recovery",
                   List.of("pause"),
@@ -81,7 +81,7 @@ final class AgentCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "message-lost-on-stream",
-                  "of some deliveries by a stream the last message is left out",
+                  "some streamed batches omit their last message",
                   19,
                   "conversation",
                   List.of("pause"),
@@ -95,7 +95,7 @@ final class AgentCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "acked-message-redelivered",
-                  "a new epoch is given some messages again that were acked",
+                  "some acknowledged messages are redelivered to the agent's next instance",
                   19,
                   "conversation",
                   List.of("pause"),

@@ -41,7 +41,7 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "retry-applied-twice",
-                  "the dedup gate finds no outcome: a request sent again is executed again",
+                  "deduplication is skipped, so a retried request is applied again",
                   3,
                   "counter",
                   List.of("kill"),
@@ -52,7 +52,8 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "retry-applied-twice-after-snapshot",
-                  "what was executed before the snapshot that a node loaded is executed again",
+                  "a retry is applied again if the original request preceded the snapshot that the"
+                      + " node loaded",
                   3,
                   "bulk",
                   List.of("kill"),
@@ -65,7 +66,7 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "lease-granted-twice",
-                  "a grant ends at a quarter of the lease that its holder was told",
+                  "a task lease expires after a quarter of its promised duration",
                   4,
                   "tasks",
                   List.of("pause"),
@@ -76,7 +77,7 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "early-expiry-after-clock-jump",
-                  "the leader counts its tick by the wall clock",
+                  "the leader derives cluster time from the wall clock",
                   5,
                   "leases",
                   List.of("clock"),
@@ -88,7 +89,7 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "stale-fence-accepted",
-                  "whoever names a running task may complete it",
+                  "a task can be completed with a stale fencing token",
                   6,
                   "tasks",
                   List.of("pause"),
@@ -97,7 +98,7 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "stale-epoch-accepted",
-                  "an older instance of an agent is taken for the newest",
+                  "requests from a replaced agent instance are accepted",
                   6,
                   "leases",
                   List.of("pause"),
@@ -212,7 +213,7 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "watch-drops-change",
-                  "some changes are not told to watchers",
+                  "some changes are not delivered to watchers",
                   15,
                   "watch",
                   List.of("kill"),
@@ -226,7 +227,7 @@ final class Catalogue {
           new Entry(
               new SeededBug(
                   "watch-duplicates-change",
-                  "now and then a change is told twice",
+                  "some changes are delivered to watchers twice",
                   15,
                   "watch",
                   List.of("kill"),

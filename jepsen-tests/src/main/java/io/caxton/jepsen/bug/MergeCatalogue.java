@@ -11,17 +11,22 @@ final class MergeCatalogue {
       List.of(
           bug(
               "merge-lost",
-              "the last call of a batch is left out",
+              "a merge after a network partition omits the last request of a batch",
               "unmerged",
               1,
               WithoutLast.class),
           bug(
               "merge-doubled",
-              "another try of a call is merged too",
+              "a merge after a network partition applies a retried request twice",
               "isFirstTry",
               3,
               RunCatalogue.Always.class),
-          bug("merge-reordered", "a batch is merged from its end", "unmerged", 1, Reversed.class));
+          bug(
+              "merge-reordered",
+              "a merge after a network partition applies a batch in reverse order",
+              "unmerged",
+              1,
+              Reversed.class));
 
   private MergeCatalogue() {}
 

@@ -33,7 +33,8 @@ final class QueueCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "late-result-taken",
-                  "a late result is taken while nobody has the task, whatever its policy",
+                  "a late result for an unassigned task is accepted regardless of the task's"
+                      + " policy",
                   21,
                   "dead",
                   List.of("pause"),
@@ -43,7 +44,7 @@ final class QueueCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "redriven-stays-dead",
-                  "a dead letter that was redriven stays one, and is redriven again",
+                  "a redriven task stays in the dead-letter queue and is redriven again",
                   21,
                   "dead",
                   List.of("pause"),
@@ -53,7 +54,7 @@ final class QueueCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "schedule-loses-instant",
-                  "some instants are passed over: neither run nor counted",
+                  "some scheduled times are neither run nor counted as skipped",
                   22,
                   "schedules",
                   List.of("pause"),
@@ -63,7 +64,7 @@ final class QueueCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "schedule-overlaps",
-                  "some instants are run beside the task before, whatever the policy",
+                  "some scheduled tasks overlap the previous task regardless of the overlap policy",
                   22,
                   "schedules",
                   List.of("pause"),

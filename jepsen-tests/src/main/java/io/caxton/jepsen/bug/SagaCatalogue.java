@@ -25,7 +25,7 @@ final class SagaCatalogue {
           new Catalogue.Entry(
               new SeededBug(
                   "compensation-dropped",
-                  "a compensation that failed is taken for one that is done",
+                  "a failed compensation is treated as completed",
                   23,
                   "sagas",
                   List.of("pause"),

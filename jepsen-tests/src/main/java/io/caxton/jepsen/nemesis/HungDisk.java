@@ -18,7 +18,7 @@ final class HungDisk implements Nemesis {
 
   @Override
   public String description() {
-    return "no fsync of the leader or any node ends for 10 to 60 s; another one must lead";
+    return "fsync hangs on the leader or any node for 10 to 60 s; another node must lead";
   }
 
   @Override

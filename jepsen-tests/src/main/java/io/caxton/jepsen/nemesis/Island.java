@@ -22,8 +22,8 @@ final class Island implements Nemesis {
 
   @Override
   public String description() {
-    return "a minority cut off; before the healing one node or the whole minority may be killed, or"
-        + " lose power";
+    return "isolates a minority; one node or the whole minority may be killed or lose power before"
+        + " the partition heals";
   }
 
   @Override

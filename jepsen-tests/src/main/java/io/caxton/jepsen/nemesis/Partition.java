@@ -16,8 +16,8 @@ final class Partition implements Nemesis {
 
   @Override
   public String description() {
-    return "a minority cut off; the leader alone; the leader with the clients but without its"
-        + " peers; one node that sends but does not hear, or hears but does not send";
+    return "isolates a minority or the leader (with or without its clients), or blocks one"
+        + " direction of a node's traffic";
   }
 
   private record Shape(String name, List<TestNode> victims, Collection<Link> links) {}

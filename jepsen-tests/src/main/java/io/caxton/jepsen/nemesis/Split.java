@@ -31,8 +31,8 @@ final class Split implements Nemesis {
 
   @Override
   public String description() {
-    return "the largest minority (of five nodes: two) is cut off; the majority must go on, the"
-        + " minority refuse, and all have caught up within 5 s of healing";
+    return "isolates the largest minority; the majority must serve, the minority must reject"
+        + " requests, and all nodes must catch up within 5 s of healing";
   }
 
   @Override

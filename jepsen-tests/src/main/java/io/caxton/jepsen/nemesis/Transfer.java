@@ -17,7 +17,7 @@ final class Transfer implements Nemesis {
 
   @Override
   public String description() {
-    return "the leader hands over to another node, by the call that operators use";
+    return "transfers leadership through the operator API";
   }
 
   @Override

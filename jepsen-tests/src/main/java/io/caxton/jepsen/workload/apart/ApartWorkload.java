@@ -43,8 +43,8 @@ public final class ApartWorkload implements Workload {
 
   @Override
   public String description() {
-    return "a shared value in both parts of a split: each update counts once, after those it had"
-        + " seen";
+    return "updates a shared value on both sides of a network partition; updates must apply once,"
+        + " in causal order";
   }
 
   @Override

@@ -48,7 +48,8 @@ public final class SumsWorkload implements Workload {
 
   @Override
   public String description() {
-    return "counters in both parts of a split: each add counts once, though merged in a sum";
+    return "increments counters on both sides of a network partition; each increment must apply"
+        + " exactly once";
   }
 
   @Override

@@ -37,7 +37,8 @@ public final class CommitWorkload implements Workload {
 
   @Override
   public String description() {
-    return "atomic commits: task, event, message, ack, follow-up and checkpoint, all or nothing";
+    return "checks that commits of a task, event, message, acknowledgement, follow-up and"
+        + " checkpoint are atomic";
   }
 
   @Override

@@ -47,7 +47,8 @@ public final class ConversationWorkload implements Workload {
 
   @Override
   public String description() {
-    return "messages: in order without a gap, until they are acked and not after, none lost";
+    return "checks that messages arrive in order, are never lost, and are redelivered only until"
+        + " acknowledged";
   }
 
   @Override

@@ -59,7 +59,8 @@ public final class CounterWorkload implements Workload {
 
   @Override
   public String description() {
-    return "an agent's epoch as a counter: each add counts once, however often it is sent";
+    return "uses an agent's epoch as a counter; each increment must apply exactly once despite"
+        + " retries";
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class DeadWorkload implements Workload {
 
   @Override
   public String description() {
-    return "tasks that die, redriven and purged, and late results under each policy";
+    return "dead-letters, redrives and purges tasks, and sends late results under each policy";
   }
 
   private static String queue(Context context, int i) {

@@ -44,7 +44,8 @@ public final class JournalWorkload implements Workload {
 
   @Override
   public String description() {
-    return "agents' journals: dense, each acknowledged event once, trimmed only behind checkpoints";
+    return "checks that journals have no gaps or duplicates and are trimmed only behind"
+        + " checkpoints";
   }
 
   @Override

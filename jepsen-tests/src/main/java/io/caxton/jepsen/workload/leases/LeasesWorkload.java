@@ -47,7 +47,8 @@ public final class LeasesWorkload implements Workload {
 
   @Override
   public String description() {
-    return "agents register, renew, expire and leave; those of an old epoch go on calling";
+    return "registers, renews, expires and deregisters agents while replaced instances keep sending"
+        + " requests";
   }
 
   @Override

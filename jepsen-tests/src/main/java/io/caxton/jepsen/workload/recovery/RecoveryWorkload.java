@@ -38,7 +38,8 @@ public final class RecoveryWorkload implements Workload {
 
   @Override
   public String description() {
-    return "stateful agents that die, come back with their state, and haunt their successors";
+    return "crashes and recovers stateful agents while their replaced instances keep sending"
+        + " requests";
   }
 
   @Override

@@ -56,7 +56,8 @@ public final class RegisterWorkload implements Workload {
 
   @Override
   public String description() {
-    return "routes as registers: write, compare-and-set, read; also from nodes that may be stale";
+    return "writes, compare-and-sets and reads routes as registers, including on possibly stale"
+        + " nodes";
   }
 
   @Override

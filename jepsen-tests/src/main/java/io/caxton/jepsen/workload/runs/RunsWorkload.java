@@ -59,7 +59,8 @@ public final class RunsWorkload implements Workload {
 
   @Override
   public String description() {
-    return "effects, questions, groups, budgets and parts of agents that die: each counts once";
+    return "checks that effects, questions, task groups, budgets and streamed output apply exactly"
+        + " once despite agent crashes";
   }
 
   @Override

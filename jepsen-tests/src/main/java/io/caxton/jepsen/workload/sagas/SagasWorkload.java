@@ -39,7 +39,7 @@ public final class SagasWorkload implements Workload {
 
   @Override
   public String description() {
-    return "sagas whose steps fail, are cancelled and forgotten; all is completed or undone";
+    return "fails, cancels and deletes sagas; each must complete or be compensated";
   }
 
   private static String queue(Context context) {

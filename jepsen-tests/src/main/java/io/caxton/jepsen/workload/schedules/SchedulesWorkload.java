@@ -44,7 +44,8 @@ public final class SchedulesWorkload implements Workload {
 
   @Override
   public String description() {
-    return "schedules of each kind and policy: each instant once, and every one accounted for";
+    return "checks that each scheduled time is accounted for exactly once, for every schedule kind"
+        + " and policy";
   }
 
   private static String queue(Context context) {

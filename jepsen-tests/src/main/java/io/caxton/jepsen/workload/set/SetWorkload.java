@@ -67,8 +67,9 @@ public final class SetWorkload implements Workload {
   @Override
   public String description() {
     return bulk
-        ? "as set, with megabytes a second: snapshots are taken and installed under load"
-        : "many submits; in the end each that was acknowledged is there, once";
+        ? "runs the set workload at megabytes per second, so that snapshots are taken and installed"
+            + " under load"
+        : "submits many tasks; each acknowledged task must be stored exactly once";
   }
 
   @Override

@@ -61,8 +61,9 @@ public final class TasksWorkload implements Workload {
   @Override
   public String description() {
     return keyed
-        ? "tasks with ordering keys: one at a time and in order, however attempts end"
-        : "enqueue, claim, renew, release, complete, also too late and with old tokens";
+        ? "checks that tasks with the same ordering key run one at a time and in order"
+        : "submits, claims, renews, releases and completes tasks, including late and with stale"
+            + " fencing tokens";
   }
 
   private static String queue(Context context, int i) {

@@ -37,7 +37,8 @@ public final class WatchWorkload implements Workload {
 
   @Override
   public String description() {
-    return "every change of routes and tasks once, in order, at every node, over reconnects";
+    return "checks that watches deliver every change once and in order, on every node and across"
+        + " reconnects";
   }
 
   private static String prefix(Context context) {

@@ -27,7 +27,7 @@ public final class ZombieWorkload implements Workload {
 
   @Override
   public String description() {
-    return "every kind of call in epochs that are over: refused as stale, whatever else is wrong";
+    return "sends every kind of request with an old agent epoch; each must be rejected as stale";
   }
 
   @Override
