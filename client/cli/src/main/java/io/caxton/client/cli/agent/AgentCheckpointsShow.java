@@ -18,9 +18,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "checkpoints",
-    description =
-        "Lists an agent's checkpoints, the newest first; pins, unpins or deletes one. The newest"
-            + " two that can be restored always stay.",
+    description = {
+      "Lists an agent's checkpoints, newest first, or pins, unpins or deletes one.",
+      "A checkpoint is a saved copy of the agent's state that shortens journal replay. The cluster"
+          + " keeps the two newest restorable checkpoints and all pinned ones."
+    },
     footer = {
       "",
       "Examples:",
@@ -38,13 +40,23 @@ final class AgentCheckpointsShow extends ClientCommand {
     @Option(
         names = "--pin",
         paramLabel = "VERSION",
-        description = "Keep this one whatever comes after it.")
+        description =
+            "Pin this checkpoint so that normal retention does not delete it. An agent can have at"
+                + " most 16 pinned checkpoints.")
     private Long pin;
 
-    @Option(names = "--unpin", paramLabel = "VERSION", description = "Let it go with the others.")
+    @Option(
+        names = "--unpin",
+        paramLabel = "VERSION",
+        description = "Unpin this checkpoint so that normal retention can delete it.")
     private Long unpin;
 
-    @Option(names = "--delete", paramLabel = "VERSION", description = "Forget this one.")
+    @Option(
+        names = "--delete",
+        paramLabel = "VERSION",
+        description =
+            "Delete this checkpoint. The request is rejected if it would leave fewer than two"
+                + " restorable checkpoints.")
     private Long delete;
   }
 
@@ -67,7 +79,7 @@ final class AgentCheckpointsShow extends ClientCommand {
 
   private static Table table(List<Checkpoint> checkpoints) {
     Table table =
-        new Table(">VERSION", ">COVERS", ">SIZE", "SAVED", "SCHEMA", "BUILD", ">EPOCH", "NOTE");
+        new Table(">VERSION", ">LAST EVENT", ">SIZE", "SAVED", "SCHEMA", "BUILD", ">EPOCH", "NOTE");
     for (Checkpoint checkpoint : checkpoints) {
       table.row(
           checkpoint.getVersion(),
@@ -87,7 +99,7 @@ final class AgentCheckpointsShow extends ClientCommand {
     if (checkpoint.hasReference()) {
       note += "at " + checkpoint.getReference().getUri() + " ";
     }
-    return (checkpoint.getDamage().isEmpty() ? note : note + "damaged: " + checkpoint.getDamage())
+    return (checkpoint.getDamage().isEmpty() ? note : note + "corrupt: " + checkpoint.getDamage())
         .strip();
   }
 }

@@ -25,7 +25,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "agent",
     mixinStandardHelpOptions = true,
-    description = "Runs agents, shows the registered ones, and how they come back.",
+    description = {
+      "Runs, inspects and recovers agents.",
+      "An agent is a worker process with an id that handles tasks or messages. A stateful agent"
+          + " rebuilds its state after a crash from a checkpoint and its journal of events. Each"
+          + " registration gets a higher epoch, which fences out older instances with the same id."
+    },
     subcommands = {
       AgentCommand.ListAll.class,
       AgentCommand.Get.class,
@@ -53,15 +58,22 @@ public final class AgentCommand {
         names = "--state",
         paramLabel = "STATE",
         split = ",",
-        description = "Only in these states: running, draining, lost, stopped …")
+        description =
+            "List only agents in these comma-separated states, such as running, recovering,"
+                + " draining, lost, stopped or quarantined (default: all).")
     private List<String> states = List.of();
 
-    @Option(names = "--capability", paramLabel = "NAME", description = "Only those that can do it.")
+    @Option(
+        names = "--capability",
+        paramLabel = "NAME",
+        description = "List only agents that registered with this capability.")
     private String capability = "";
 
     @Option(
         names = "--slow",
-        description = "Only those whose last recovery missed their objective, the worst first.")
+        description =
+            "List only agents whose last recovery exceeded their recovery time objective, worst"
+                + " first.")
     private boolean slow;
 
     @Override
@@ -102,7 +114,8 @@ public final class AgentCommand {
 
   @Command(
       name = "get",
-      description = "Shows one agent.",
+      description =
+          "Shows an agent's state, epoch, lease, capabilities and number of running tasks.",
       footer = {"", "Example:", "  caxton agent get worker-1 --json"})
   static final class Get extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The agent's id.")
@@ -125,7 +138,7 @@ public final class AgentCommand {
                   .line("criticality", Names.of(agent.getCriticality().getValueDescriptor()))
                   .line("lease", agent.getLeaseMillis() + " ms")
                   .line("instance", agent.getInstance())
-                  .line("took the id from", predecessor(agent.getPredecessor()))
+                  .line("replaced instance", predecessor(agent.getPredecessor()))
                   .line("registered", Names.wall(agent.getRegisteredWallMillis()))
                   .line("revision", agent.getRevision()));
       return ExitCode.OK;
@@ -138,9 +151,11 @@ public final class AgentCommand {
       return "";
     }
     return before.getInstance()
-        + ", which still ran"
+        + ", which was still running"
         + (before.getOverlapsInRow() > 1
-            ? "; so did " + before.getOverlapsInRow() + " in a row: two programs have one id"
+            ? "; this happened "
+                + before.getOverlapsInRow()
+                + " times in a row, so two processes are using the same agent id"
             : "");
   }
 

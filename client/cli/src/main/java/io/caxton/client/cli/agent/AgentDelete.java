@@ -20,9 +20,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "delete",
     description = {
-      "Forgets agents that left or were lost, with their journals, checkpoints and inboxes, for"
-          + " good. One that lives is refused.",
-      "An agent that left nothing behind goes by itself after a while."
+      "Permanently deletes agents with their journals, checkpoints and inboxes.",
+      "A live agent cannot be deleted, and deleting an agent that has a journal requires --yes. A"
+          + " stopped or lost agent with no journal, checkpoints or messages expires automatically"
+          + " after the server's gone-agent-retention-millis (default: 7 days)."
     },
     footer = {
       "",
@@ -31,14 +32,17 @@ import picocli.CommandLine.Option;
       "  caxton agent delete --gone-for 30d --prefix test- --yes"
     })
 final class AgentDelete extends DeleteCommand {
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "All whose ids start so.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Select stopped, lost and quarantined agents whose ids start with this prefix.")
   private String prefix = "";
 
   @Option(
       names = "--gone-for",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "All that left or were lost at least so long ago.")
+      description = "Select agents that stopped or were lost at least this long ago, such as 30d.")
   private Duration goneFor;
 
   AgentDelete() {
@@ -83,7 +87,11 @@ final class AgentDelete extends DeleteCommand {
     try {
       long events =
           join(client.journals().get(name, ListOptions.read(false))).getJournal().getLastSeq();
-      return events == 0 ? "" : "agent " + name + " has a journal, to come back from";
+      return events == 0
+          ? ""
+          : "agent "
+              + name
+              + " has a journal, and its state cannot be recovered once the journal is deleted";
     } catch (CaxtonException failure) {
       if (failure.reason() == ErrorReason.NOT_FOUND) {
         return "";

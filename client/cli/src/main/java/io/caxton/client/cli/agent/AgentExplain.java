@@ -17,9 +17,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "explain",
-    description =
-        "Says what a recovery of an agent would find now, how the last ones went, what it waits for"
-            + " and what makes it slow. Changes nothing.",
+    description = {
+      "Shows an agent's recovery plan and history, without changing anything.",
+      "The output names the checkpoint and events that a recovery would use now, and anything that"
+          + " would block it or slow it down."
+    },
     footer = {"", "Example:", "  caxton agent explain worker-1 --schema order-state-3"})
 final class AgentExplain extends ClientCommand {
   @Parameters(paramLabel = "ID", description = "The agent's id.")
@@ -29,7 +31,9 @@ final class AgentExplain extends ClientCommand {
       names = "--schema",
       paramLabel = "NAME",
       split = ",",
-      description = "Schemas of checkpoints that the agent reads; repeatable (default: any).")
+      description =
+          "The checkpoint schema ids that the agent's code can read, separated by commas (default:"
+              + " any schema).")
   private List<String> schemas = List.of();
 
   @Override
@@ -51,9 +55,9 @@ final class AgentExplain extends ClientCommand {
             .line("state", Names.of(explained.getAgent().getState()))
             .line("epoch", explained.getAgent().getEpoch())
             .line("journal", journal(explained)));
-    out.append("\nA recovery now\n").append(plan(explained));
+    out.append("\nRecovery plan\n").append(plan(explained));
     if (explained.hasLast() && explained.getLast().getAttemptsTotal() > 0) {
-      out.append("\nRecoveries so far\n").append(last(explained.getLast()));
+      out.append("\nRecovery history\n").append(last(explained.getLast()));
     }
     if (explained.getRemarksCount() > 0) {
       out.append("\nRemarks\n");
@@ -68,31 +72,31 @@ final class AgentExplain extends ClientCommand {
       return PlanText.of(explained.getPlan());
     }
     return explained.getRemarksCount() > 0
-        ? "would be refused: see the remarks\n"
-        : "would be refused\n";
+        ? "Recovery would be rejected: see the remarks.\n"
+        : "Recovery would be rejected.\n";
   }
 
   private static String journal(ExplainRecoveryResponse explained) {
     long first = explained.getJournal().getFirstSeq();
     long last = explained.getJournal().getLastSeq();
     return last == 0 || first > last
-        ? "no events kept, end at " + last
+        ? "no events retained, last sequence number " + last
         : "events " + first + " to " + last + ", " + Text.bytes(explained.getJournal().getBytes());
   }
 
   private static Sheet last(RecoveryRecord last) {
     return new Sheet()
-        .line("begun", last.getAttemptsTotal())
+        .line("started", last.getAttemptsTotal())
         .line("committed", last.getRecoveredTotal())
         .line("failed", last.getFailedTotal())
         .line("failed in a row", last.getFailuresInRow())
-        .line("last took", last.getTookMillis() == 0 ? "" : Text.millis(last.getTookMillis()))
+        .line("last duration", last.getTookMillis() == 0 ? "" : Text.millis(last.getTookMillis()))
         .line("events applied", speed(last))
         .line("checkpoint used", last.getCheckpointVersion())
-        .line("under way", last.getCommittedTick() == 0 ? "yes, epoch " + last.getEpoch() : "")
+        .line("in progress", last.getCommittedTick() == 0 ? "yes, epoch " + last.getEpoch() : "")
         .line("suspect event", suspect(last))
         .line("quarantine", last.getQuarantine())
-        .line("falls back", last.getDataLossTotal());
+        .line("checkpoint fallbacks", last.getDataLossTotal());
   }
 
   private static String speed(RecoveryRecord last) {
@@ -108,6 +112,9 @@ final class AgentExplain extends ClientCommand {
   private static String suspect(RecoveryRecord last) {
     return last.getSuspectDeaths() == 0
         ? ""
-        : last.getSuspectSeq() + ", " + Text.plural(last.getSuspectDeaths(), "death") + " in a row";
+        : last.getSuspectSeq()
+            + ", "
+            + Text.plural(last.getSuspectDeaths(), "failed replay")
+            + " in a row";
   }
 }

@@ -22,7 +22,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "journal",
-    description = "Prints an agent's events, the oldest first; with --json one object a line.",
+    description = {
+      "Prints the events in an agent's journal, oldest first.",
+      "The journal is the event log from which a stateful agent rebuilds its state. Long events are"
+          + " shortened. With --json, each line is one complete event."
+    },
     footer = {
       "",
       "Examples:",
@@ -39,30 +43,45 @@ public final class AgentJournalShow extends ClientCommand {
   @Option(
       names = "--from",
       paramLabel = "SEQ",
-      description = "From this event on (default: the first that is kept).")
+      description = "Start at this sequence number (default: the oldest retained event).")
   private long from;
 
-  @Option(names = "--to", paramLabel = "SEQ", description = "Up to this event (default: the last).")
+  @Option(
+      names = "--to",
+      paramLabel = "SEQ",
+      description = "Stop after this sequence number (default: the newest event).")
   private long to;
 
-  @Option(names = "--last", paramLabel = "N", description = "Only the newest so many.")
+  @Option(
+      names = "--last",
+      paramLabel = "N",
+      description = "Print only the newest N events. Cannot be combined with --from.")
   private long last;
 
-  @Option(names = "--follow", description = "Go on with new events until Ctrl-C or --count.")
+  @Option(
+      names = "--follow",
+      description =
+          "Keep printing new events until you press Ctrl-C or --count is reached. Cannot be"
+              + " combined with --to.")
   private boolean follow;
 
-  @Option(names = "--count", paramLabel = "N", description = "Stop after so many events.")
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "Stop after printing N events (default: no limit).")
   private long count = Long.MAX_VALUE;
 
-  @Option(names = "--stale", description = "Take any node's state, however old.")
+  @Option(
+      names = "--stale",
+      description = "Read from any node, even if its state is out of date. Works without a quorum.")
   private boolean stale;
 
   private long printed;
 
   @Override
   public int run(CaxtonClient client) {
-    refuse(from > 0 && last > 0, "--from and --last both say where to begin");
-    refuse(to > 0 && follow, "--to ends what --follow goes on with");
+    refuse(from > 0 && last > 0, "--from and --last cannot be combined");
+    refuse(to > 0 && follow, "--to and --follow cannot be combined");
     ReadEventsRequest request =
         ReadEventsRequest.newBuilder()
             .setAgentId(id)
@@ -85,7 +104,7 @@ public final class AgentJournalShow extends ClientCommand {
 
   private static void refuse(boolean both, String why) {
     if (both) {
-      throw new CommandFailure(ExitCode.USAGE, why, "Give one of the two.");
+      throw new CommandFailure(ExitCode.USAGE, why, "Remove one of the two options.");
     }
   }
 

@@ -22,10 +22,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "recover",
     description = {
-      "Begins an agent's recovery by hand and shows its plan: the older instance is over, its tasks"
-          + " go back. The epoch printed is for the program that then applies the events and"
-          + " commits; if none does, the lease ends and the agent may recover again.",
-      "To look without touching anything: 'caxton agent explain'."
+      "Starts an agent's recovery manually and prints the plan and the new epoch.",
+      "This fences out the current instance and returns its tasks to their queues. Your program"
+          + " must then replay the events and commit the recovery with the new epoch. Otherwise the"
+          + " lease expires and the agent can start another recovery. Stateful Java agents recover"
+          + " automatically when they start. To see the plan without changing anything, use 'caxton"
+          + " agent explain'."
     },
     footer = {"", "Example:", "  caxton agent recover worker-1"})
 final class AgentRecover extends ClientCommand {
@@ -36,15 +38,21 @@ final class AgentRecover extends ClientCommand {
       names = "--schema",
       paramLabel = "NAME",
       split = ",",
-      description = "Schemas of checkpoints that will be read; repeatable (default: any).")
+      description =
+          "The checkpoint schema ids that the agent's code can read, separated by commas (default:"
+              + " any schema).")
   private List<String> schemas = List.of();
 
   @Option(
       names = "--ignore-checkpoints",
-      description = "Use no checkpoint: replay the journal from its first event.")
+      description = "Ignore all checkpoints and replay the journal from its first event.")
   private boolean ignoreCheckpoints;
 
-  @Option(names = "--yes", description = "Needed while an instance of it lives: that one is over.")
+  @Option(
+      names = "--yes",
+      description =
+          "Confirm that a live instance of the agent may be fenced out. Required while the agent is"
+              + " running, recovering or draining.")
   private boolean yes;
 
   @Override
@@ -53,8 +61,12 @@ final class AgentRecover extends ClientCommand {
     if (!yes && lives(before)) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "agent " + id + " is " + Names.of(before.getState()) + ": a recovery ends that instance",
-          "Add --yes if you mean it, or look with 'caxton agent explain " + id + "'.");
+          "agent "
+              + id
+              + " is "
+              + Names.of(before.getState())
+              + ", and a recovery would fence out that instance",
+          "Add --yes to confirm, or preview the recovery with 'caxton agent explain " + id + "'.");
     }
     BeginRecoveryResponse begun =
         join(

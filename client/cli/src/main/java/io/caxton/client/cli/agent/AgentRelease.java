@@ -14,15 +14,17 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "release",
-    description =
-        "Lets an agent out of quarantine, where it came because it died again and again at one"
-            + " event ('caxton agent explain' names it).",
+    description = {
+      "Releases an agent from quarantine so that it can recover again.",
+      "An agent is quarantined when it crashes repeatedly while replaying the same journal event."
+          + " 'caxton agent explain' identifies the event."
+    },
     footer = {
       "",
-      "  retry           try again as it is: the agent's code was mended",
-      "  skip            leave the event out for ever",
-      "  park            the same, and keep the event for inspection",
-      "  restore-before  pass over the newest checkpoint and replay from the one before",
+      "  retry           Replay the event again, after you have fixed the agent.",
+      "  skip            Omit the event from all future replays.",
+      "  park            Omit the event, but keep it for inspection.",
+      "  restore-before  Skip the newest checkpoint and replay from the previous one.",
       "",
       "Example:",
       "  caxton agent release worker-1 --by park"
@@ -53,9 +55,9 @@ final class AgentRelease extends ClientCommand {
 
   @Option(
       names = "--by",
-      paramLabel = "WAY",
+      paramLabel = "ACTION",
       required = true,
-      description = "What to do about the event: ${COMPLETION-CANDIDATES}.")
+      description = "How to handle the event that crashed the agent: ${COMPLETION-CANDIDATES}.")
   private Way way;
 
   @Override

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "run",
-    description = "Runs an agent that does each task with a program, until Ctrl-C.",
+    description = "Runs an agent that starts a program for each task, until you press Ctrl-C.",
     footer = {
       "",
       "The program reads the task's payload from standard input and writes its result to standard"
@@ -65,14 +65,18 @@ final class AgentRun extends ClientCommand {
       names = "--queue",
       paramLabel = "NAME",
       split = ",",
-      description = "The queues it works on, tried in this order (default: default).")
+      description =
+          "The queues to take tasks from, separated by commas and tried in order (default: the"
+              + " queue named 'default').")
   private List<String> queues = List.of("default");
 
   @Option(
       names = "--concurrency",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Tasks at once (default: ${DEFAULT-VALUE}).")
+      description =
+          "The maximum number of tasks to run concurrently, from 1 to 1000 (default:"
+              + " ${DEFAULT-VALUE}).")
   private int concurrency;
 
   @Option(
@@ -98,7 +102,7 @@ final class AgentRun extends ClientCommand {
   @Parameters(
       paramLabel = "PROGRAM",
       arity = "1..*",
-      description = "The program and its arguments, behind '--'.")
+      description = "The program to run for each task, and its arguments. Put them after '--'.")
   private List<String> program;
 
   @Override
@@ -108,8 +112,9 @@ final class AgentRun extends ClientCommand {
         program.getFirst(), System.getenv().getOrDefault("PATH", "/usr/bin:/bin"))) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "there is no program '" + program.getFirst() + "'",
-          "Name one that is on the PATH, or its path. For a line of a shell: sh -c 'LINE'.");
+          "cannot find an executable program named '" + program.getFirst() + "'",
+          "Give the program's path, or a name on the PATH. To run a shell command, use: sh -c"
+              + " 'COMMAND'.");
     }
     if (id == null) {
       // The process id alone is the same in every container.
@@ -128,7 +133,7 @@ final class AgentRun extends ClientCommand {
               .onAttemptEnd(this::log)
               .start()) {
         signals.listen();
-        err().println("agent " + id + " waits for tasks; Ctrl-C ends it");
+        err().println("agent " + id + " waits for tasks; press Ctrl-C to stop it");
         try {
           return awaitEnd(agent, signals);
         } finally {
@@ -189,6 +194,6 @@ final class AgentRun extends ClientCommand {
         "the agent " + id + " has stopped: " + reason.message(),
         reason.kind() == StopReason.Kind.STALE_EPOCH
             ? "Give each agent its own --id, or omit --id to get a unique one."
-            : "Start it again.");
+            : "Run the command again to restart the agent.");
   }
 }

@@ -18,25 +18,31 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "save-state",
-    description = "Writes the state in an agent's checkpoint to a file, as the agent saved it.",
+    description = "Exports the state in an agent's checkpoint to a file, exactly as it was saved.",
     footer = {"", "Example:", "  caxton agent save-state worker-1 worker-1.state"})
 final class AgentSaveState extends ClientCommand {
   @Parameters(index = "0", paramLabel = "ID", description = "The agent's id.")
   private String id;
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "A file that is not there yet.")
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "The file to create. It must not already exist.")
   private Path file;
 
   @Option(
       names = "--checkpoint",
       paramLabel = "VERSION",
-      description = "Of this checkpoint (default: the newest that can be restored).")
+      description = "The checkpoint version to export (default: the newest restorable checkpoint).")
   private long version;
 
   @Override
   public int run(CaxtonClient client) throws IOException {
     if (Files.exists(file)) {
-      throw new CommandFailure(ExitCode.USAGE, file + " is there already", "Name another file.");
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          file + " already exists",
+          "Choose another file name, or remove the existing file.");
     }
     // Whether the bytes are right shows at their end.
     Path unchecked = file.resolveSibling(file.getFileName() + ".part");
@@ -54,7 +60,7 @@ final class AgentSaveState extends ClientCommand {
         () ->
             "checkpoint "
                 + checkpoint.getVersion()
-                + " in "
+                + " saved to "
                 + file
                 + ", "
                 + Text.bytes(checkpoint.getSizeBytes()));

@@ -7,6 +7,7 @@ import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
+import io.caxton.client.console.Text;
 import io.caxton.v1.DeregisterAgentResponse;
 import io.caxton.v1.DrainAgentResponse;
 import picocli.CommandLine.Command;
@@ -32,7 +33,7 @@ abstract class AgentSteer<R extends Message> extends ClientCommand {
 
   @Command(
       name = "drain",
-      description = "Gives an agent no new tasks; those it has it may finish.",
+      description = "Stops giving an agent new tasks and lets it finish its running tasks.",
       footer = {"", "Example:", "  caxton agent drain worker-1"})
   static final class Drain extends AgentSteer<DrainAgentResponse> {
     @Override
@@ -42,15 +43,17 @@ abstract class AgentSteer<R extends Message> extends ClientCommand {
 
     @Override
     String text(String id, DrainAgentResponse response) {
-      return id + " drains; " + response.getRunningTasks() + " of its tasks run";
+      return id + " is draining and has " + Text.plural(response.getRunningTasks(), "running task");
     }
   }
 
   @Command(
       name = "deregister",
-      description =
-          "Ends an agent's registration: its tasks go back. A program that still runs registers"
-              + " again.",
+      description = {
+        "Ends an agent's registration and returns its tasks to their queues.",
+        "The tasks do not use up an attempt. This does not stop the agent's process, which"
+            + " registers again if it is still running."
+      },
       footer = {
         "",
         "Example:",
@@ -64,7 +67,10 @@ abstract class AgentSteer<R extends Message> extends ClientCommand {
 
     @Override
     String text(String id, DeregisterAgentResponse response) {
-      return id + " is deregistered; " + response.getReleasedTasks() + " of its tasks went back";
+      return id
+          + " is deregistered; "
+          + Text.plural(response.getReleasedTasks(), "task")
+          + " requeued";
     }
   }
 }

@@ -12,8 +12,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "trim",
-    description =
-        "Forgets the oldest events of an agent that runs, as far as checkpoints cover them.",
+    description = {
+      "Deletes the oldest events from a running agent's journal.",
+      "An event can be deleted only if the two newest restorable checkpoints both cover it. 'caxton"
+          + " agent checkpoints' shows the last event that each checkpoint covers."
+    },
     footer = {"", "Example:", "  caxton agent trim worker-1 --through 1000"})
 final class AgentTrim extends ClientCommand {
   @Parameters(paramLabel = "ID", description = "The agent's id.")
@@ -23,7 +26,7 @@ final class AgentTrim extends ClientCommand {
       names = "--through",
       paramLabel = "SEQ",
       required = true,
-      description = "Up to this event, itself included.")
+      description = "Delete events up to and including this sequence number.")
   private long through;
 
   @Override
@@ -31,7 +34,7 @@ final class AgentTrim extends ClientCommand {
     AgentEpoch agent =
         AgentEpoch.of(join(client.agents().get(id, ListOptions.read(false))).getAgent());
     long first = join(client.journals().of(agent).trim(through));
-    print(() -> Json.object("first_seq", first), () -> "the first event kept is " + first);
+    print(() -> Json.object("first_seq", first), () -> "the oldest retained event is now " + first);
     return ExitCode.OK;
   }
 }

@@ -22,32 +22,33 @@ final class PlanText {
             .line("as of position", plan.getPosition())
             .line("checkpoint", checkpoint(plan))
             .line("events to apply", events(plan))
-            .line("left out", plan.getSkippedSeqsCount() == 0 ? "" : plan.getSkippedSeqsList())
-            .line("careful", careful(plan))
+            .line(
+                "skipped events", plan.getSkippedSeqsCount() == 0 ? "" : plan.getSkippedSeqsList())
+            .line("crash tracing", careful(plan))
             .line("messages in the inbox", plan.getInboxMessages())
             .line("open conversations", plan.getConversationsTotal())
-            .line("owes", plan.getOwesTotal())
-            .line("is owed", plan.getOwedTotal())
+            .line("replies owed", plan.getOwesTotal())
+            .line("replies awaited", plan.getOwedTotal())
             .line("unfinished tasks", plan.getTasksCount())
-            .line("estimated", Text.millis(plan.getEstimatedMillis()));
+            .line("estimated duration", Text.millis(plan.getEstimatedMillis()));
     for (SkippedCheckpoint skipped : plan.getSkippedCheckpointsList()) {
-      sheet.line("passed over " + skipped.getVersion(), skipped.getCause());
+      sheet.line("skipped checkpoint " + skipped.getVersion(), skipped.getCause());
     }
     StringBuilder out = new StringBuilder(sheet.toString());
     some(out, plan.getTasksList(), PlanText::task);
-    some(out, plan.getOwesList(), o -> "owes an answer to " + obligation(o, o.getCreditor()));
-    some(out, plan.getOwedList(), o -> "is owed an answer by " + obligation(o, o.getDebtor()));
+    some(out, plan.getOwesList(), o -> "owes a reply to " + obligation(o, o.getCreditor()));
+    some(out, plan.getOwedList(), o -> "awaits a reply from " + obligation(o, o.getDebtor()));
     return out.toString();
   }
 
   private static String checkpoint(RecoveryPlan plan) {
     if (!plan.hasCheckpoint()) {
-      return "none: from the empty state";
+      return "none (replay starts from the empty state)";
     }
     Checkpoint checkpoint = plan.getCheckpoint();
     return "version "
         + checkpoint.getVersion()
-        + ", covers events to "
+        + ", covers events up to "
         + checkpoint.getCoversSeq()
         + ", "
         + Text.bytes(size(checkpoint))
@@ -77,33 +78,33 @@ final class PlanText {
 
   private static String careful(RecoveryPlan plan) {
     return plan.getCareful()
-        ? "yes: it died in its last recovery, so each event above "
+        ? "on: the agent crashed during its last recovery, so it reports its progress after event "
             + plan.getCarefulAfterSeq()
-            + " is named before it is applied"
+            + " to identify the event that causes the crash"
         : "";
   }
 
   private static String task(PlannedTask task) {
     String fate =
         switch (task.getFate()) {
-          case FATE_RETRIED -> "goes back to its queue";
-          case FATE_DEAD -> "is DEAD: no attempt is left";
-          case FATE_HELD -> "is held until somebody resolves it";
+          case FATE_RETRIED -> "returns to its queue";
+          case FATE_DEAD -> "is DEAD because it has no attempts left";
+          case FATE_HELD -> "is held until an operator runs 'caxton saga resolve'";
           case FATE_UNSPECIFIED, UNRECOGNIZED -> "?";
         };
     return "task "
         + task.getTaskId()
-        + " of "
+        + " in queue "
         + task.getQueue()
         + " "
         + fate
         + ", "
         + Text.plural(task.getAttemptsCharged(), "attempt")
-        + " charged";
+        + " used";
   }
 
   private static String obligation(Obligation obligation, String other) {
-    return (other.isEmpty() ? "nobody yet" : other)
+    return (other.isEmpty() ? "an agent that is not assigned yet" : other)
         + ": "
         + obligation.getConversationId()
         + "#"
@@ -118,7 +119,9 @@ final class PlanText {
         .limit(SHOWN_MAX)
         .forEach(item -> out.append("- ").append(Text.oneLine(line.apply(item))).append('\n'));
     if (items.size() > SHOWN_MAX) {
-      out.append("- … and ").append(items.size() - SHOWN_MAX).append(" more (--json has all)\n");
+      out.append("- … and ")
+          .append(items.size() - SHOWN_MAX)
+          .append(" more (use --json to list them)\n");
     }
   }
 }

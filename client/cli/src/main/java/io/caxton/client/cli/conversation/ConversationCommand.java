@@ -21,7 +21,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "conversation",
     mixinStandardHelpOptions = true,
-    description = "Shows what agents say to each other, and who owes whom an answer; joins in.",
+    description = {
+      "Inspects and sends messages between agents.",
+      "A conversation is a durable, ordered sequence of messages. Each message stays in its"
+          + " recipient's inbox until the recipient acknowledges it."
+    },
     subcommands = {
       ConversationCommand.ListAll.class,
       ConversationCommand.Get.class,
@@ -42,14 +46,19 @@ public final class ConversationCommand {
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
 
-    @Option(names = "--agent", paramLabel = "ID", description = "Only those it takes part in.")
+    @Option(
+        names = "--agent",
+        paramLabel = "ID",
+        description = "List only conversations in which this agent participates.")
     private String agentId = "";
 
     @Option(
         names = "--state",
         paramLabel = "STATE",
         split = ",",
-        description = "Only in these states: open, closed.")
+        description =
+            "List only conversations in these comma-separated states: open, closed (default:"
+                + " both).")
     private List<String> states = List.of();
 
     @Override
@@ -90,7 +99,9 @@ public final class ConversationCommand {
     }
   }
 
-  @Command(name = "get", description = "Shows one conversation.")
+  @Command(
+      name = "get",
+      description = "Shows a conversation's state, participants and number of messages.")
   static final class Get extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The conversation's id.")
     private String id;
@@ -112,7 +123,7 @@ public final class ConversationCommand {
           .line("participants", String.join(",", conversation.getParticipantsList()))
           .line("labels", Names.labels(conversation.getLabelsList()))
           .line("messages", conversation.getLastSeq())
-          .line("kept from", conversation.getFirstSeq())
+          .line("oldest retained message", conversation.getFirstSeq())
           .line("idle timeout millis", conversation.getIdleTimeoutMillis())
           .line("opened at position", conversation.getOpenedPosition())
           .line("revision", conversation.getRevision());

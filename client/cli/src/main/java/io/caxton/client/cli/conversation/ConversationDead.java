@@ -15,9 +15,12 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "dead",
-    description =
-        "Lists messages that were put aside since their agent failed to handle them, the oldest"
-            + " first. 'caxton conversation history' shows what they say.",
+    description = {
+      "Lists dead-lettered messages, oldest first.",
+      "A message is dead-lettered when its recipient repeatedly fails to handle it. Use 'caxton"
+          + " conversation history' to read the message and 'caxton conversation redeliver' to"
+          + " retry it."
+    },
     footer = {"", "Example:", "  caxton conversation dead --agent worker-1"})
 final class ConversationDead extends ClientCommand {
   private static final int FAILURE_CHARACTERS_SHOWN = 100;
@@ -28,12 +31,12 @@ final class ConversationDead extends ClientCommand {
       names = "--limit",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "At most so many (default: ${DEFAULT-VALUE}).")
+      description = "The maximum number of results to list (default: ${DEFAULT-VALUE}).")
   private int limit;
 
   @Option(
       names = "--stale",
-      description = "Take any node's state, however old; works without a quorum.")
+      description = "Read from any node, even if its state is out of date. Works without a quorum.")
   private boolean stale;
 
   @Override
@@ -57,7 +60,7 @@ final class ConversationDead extends ClientCommand {
           DeadMessages.name(message),
           message.getToAgent(),
           message.getFailures(),
-          message.getDeadTick() == 0 ? "tried again" : "dead",
+          message.getDeadTick() == 0 ? "retrying" : "dead",
           failure.length() <= FAILURE_CHARACTERS_SHOWN
               ? failure
               : failure.substring(0, FAILURE_CHARACTERS_SHOWN) + "…");

@@ -19,20 +19,25 @@ import picocli.CommandLine.Option;
 
 /** What an operator can do to conversations that their agents do not end. */
 abstract class ConversationEnd extends DeleteCommand {
-  @Option(names = "--agent", paramLabel = "ID", description = "All that it takes part in …")
+  @Option(
+      names = "--agent",
+      paramLabel = "ID",
+      description = "Select conversations in which this agent participates.")
   private String agentId = "";
 
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "… that have this label; repeatable, all must match …")
+      description =
+          "Select conversations with this label. Repeat the option to require several labels.")
   private Map<String, String> labels = Map.of();
 
   @Option(
       names = "--idle-for",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "… in which nobody has said anything for so long.")
+      description =
+          "Select conversations that have had no new message for at least this long, such as 30d.")
   private Duration idleFor;
 
   private final ConversationState state;
@@ -76,9 +81,11 @@ abstract class ConversationEnd extends DeleteCommand {
 
   @Command(
       name = "close",
-      description =
-          "Closes conversations in place of their agents: no further messages, what waits is still"
-              + " delivered. They are forgotten after a while.",
+      description = {
+        "Closes conversations so that they accept no new messages.",
+        "Messages that were already sent are still delivered, but replies are no longer expected."
+            + " Closed conversations expire automatically."
+      },
       footer = {"", "Example:", "  caxton conversation close --idle-for 30d --yes"})
   static final class Close extends ConversationEnd {
     Close() {
@@ -93,8 +100,10 @@ abstract class ConversationEnd extends DeleteCommand {
 
   @Command(
       name = "delete",
-      description =
-          "Forgets closed conversations at once, with the messages that still wait in them.",
+      description = {
+        "Permanently deletes closed conversations, including undelivered messages.",
+        "Close an open conversation first with 'caxton conversation close'."
+      },
       footer = {"", "Example:", "  caxton conversation delete order-17"})
   static final class Delete extends ConversationEnd {
     Delete() {

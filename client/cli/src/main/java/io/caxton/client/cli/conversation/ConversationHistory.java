@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "history",
-    description = "Prints a conversation's messages in order; with --json one object a line.",
+    description = {
+      "Prints a conversation's messages, oldest first.",
+      "Long messages are shortened. With --json, each line is one complete message."
+    },
     footer = {"", "Example:", "  caxton conversation history order-17 --from 10"})
 final class ConversationHistory extends ClientCommand {
   @Parameters(paramLabel = "ID", description = "The conversation's id.")
@@ -28,16 +31,18 @@ final class ConversationHistory extends ClientCommand {
   @Option(
       names = "--from",
       paramLabel = "SEQ",
-      description = "From this message on (default: the first that is kept).")
+      description = "Start at this sequence number (default: the oldest retained message).")
   private long from;
 
   @Option(
       names = "--to",
       paramLabel = "SEQ",
-      description = "Up to this message (default: the last).")
+      description = "Stop after this sequence number (default: the newest message).")
   private long to;
 
-  @Option(names = "--stale", description = "Take any node's state, however old.")
+  @Option(
+      names = "--stale",
+      description = "Read from any node, even if its state is out of date. Works without a quorum.")
   private boolean stale;
 
   @Override
@@ -69,10 +74,10 @@ final class ConversationHistory extends ClientCommand {
     line.append(" → ").append(receiver(message));
     line.append("  ").append(Names.of(message.getPerformative().getValueDescriptor()));
     if (!message.getReplyWith().isEmpty()) {
-      line.append("  asks ").append(message.getReplyWith());
+      line.append("  reply-with ").append(message.getReplyWith());
     }
     if (!message.getInReplyTo().isEmpty()) {
-      line.append("  answers ").append(message.getInReplyTo());
+      line.append("  in-reply-to ").append(message.getInReplyTo());
     }
     return Text.oneLine(line + "  " + AgentJournalShow.shown(message.getBody()));
   }
@@ -82,7 +87,7 @@ final class ConversationHistory extends ClientCommand {
       return message.getToAgent();
     }
     return message.getToAgent().isEmpty()
-        ? "any " + message.getToCapability()
+        ? "any agent with capability " + message.getToCapability()
         : message.getToAgent() + " (for " + message.getToCapability() + ")";
   }
 }

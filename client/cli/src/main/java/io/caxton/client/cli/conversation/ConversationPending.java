@@ -14,9 +14,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "pending",
-    description =
-        "Shows the answers that an agent owes and is owed, and the messages that it failed to"
-            + " handle, the oldest first.",
+    description = {
+      "Shows an agent's outstanding replies and failed messages, oldest first.",
+      "The output lists the replies that the agent must still send, the replies that it is waiting"
+          + " for, and the messages that it failed to handle."
+    },
     footer = {"", "Example:", "  caxton conversation pending worker-1"})
 final class ConversationPending extends ClientCommand {
   @Parameters(paramLabel = "AGENT", description = "The agent's id.")
@@ -33,14 +35,14 @@ final class ConversationPending extends ClientCommand {
   static String text(ListObligationsResponse pending) {
     String owed =
         pending.getOwesTotal() + pending.getOwedTotal() == 0
-            ? "nothing: no answer is owed\n"
+            ? "no outstanding replies\n"
             : owed(pending);
     if (pending.getFailedTotal() == 0) {
       return owed;
     }
     long left = pending.getFailedTotal() - pending.getFailedCount();
     return owed
-        + "\nMessages that it failed to handle\n"
+        + "\nMessages that the agent failed to handle\n"
         + ConversationDead.table(pending.getFailedList())
         + (left > 0 ? "… and " + left + " more\n" : "");
   }
@@ -48,9 +50,9 @@ final class ConversationPending extends ClientCommand {
   private static String owed(ListObligationsResponse pending) {
     long tick = pending.getInfo().getTickMillis();
     Table table =
-        new Table("WHO", "WHOM", "CONVERSATION", ">MESSAGE", "REPLY WITH", "SINCE", "DUE");
-    pending.getOwesList().forEach(o -> row(table, "owes", o.getCreditor(), o, tick));
-    pending.getOwedList().forEach(o -> row(table, "is owed by", o.getDebtor(), o, tick));
+        new Table("REPLY", "AGENT", "CONVERSATION", ">MESSAGE", "REPLY WITH", "SINCE", "DUE");
+    pending.getOwesList().forEach(o -> row(table, "owed to", o.getCreditor(), o, tick));
+    pending.getOwedList().forEach(o -> row(table, "awaited from", o.getDebtor(), o, tick));
     long left =
         pending.getOwesTotal()
             + pending.getOwedTotal()
@@ -62,7 +64,7 @@ final class ConversationPending extends ClientCommand {
   private static void row(Table table, String who, String whom, Obligation owed, long tick) {
     table.row(
         who,
-        whom.isEmpty() ? "(no provider yet)" : whom,
+        whom.isEmpty() ? "(not assigned yet)" : whom,
         owed.getConversationId(),
         owed.getSeq(),
         owed.getReplyWith(),

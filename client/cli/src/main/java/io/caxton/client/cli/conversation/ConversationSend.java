@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "send",
-    description = "Sends a message to an agent, and opens the conversation if there is none.",
+    description = "Sends a message to an agent, and opens the conversation if it does not exist.",
     footer = {
       "",
       "Examples:",
@@ -43,42 +43,55 @@ final class ConversationSend extends ClientCommand {
   @Parameters(index = "0", paramLabel = "ID", description = "The conversation's id.")
   private String id;
 
-  @Parameters(index = "1", paramLabel = "TEXT", description = "What it says.")
+  @Parameters(index = "1", paramLabel = "TEXT", description = "The body of the message.")
   private String text;
 
   @Option(
       names = "--from",
       paramLabel = "AGENT",
       required = true,
-      description = "In whose name; one that does not run is registered for the moment.")
+      description =
+          "The id of the sending agent. If that agent is not running, the command registers it for"
+              + " the duration of the call.")
   private String from;
 
-  @Option(names = "--to", paramLabel = "AGENT", required = true, description = "To whom.")
+  @Option(
+      names = "--to",
+      paramLabel = "AGENT",
+      required = true,
+      description = "The id of the receiving agent.")
   private String to;
 
   @Option(
       names = "--kind",
       paramLabel = "KIND",
       defaultValue = "INFORM",
-      description = "One of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+      description =
+          "The intent of the message (its performative): ${COMPLETION-CANDIDATES} (default:"
+              + " ${DEFAULT-VALUE}).")
   private Kind kind;
 
   @Option(
       names = "--reply-with",
       paramLabel = "NAME",
-      description = "Asks for an answer, which will bear this name.")
+      description =
+          "Request a reply, with this correlation id. The recipient quotes the id in its reply"
+              + " (--in-reply-to).")
   private String replyWith = "";
 
   @Option(
       names = "--in-reply-to",
       paramLabel = "NAME",
-      description = "Answers the message that asked with this name.")
+      description =
+          "Send this message as the reply to the request that has this correlation id"
+              + " (--reply-with).")
   private String inReplyTo = "";
 
   @Override
   public int run(CaxtonClient client) {
     Sent sent = InTheNameOf.agent(client, from, agent -> send(client.conversations().of(agent)));
-    print(() -> ProtoJson.of(sent), () -> "message " + sent.getSeq() + " of " + id);
+    print(
+        () -> ProtoJson.of(sent), () -> "sent message " + sent.getSeq() + " in conversation " + id);
     return ExitCode.OK;
   }
 

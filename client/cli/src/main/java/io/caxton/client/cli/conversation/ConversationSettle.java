@@ -26,7 +26,9 @@ abstract class ConversationSettle extends ClientCommand {
   @Parameters(
       paramLabel = "MESSAGE",
       arity = "0..*",
-      description = "Messages by conversation and number, such as order-17#3; or the options.")
+      description =
+          "The dead-lettered messages, each as CONVERSATION#SEQ, such as order-17#3. Omit them to"
+              + " select with --agent or --conversation instead.")
   private List<String> names = List.of();
 
   private final Action action;
@@ -39,26 +41,29 @@ abstract class ConversationSettle extends ClientCommand {
 
   @Command(
       name = "redeliver",
-      description = "Puts dead messages back into their agents' inboxes, to be tried anew.",
+      description = "Returns dead-lettered messages to their recipients' inboxes to be retried.",
       footer = {
         "",
-        "Exit code 1 if one was refused.",
+        "Exits with code 1 if any message could not be redelivered.",
         "",
         "Example:",
         "  caxton conversation redeliver order-17#3"
       })
   static final class Redeliver extends ConversationSettle {
     Redeliver() {
-      super(Action.ACTION_REDELIVER, "waits again");
+      super(Action.ACTION_REDELIVER, "queued for redelivery");
     }
   }
 
   @Command(
       name = "drop",
-      description = "Removes dead messages for good; the conversation's history keeps them.",
+      description = {
+        "Discards dead-lettered messages so that they can no longer be redelivered.",
+        "The messages remain in the conversation's history."
+      },
       footer = {
         "",
-        "Exit code 1 if one was refused.",
+        "Exits with code 1 if any message could not be dropped.",
         "",
         "Example:",
         "  caxton conversation drop --agent worker-1"
@@ -73,7 +78,9 @@ abstract class ConversationSettle extends ClientCommand {
   public final int run(CaxtonClient client) {
     if (names.isEmpty() != dead.areChosen()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "give either messages, or --agent or --conversation", "See --help.");
+          ExitCode.USAGE,
+          "give either message ids or filter options (--agent, --conversation), but not both",
+          "List the dead-lettered messages with 'caxton conversation dead'.");
     }
     List<MessageId> ids =
         names.isEmpty()

@@ -14,10 +14,16 @@ import picocli.CommandLine.Option;
 
 /** Which of the messages that were put aside a command is about. */
 final class DeadMessages {
-  @Option(names = "--agent", paramLabel = "ID", description = "Those that were sent to this agent.")
+  @Option(
+      names = "--agent",
+      paramLabel = "ID",
+      description = "Select the dead-lettered messages that were sent to this agent.")
   private String agentId = "";
 
-  @Option(names = "--conversation", paramLabel = "ID", description = "Those of this conversation.")
+  @Option(
+      names = "--conversation",
+      paramLabel = "ID",
+      description = "Select the dead-lettered messages in this conversation.")
   private String conversationId = "";
 
   boolean areChosen() {
@@ -26,7 +32,7 @@ final class DeadMessages {
 
   Pages.Items<InboxMessage> list(CaxtonClient client, int limit, ReadOptions read) {
     if (limit < 1) {
-      throw new CommandFailure(ExitCode.USAGE, "--limit is " + limit + ", at least 1", "");
+      throw new CommandFailure(ExitCode.USAGE, "--limit is " + limit + ", must be at least 1", "");
     }
     ListDeadMessagesRequest.Builder request =
         ListDeadMessagesRequest.newBuilder()
@@ -68,7 +74,7 @@ final class DeadMessages {
     }
     throw new CommandFailure(
         ExitCode.USAGE,
-        "'" + name + "' is no message",
-        "Name it by conversation and number, as 'caxton conversation dead' does: order-17#3.");
+        "'" + name + "' is not a valid message id",
+        "Use CONVERSATION#SEQ, such as order-17#3. 'caxton conversation dead' lists the ids.");
   }
 }

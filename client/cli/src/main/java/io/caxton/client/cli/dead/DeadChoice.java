@@ -19,25 +19,37 @@ final class DeadChoice {
   @Parameters(
       paramLabel = "ID",
       arity = "0..*",
-      description = "The tasks' ids; or --queue with conditions.")
+      description = "The ids of the dead tasks. Omit them to select with --queue instead.")
   private List<String> ids = List.of();
 
-  @Option(names = "--queue", paramLabel = "NAME", description = "All dead letters of this queue …")
+  @Option(
+      names = "--queue",
+      paramLabel = "NAME",
+      description =
+          "Select the dead tasks in this queue. Narrow the selection with --prefix, --cause or"
+              + " --label.")
   private String queue = "";
 
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "… whose ids start so …")
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Select only tasks whose ids start with this prefix. Requires --queue.")
   private String prefix = "";
 
   @Option(
       names = "--cause",
       paramLabel = "CAUSE",
-      description = "… whose last cause is this, such as lease_ended …")
+      description =
+          "Select only tasks whose last failure had this cause, such as failed, lease_ended,"
+              + " agent_lost or attempt_timeout. Requires --queue.")
   private String cause = "";
 
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "… that have this label; repeatable, all must match.")
+      description =
+          "Select only tasks with this label. Repeat the option to require several labels. Requires"
+              + " --queue.")
   private Map<String, String> labels = Map.of();
 
   /** What one call answered. */
@@ -48,7 +60,10 @@ final class DeadChoice {
     boolean filtered = !prefix.isEmpty() || !cause.isEmpty() || !labels.isEmpty();
     if (ids.isEmpty() == queue.isEmpty() || (!ids.isEmpty() && filtered)) {
       throw new CommandFailure(
-          ExitCode.USAGE, "give either ids, or --queue with conditions", "See --help.");
+          ExitCode.USAGE,
+          "give either task ids or --queue, but not both",
+          "--prefix, --cause and --label require --queue. List the dead tasks with 'caxton dead"
+              + " list'.");
     }
     if (!ids.isEmpty()) {
       return call.apply(DeadSelection.newBuilder().addAllTaskIds(ids).build()).results();

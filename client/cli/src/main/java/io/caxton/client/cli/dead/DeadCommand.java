@@ -23,7 +23,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "dead",
     mixinStandardHelpOptions = true,
-    description = "Looks after dead tasks, and after results that came too late.",
+    description = {
+      "Manages dead-lettered tasks and results that arrived late.",
+      "A task is dead-lettered (state DEAD) when it runs out of attempts, fails permanently, or"
+          + " exceeds its deadline, start timeout or total timeout. By default, it is kept for 7"
+          + " days."
+    },
     subcommands = {
       DeadCommand.ListAll.class,
       DeadCommand.Get.class,
@@ -34,15 +39,21 @@ import picocli.CommandLine.Parameters;
 public final class DeadCommand {
   @Command(
       name = "list",
-      description = "Lists dead tasks with the last cause, in the order they were submitted.",
+      description = "Lists dead-lettered tasks with their last failure, in submission order.",
       footer = {"", "Example:", "  caxton dead list --queue reviews --json"})
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
 
-    @Option(names = "--queue", paramLabel = "NAME", description = "Only of this queue.")
+    @Option(
+        names = "--queue",
+        paramLabel = "NAME",
+        description = "Include only tasks in this queue (default: all queues).")
     private String queue = "";
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only ids that start so.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "TEXT",
+        description = "Include only tasks whose ids start with this prefix.")
     private String prefix = "";
 
     @Override
@@ -91,7 +102,7 @@ public final class DeadCommand {
 
   @Command(
       name = "get",
-      description = "Shows one dead task with its payload and every cause that is kept.")
+      description = "Shows a dead-lettered task with its payload and up to 10 recent failures.")
   static final class Get extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The task's id.")
     private String id;

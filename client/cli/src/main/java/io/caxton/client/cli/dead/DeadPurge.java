@@ -10,10 +10,10 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "purge",
-    description = "Removes dead tasks for good.",
+    description = "Permanently deletes dead-lettered tasks.",
     footer = {
       "",
-      "Exit code 1 if one was refused.",
+      "Exits with code 1 if any task could not be deleted.",
       "",
       "Example:",
       "  caxton dead purge --queue reviews --prefix test-"

@@ -10,10 +10,10 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "redrive",
-    description = "Submits dead tasks again, each as a new task with all attempts before it.",
+    description = "Resubmits dead-lettered tasks, each with a new id and a fresh set of attempts.",
     footer = {
       "",
-      "Exit code 1 if one was refused.",
+      "Exits with code 1 if any task could not be resubmitted.",
       "",
       "Examples:",
       "  caxton dead redrive order-17",
@@ -30,7 +30,7 @@ final class DeadRedrive extends ClientCommand {
               RedriveTasksResponse response = join(client.deadTasks().redrive(selection));
               return new DeadChoice.Step(response.getResultsList(), response.getNextOrder());
             });
-    print(() -> DeadChoice.object(results), () -> DeadChoice.text(results, "is now "));
+    print(() -> DeadChoice.object(results), () -> DeadChoice.text(results, "resubmitted as "));
     return DeadChoice.exitCode(results);
   }
 }

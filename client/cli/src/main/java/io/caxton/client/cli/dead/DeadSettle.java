@@ -12,9 +12,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "settle",
-    description =
-        "Accepts or drops a result that came too late and is parked with its task ('caxton task"
-            + " get' shows it). Accepting completes the task, also a dead one.",
+    description = {
+      "Accepts or drops a result that arrived after the agent had lost the task's lease.",
+      "Such results are stored only for tasks submitted with '--late park'. Accepting a result"
+          + " completes the task, even if the task is dead-lettered or another agent is running it."
+    },
     footer = {"", "Example:", "  caxton dead settle order-17 --fence 4711 --by accept"})
 final class DeadSettle extends ClientCommand {
   /** What to do with the result. */
@@ -36,14 +38,16 @@ final class DeadSettle extends ClientCommand {
       names = "--fence",
       paramLabel = "N",
       required = true,
-      description = "The fence of the parked result.")
+      description =
+          "The fencing token that identifies the late result. 'caxton task get' shows it as 'late"
+              + " result N'.")
   private long fence;
 
   @Option(
       names = "--by",
-      paramLabel = "WAY",
+      paramLabel = "ACTION",
       required = true,
-      description = "What to do with it: ${COMPLETION-CANDIDATES}.")
+      description = "What to do with the late result: ${COMPLETION-CANDIDATES}.")
   private Way way;
 
   @Override

@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "queue",
     mixinStandardHelpOptions = true,
-    description = "Shows queues with their totals, steers them, and sets their defaults.",
+    description = {
+      "Inspects, configures, pauses and deletes task queues.",
+      "A queue is created automatically when the first task is submitted to it."
+    },
     subcommands = {
       QueueCommand.ListAll.class,
       QueueCommand.Get.class,
@@ -37,16 +40,19 @@ import picocli.CommandLine.Parameters;
       QueueDelete.class
     })
 public final class QueueCommand {
-  @Command(name = "list", description = "Lists queues, sorted by name.")
+  @Command(name = "list", description = "Lists queues with their task counts, sorted by name.")
   static final class ListAll extends ClientCommand {
     @Option(
         names = "--limit",
         paramLabel = "N",
         defaultValue = "1000",
-        description = "At most so many (default: ${DEFAULT-VALUE}).")
+        description = "The maximum number of results to list (default: ${DEFAULT-VALUE}).")
     private int limit;
 
-    @Option(names = "--stale", description = "Take any node's state, however old.")
+    @Option(
+        names = "--stale",
+        description =
+            "Read from any node, even if its state is out of date. Works without a quorum.")
     private boolean stale;
 
     @Override
@@ -77,7 +83,7 @@ public final class QueueCommand {
               ">SUBMITTED",
               ">COMPLETED",
               ">RETRIED",
-              ">DIED");
+              ">DEAD TOTAL");
       queues.forEach(
           queue ->
               table.row(
@@ -96,9 +102,7 @@ public final class QueueCommand {
 
   @Command(
       name = "get",
-      description =
-          "Shows one queue: what is in it, how old, its totals, what happened in the last minute,"
-              + " and its policy.")
+      description = "Shows a queue's task counts, settings and activity in the last minute.")
   static final class Get extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The queue's name.")
     private String name;
@@ -114,15 +118,15 @@ public final class QueueCommand {
                 .getByStateList()
                 .forEach(
                     state -> sheet.line("now " + Names.of(state.getState()), state.getCount()));
-            sheet.line("oldest pending millis", stats.getOldestPendingAgeMillis());
+            sheet.line("oldest pending age millis", stats.getOldestPendingAgeMillis());
             QueueRates rates = stats.getRates();
             return sheet
-                .line("within the last millis", rates.getWithinMillis())
-                .line("lately submitted", rates.getSubmitted())
-                .line("lately granted", rates.getGranted())
-                .line("lately completed", rates.getCompleted())
-                .line("lately retried", rates.getRetried())
-                .line("lately died", rates.getDied());
+                .line("recent window millis", rates.getWithinMillis())
+                .line("recently submitted", rates.getSubmitted())
+                .line("recently granted", rates.getGranted())
+                .line("recently completed", rates.getCompleted())
+                .line("recently retried", rates.getRetried())
+                .line("recently dead-lettered", rates.getDied());
           });
       return ExitCode.OK;
     }
@@ -148,19 +152,19 @@ public final class QueueCommand {
         .line("running", queue.getRunningTasks())
         .line("ready", queue.getReadyTasks())
         .line("delayed", queue.getDelayedTasks())
-        .line("blocked by key", queue.getBlockedTasks())
+        .line("blocked by ordering key", queue.getBlockedTasks())
         .line("held compensations", queue.getHeldTasks())
-        .line("finished and kept", queue.getRetainedTasks())
+        .line("finished and retained", queue.getRetainedTasks())
         .line("dead letters", queue.getDeadTasks())
         .line("submitted", queue.getSubmittedTotal())
         .line("granted", queue.getGrantedTotal())
         .line("completed", queue.getCompletedTotal())
         .line("cancelled", queue.getCancelledTotal())
-        .line("died", queue.getDeadTotal())
+        .line("dead-lettered", queue.getDeadTotal())
         .line("retried", queue.getRetriedTotal())
         .line("purged", queue.getPurgedTotal())
         .line("redriven", queue.getRedrivenTotal())
-        .line("revived", queue.getRevivedTotal())
+        .line("revived by late result", queue.getRevivedTotal())
         .line("lease millis", millis(queue.getLeaseMillis()))
         .line("retention millis", millis(queue.getRetentionMillis()))
         .line("retention tasks", queue.getRetentionTasks())

@@ -14,9 +14,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "delete",
     description = {
-      "Removes queues with their defaults, their totals and all that has ended in them. One in"
-          + " which tasks wait or run is refused: purge it, or let it finish.",
-      "An empty queue without defaults goes by itself after a while."
+      "Deletes queues with their settings, counters, finished tasks and dead letters.",
+      "A queue with pending or running tasks cannot be deleted. Let the tasks finish, or remove the"
+          + " pending ones with 'caxton queue purge'. An empty queue without settings expires"
+          + " automatically after the server's idle-queue-retention-millis (default: 7 days)."
     },
     footer = {
       "",
@@ -28,7 +29,9 @@ final class QueueDelete extends DeleteCommand {
   @Option(
       names = "--prefix",
       paramLabel = "TEXT",
-      description = "All without a waiting or running task whose names start so.")
+      description =
+          "Select queues whose names start with this prefix and that have no pending or running"
+              + " tasks.")
   private String prefix = "";
 
   QueueDelete() {

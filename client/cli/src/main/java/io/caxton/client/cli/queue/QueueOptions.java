@@ -19,59 +19,66 @@ final class QueueOptions {
       names = "--lease",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "How long a grant lasts unless extended (built in: 30s).")
+      description =
+          "How long an agent may hold a task without extending its lease, from 500ms to 1h. The"
+              + " attempt fails when the lease expires (built-in value: 30s).")
   private Duration lease = Duration.ZERO;
 
   @Option(
       names = "--retention",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "How long finished tasks are kept (built in: 1h).")
+      description = "How long finished tasks and their results are retained (built-in value: 1h).")
   private Duration retention = Duration.ZERO;
 
   @Option(
       names = "--retention-tasks",
       paramLabel = "N",
-      description = "How many finished tasks are kept (built in: 100000).")
+      description = "The maximum number of finished tasks to retain (built-in value: 100000).")
   private int retentionTasks;
 
   @Option(
       names = "--dead-retention",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "How long dead letters are kept (built in: 7d).")
+      description = "How long dead-lettered tasks are retained (built-in value: 7d).")
   private Duration deadRetention = Duration.ZERO;
 
   @Option(
       names = "--dead-tasks-max",
       paramLabel = "N",
-      description = "How many dead letters are kept (built in: 10000).")
+      description = "The maximum number of dead-lettered tasks to retain (built-in value: 10000).")
   private int deadTasksMax;
 
   @Option(
       names = "--tasks-max",
       paramLabel = "N",
-      description = "Unfinished tasks it may hold (built in: 10000000).")
+      description =
+          "The maximum number of unfinished tasks in the queue. Further submissions are rejected"
+              + " (built-in value: 10000000).")
   private int tasksMax;
 
   @Option(
       names = "--running-max",
       paramLabel = "N",
-      description = "Tasks that may run at once (built in: 0, which means no limit).")
+      description =
+          "The maximum number of the queue's tasks that run concurrently, across all agents"
+              + " (built-in value: 0, which means no limit).")
   private Integer runningMax;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "At most so many grants in each --rate-period (built in: 0, which means no limit).")
+          "Start at most N task attempts per --rate-period, across all agents. The limit is a token"
+              + " bucket that allows a burst of N (built-in value: 0, which means no limit).")
   private Integer rate;
 
   @Option(
       names = "--rate-period",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "The period of --rate (default: 1s).")
+      description = "The period to which the --rate limit applies, up to 1d (built-in value: 1s).")
   private Duration ratePeriod = Duration.ZERO;
 
   /** As it is typed. */
@@ -84,7 +91,9 @@ final class QueueOptions {
   @Option(
       names = "--criticality",
       paramLabel = "LEVEL",
-      description = "low, normal or high: a low one waits under overload (built in: normal).")
+      description =
+          "How important the queue is: low, normal or high. Tasks in a low queue do not start while"
+              + " the cluster is overloaded or short of disk space (built-in value: normal).")
   private Level criticality;
 
   @Mixin private RetryOptions retry;

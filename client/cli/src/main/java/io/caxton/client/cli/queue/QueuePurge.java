@@ -12,10 +12,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "purge",
-    description = "Removes all its pending tasks for good; running ones go on.",
+    description = "Permanently deletes a queue's pending tasks. Running tasks continue.",
     footer = {
       "",
-      "Tasks that are submitted meanwhile go too; a queue that drains takes none.",
+      "Tasks that are submitted during the purge are also deleted. Drain the queue first to reject"
+          + " new submissions.",
       "",
       "Example:",
       "  caxton queue drain reviews && caxton queue purge reviews --yes"
@@ -26,14 +27,18 @@ final class QueuePurge extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The queue's name.")
   private String name;
 
-  @Option(names = "--yes", description = "Needed: what is purged is gone.")
+  @Option(
+      names = "--yes",
+      description = "Confirm the permanent deletion of the pending tasks. Required.")
   private boolean yes;
 
   @Override
   public int run(CaxtonClient client) {
     if (!yes) {
       throw new CommandFailure(
-          ExitCode.USAGE, "purging removes tasks for good", "Add --yes if you mean it.");
+          ExitCode.USAGE,
+          "purging permanently deletes the queue's pending tasks",
+          "Add --yes to confirm.");
     }
     long total = 0;
     PurgeQueueResponse response;

@@ -13,10 +13,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "put",
-    description =
-        "Creates a queue or replaces all its settings. Omitted settings return to their built-in"
-            + " values, and the output lists them. To change single settings, use 'caxton queue"
-            + " update'.",
+    description = {
+      "Creates a queue or replaces all its settings.",
+      "Omitted settings return to their built-in values, and the output lists them. To change"
+          + " single settings, use 'caxton queue update'."
+    },
     footer = {"", "Example:", "  caxton queue put reviews --lease 2m --retention 1d --backoff 5s"})
 final class QueuePut extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The queue's name.")

@@ -25,7 +25,10 @@ abstract class QueueSteer extends ClientCommand {
 
   @Command(
       name = "pause",
-      description = "Stops its grants: claims wait, running tasks go on, new ones are taken.",
+      description = {
+        "Stops giving a queue's tasks to agents until the queue is resumed.",
+        "Running tasks continue, and the queue still accepts submissions."
+      },
       footer = {"", "Example:", "  caxton queue pause reviews"})
   static final class Pause extends QueueSteer {
     @Override
@@ -34,7 +37,7 @@ abstract class QueueSteer extends ClientCommand {
     }
   }
 
-  @Command(name = "resume", description = "Ends a pause and a drain.")
+  @Command(name = "resume", description = "Returns a paused or draining queue to normal operation.")
   static final class Resume extends QueueSteer {
     @Override
     CompletableFuture<Queue> steer(CaxtonClient client, String queue) {
@@ -44,7 +47,8 @@ abstract class QueueSteer extends ClientCommand {
 
   @Command(
       name = "drain",
-      description = "Takes no new tasks; those that are there are granted and finished.")
+      description =
+          "Rejects new submissions to a queue until it is resumed. Existing tasks still run.")
   static final class Drain extends QueueSteer {
     @Override
     CompletableFuture<Queue> steer(CaxtonClient client, String queue) {

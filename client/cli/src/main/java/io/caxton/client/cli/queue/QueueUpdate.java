@@ -92,14 +92,14 @@ final class QueueUpdate extends ClientCommand {
         Arrays.stream(Setting.values()).filter(setting -> given("--" + setting)).toList();
     if (changed.isEmpty() && reset.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "no setting is given", "See: caxton queue update --help");
+          ExitCode.USAGE, "no setting to change was given", "See: caxton queue update --help");
     }
     for (Setting setting : reset) {
       if (changed.contains(setting)) {
         throw new CommandFailure(
             ExitCode.USAGE,
             "--" + setting + " contradicts --reset " + setting,
-            "Give one of the two.");
+            "Remove one of the two options.");
       }
     }
     Queue queue = update(client.queues());
@@ -121,7 +121,7 @@ final class QueueUpdate extends ClientCommand {
           throw new CommandFailure(
               ExitCode.FAILED,
               "queue update needs a cluster at feature level 8",
-              "Finish the upgrade, or give all settings to 'caxton queue put'.");
+              "Finish upgrading the cluster, or give all settings to 'caxton queue put'.");
         }
         if (failure.reason() != ErrorReason.REVISION_MISMATCH
             || System.nanoTime() - began > connection.timeout().toNanos()) {

@@ -31,7 +31,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "route",
     mixinStandardHelpOptions = true,
-    description = "Keeps names that lead to agents, capabilities or queues.",
+    description = {
+      "Manages routes, which map names to agents, capabilities or queues.",
+      "Clients resolve a route to find agents that can take work. A capability is a named skill"
+          + " that agents declare when they register. A route named after a capability also"
+          + " controls which agent receives the messages sent to that capability."
+    },
     subcommands = {
       RouteCommand.Put.class,
       RouteCommand.Get.class,
@@ -48,7 +53,7 @@ public final class RouteCommand {
         "",
         "Examples:",
         "  caxton route put reviews --to capability:review --to queue:reviews@10",
-        "  caxton route put reviews --to agent:r1 --expect 0     only if there is none",
+        "  caxton route put reviews --to agent:r1 --expect 0    # only if it is new",
         "  caxton route put ocr --to capability:ocr --strategy round-robin --version-match at-least"
       })
   static final class Put extends ClientCommand {
@@ -60,16 +65,24 @@ public final class RouteCommand {
         paramLabel = "KIND:NAME[@WEIGHT]",
         required = true,
         converter = TargetConverter.class,
-        description = "agent:ID, capability:NAME or queue:NAME; repeatable, tried in order.")
+        description =
+            "A target of the route: agent:ID, capability:NAME or queue:NAME. Repeat the option for"
+                + " up to 64 targets, in order of preference. The optional weight (0 to 1000000) is"
+                + " stored for clients that choose between targets.")
     private List<RouteTarget> targets;
 
-    @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label; repeatable.")
+    @Option(
+        names = "--label",
+        paramLabel = "KEY=VALUE",
+        description = "Attach this label to the route. Repeat the option for more labels.")
     private Map<String, String> labels = Map.of();
 
     @Option(
         names = "--expect",
         paramLabel = "REVISION",
-        description = "Only if this is its revision now; 0: only if there is no such route.")
+        description =
+            "Replace the route only if it has this revision (compare-and-set). Use 0 to require"
+                + " that the route does not exist yet.")
     private Long expected;
 
     @Mixin private RoutingOptions routing;
@@ -101,7 +114,7 @@ public final class RouteCommand {
     }
   }
 
-  @Command(name = "get", description = "Shows one route.")
+  @Command(name = "get", description = "Shows a route's targets, routing strategy and revision.")
   static final class Get extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The route's name.")
     private String name;
@@ -121,7 +134,10 @@ public final class RouteCommand {
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only names that start so.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "TEXT",
+        description = "List only routes whose names start with this prefix.")
     private String prefix = "";
 
     @Override
@@ -164,7 +180,7 @@ public final class RouteCommand {
     @Option(
         names = "--expect",
         paramLabel = "REVISION",
-        description = "Only if this is its revision now.")
+        description = "Delete the route only if it has this revision.")
     private Long expected;
 
     @Override
@@ -176,7 +192,9 @@ public final class RouteCommand {
     }
   }
 
-  @Command(name = "resolve", description = "Shows the agents that a route leads to now.")
+  @Command(
+      name = "resolve",
+      description = "Shows the agents that are currently available for each target of a route.")
   static final class Resolve extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The route's name.")
     private String name;

@@ -19,29 +19,35 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "explain",
-    description = "Shows where a message to a capability would go now, and why to no other agent.",
+    description = "Shows which agent would receive a message sent to a capability, and why.",
     footer = {
       "",
-      "Exit code 0 also if it would go nowhere.",
+      "Exits with code 0 even if no agent could receive the message.",
       "",
       "Examples:",
       "  caxton route explain ocr",
       "  caxton route explain ocr:2 --conversation case-17 --label zone=a --json"
     })
 final class RouteExplain extends ClientCommand {
-  @Parameters(paramLabel = "CAPABILITY", description = "NAME or NAME:VERSION.")
+  @Parameters(
+      paramLabel = "CAPABILITY",
+      description = "The capability that the message is addressed to, as NAME or NAME:VERSION.")
   private String capability;
 
   @Option(
       names = "--conversation",
       paramLabel = "ID",
-      description = "The message's conversation: with affinity it has an agent of its own.")
+      description =
+          "The conversation that the message belongs to. The affinity strategy sends a"
+              + " conversation's messages to the same agent.")
   private String conversation = "";
 
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "A label that the message asks for; repeatable.")
+      description =
+          "A label that the message requires its recipient to have. Repeat the option to require"
+              + " several labels.")
   private Map<String, String> labels = Map.of();
 
   @Override
@@ -77,9 +83,9 @@ final class RouteExplain extends ClientCommand {
     }
     int left = explained.getCandidatesTotal() - explained.getCandidatesCount();
     return new Sheet()
-            .line("goes to", goesTo(explained))
-            .line("chosen by", RoutingOptions.text(explained.getRouting()))
-            .line("waiting now", explained.getWaitingMessages())
+            .line("recipient", goesTo(explained))
+            .line("routing", RoutingOptions.text(explained.getRouting()))
+            .line("waiting messages", explained.getWaitingMessages())
         + (explained.getCandidatesCount() == 0 ? "" : "\n" + table)
         + (left > 0 ? "… and " + left + " more\n" : "");
   }
@@ -88,8 +94,10 @@ final class RouteExplain extends ClientCommand {
     if (!explained.getAgentId().isEmpty()) {
       return explained.getAgentId();
     }
-    return "nobody: "
+    return "none: "
         + explained.getRefusal()
-        + (explained.getMayWait() ? ", or it waits if it may (wait_for_provider)" : "");
+        + (explained.getMayWait()
+            ? " (a message sent with wait_for_provider would wait for an agent)"
+            : "");
   }
 }

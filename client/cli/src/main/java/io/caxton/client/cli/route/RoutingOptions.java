@@ -50,21 +50,27 @@ final class RoutingOptions {
       names = "--strategy",
       paramLabel = "NAME",
       description = {
-        "Which provider gets a message to the capability of the route's name:",
-        "${COMPLETION-CANDIDATES}."
+        "How to choose the agent that receives a message: least-loaded (fewest unacknowledged"
+            + " messages, the default), round-robin, or affinity (the same agent for a whole"
+            + " conversation).",
+        "The route's only target must be the capability that has the route's name."
       })
   private Strategy strategy;
 
   @Option(
       names = "--version-match",
       paramLabel = "NAME",
-      description = "Which versions serve NAME:VERSION: ${COMPLETION-CANDIDATES}.")
+      description =
+          "Which capability versions can receive a message addressed to NAME:VERSION: exact (the"
+              + " default), or at-least for that version and later ones.")
   private Match match;
 
   @Option(
       names = "--select",
       paramLabel = "KEY=VALUE",
-      description = "A label that a provider must have; repeatable.")
+      description =
+          "Route the capability's messages only to agents with this label. Repeat the option to"
+              + " require several labels.")
   private Map<String, String> selector = Map.of();
 
   /** Empty if no option of it is given. */
@@ -92,7 +98,7 @@ final class RoutingOptions {
     boolean atLeast = routing.getVersionMatch() == VersionMatch.VERSION_MATCH_AT_LEAST;
     String selector = Names.labels(routing.getSelectorList());
     return strategy
-        + (atLeast ? ", at least the version" : ", exactly the version")
-        + (routing.getSelectorCount() == 0 ? "" : ", only " + selector);
+        + (atLeast ? ", requested version or later" : ", exact version")
+        + (routing.getSelectorCount() == 0 ? "" : ", only agents labelled " + selector);
   }
 }

@@ -18,8 +18,8 @@ public final class TargetConverter implements ITypeConverter<RouteTarget> {
       throw new TypeConversionException(
           "'"
               + text
-              + "' is no target: write agent:ID, capability:NAME or queue:NAME, and @WEIGHT if it"
-              + " has one");
+              + "' is not a valid target: use agent:ID, capability:NAME or queue:NAME, optionally"
+              + " followed by @WEIGHT");
     }
     RouteTarget.Builder target = RouteTarget.newBuilder();
     switch (form.group(1)) {

@@ -22,8 +22,9 @@ final class BackupProtection {
       names = "--backups",
       paramLabel = "PLACE",
       description =
-          "Keep the objects that the backups in this folder or bucket refer to. Repeat it for each"
-              + " place. If the cluster has backups, nothing is deleted without this option.")
+          "Keep the objects that the backups in this directory or bucket refer to. Repeat the"
+              + " option for each backup location. If the cluster has backups, nothing is deleted"
+              + " without this option or --ignore-backups.")
   private List<String> places = List.of();
 
   @Option(
@@ -39,7 +40,9 @@ final class BackupProtection {
   Needed read(CaxtonClient client, String clusterKey) throws IOException {
     if (ignore && !places.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--ignore-backups contradicts --backups", "Leave out one of them.");
+          ExitCode.USAGE,
+          "--ignore-backups contradicts --backups",
+          "Remove one of the two options.");
     }
     Set<String> hashes = new HashSet<>();
     Optional<String> incomplete = Optional.empty();
@@ -64,7 +67,7 @@ final class BackupProtection {
         && (wasBackedUp(client) || (places.isEmpty() && wasRestored(client)))) {
       incomplete =
           Optional.of(
-              "this cluster has backups. Name their place with --backups, or add"
+              "this cluster has backups. Give their location with --backups, or add"
                   + " --ignore-backups.");
     }
     return new Needed(hashes, incomplete);
@@ -76,7 +79,7 @@ final class BackupProtection {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "there is no backup in " + backups,
-          "Give --backups the place that 'caxton backup create' was given.");
+          "Set --backups to the location that you passed to 'caxton backup create'.");
     }
     return ids;
   }

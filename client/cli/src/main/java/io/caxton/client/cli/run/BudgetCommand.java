@@ -25,7 +25,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "budget",
     mixinStandardHelpOptions = true,
-    description = "Limits what tasks and effects may use.",
+    description = {
+      "Manages budgets, which limit spending such as LLM tokens across all agents.",
+      "Tasks and effects (recorded external calls) reserve an amount from a budget before they"
+          + " start, and wait if too little remains."
+    },
     subcommands = {
       BudgetCommand.Put.class,
       BudgetCommand.ListAll.class,
@@ -34,7 +38,11 @@ import picocli.CommandLine.Parameters;
 public final class BudgetCommand {
   @Command(
       name = "put",
-      description = "Sets a limit; what was spent stays. At the limit work waits.",
+      description = {
+        "Creates a budget, or replaces its limit and reset period.",
+        "The amount already spent is kept. Work that would exceed the limit waits until enough of"
+            + " the budget is available."
+      },
       footer = {
         "",
         "Examples:",
@@ -47,16 +55,20 @@ public final class BudgetCommand {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
-        description = "Whose, such as a tenant or a model.")
+        description = "The budget's key: a name that you choose, such as a tenant or a model.")
     private String key;
 
     @Parameters(
         index = "1",
         paramLabel = "UNIT",
-        description = "Of what, such as calls, tokens or cents.")
+        description = "The unit that the budget counts, such as calls, tokens or cents.")
     private String unit;
 
-    @Parameters(index = "2", paramLabel = "LIMIT", description = "A whole number.")
+    @Parameters(
+        index = "2",
+        paramLabel = "LIMIT",
+        description =
+            "The maximum number of units to spend between resets, as an integer from 0 to 10^15.")
     private long limit;
 
     @Option(
@@ -125,10 +137,13 @@ public final class BudgetCommand {
 
   @Command(
       name = "list",
-      description = "Lists budgets by key and unit.",
+      description = "Lists budgets with their limits and usage, sorted by key and unit.",
       footer = {"", "Example:", "  caxton budget list"})
   static final class ListAll extends ClientCommand {
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many (default: 1000).")
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "The maximum number of results to list (default: 1000).")
     private int limit = 1_000;
 
     @Override
@@ -162,19 +177,23 @@ public final class BudgetCommand {
 
   @Command(
       name = "delete",
-      description = "Forgets a budget: work that names it waits until it is put again.",
+      description = {
+        "Deletes a budget.",
+        "Work that is charged to a deleted budget waits until the budget is created again. A budget"
+            + " cannot be deleted while part of it is reserved."
+      },
       footer = {"", "Example:", "  caxton budget delete acme tokens"})
   static final class Delete extends ClientCommand {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
-        description = "Whose, such as a tenant or a model.")
+        description = "The budget's key: a name that you choose, such as a tenant or a model.")
     private String key;
 
     @Parameters(
         index = "1",
         paramLabel = "UNIT",
-        description = "Of what, such as calls, tokens or cents.")
+        description = "The unit that the budget counts, such as calls, tokens or cents.")
     private String unit;
 
     @Override

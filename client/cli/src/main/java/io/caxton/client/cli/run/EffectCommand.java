@@ -21,24 +21,35 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "effect",
     mixinStandardHelpOptions = true,
-    description = "Lists and discards the calls that handlers have recorded.",
+    description = {
+      "Lists and discards effects, the external calls that handlers have recorded.",
+      "When a handler is retried, it receives an effect's recorded result instead of making the"
+          + " call again."
+    },
     subcommands = {EffectCommand.ListAll.class, EffectCommand.Discard.class})
 public final class EffectCommand {
   @Command(
       name = "list",
-      description = "Lists effects run by run, in their order.",
+      description = "Lists effects (recorded external calls) in order, grouped by task or message.",
       footer = {"", "Example:", "  caxton effect list --unknown"})
   static final class ListAll extends ClientCommand {
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many (default: 1000).")
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "The maximum number of results to list (default: 1000).")
     private int limit = 1_000;
 
     @Option(
         names = "--task",
         paramLabel = "ID",
-        description = "Only those of this task; --json has their results.")
+        description = "List only the effects of this task. Add --json to see their results.")
     private String task;
 
-    @Option(names = "--unknown", description = "Only those whose outcome is or was unknown.")
+    @Option(
+        names = "--unknown",
+        description =
+            "List only effects whose outcome is or was unknown, for example because the agent"
+                + " crashed during the call.")
     private boolean unknown;
 
     @Override
@@ -52,7 +63,8 @@ public final class EffectCommand {
               page -> join(client.runs().effects(request.setPage(page).build())),
               ListEffectsResponse::getEffectsList,
               ListEffectsResponse::getNextPageToken);
-      Table table = new Table("OF", "KEY", "STATE", ">TRIES", ">UNKNOWN", "AGENT", "REMARK");
+      Table table =
+          new Table("TASK/MESSAGE", "KEY", "STATE", ">TRIES", ">UNKNOWN", "AGENT", "REMARK");
       all.items()
           .forEach(
               one ->
@@ -72,7 +84,7 @@ public final class EffectCommand {
   @Command(
       name = "discard",
       description = {
-        "Discards a dead task's last result, such as a bad model response.",
+        "Discards a dead-lettered task's last recorded result, such as a bad LLM response.",
         "A redrive then makes that call again, with the same idempotency key. A result cannot be"
             + " discarded once the handler has acted on it."
       },
@@ -87,10 +99,14 @@ public final class EffectCommand {
     @Parameters(
         index = "0",
         paramLabel = "ID",
-        description = "The dead task, or a dead message as CONVERSATION#SEQ.")
+        description =
+            "The id of the dead-lettered task, or a dead-lettered message as CONVERSATION#SEQ.")
     private String subject;
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "The key shown by 'effect list'.")
+    @Parameters(
+        index = "1",
+        paramLabel = "KEY",
+        description = "The effect's key, as shown by 'caxton effect list'.")
     private String key;
 
     @Override

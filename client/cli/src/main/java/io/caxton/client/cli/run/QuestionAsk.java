@@ -16,72 +16,102 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "ask",
-    description = "Asks a question outside of a handler.",
+    description = "Creates a question for a person to answer, and prints its id without waiting.",
     footer = {
       "",
       "Example:",
       "  caxton question ask release-7 'Ship it?' --choices yes,no --within 2d --default no"
     })
 final class QuestionAsk extends ClientCommand {
-  @Parameters(index = "0", paramLabel = "ID", description = "The question's id.")
+  @Parameters(
+      index = "0",
+      paramLabel = "ID",
+      description =
+          "An id that you choose for the question. Repeating the command with the same id and"
+              + " content does not create a duplicate.")
   private String id;
 
-  @Parameters(index = "1", paramLabel = "TEXT", description = "What is asked.")
+  @Parameters(
+      index = "1",
+      paramLabel = "TEXT",
+      description = "The text of the question, up to 16 KiB.")
   private String text;
 
-  @Option(names = "--to", paramLabel = "WHO", description = "Who is to answer.")
+  @Option(
+      names = "--to",
+      paramLabel = "WHO",
+      description =
+          "The person or team to assign the question to. The name is used for filtering and does"
+              + " not restrict who can answer.")
   private String to = "";
 
   @Option(
       names = "--choices",
       paramLabel = "A,B",
       split = ",",
-      description = "What may be answered (default: any text).")
+      description = "The allowed answers, separated by commas (default: any text).")
   private List<String> choices = List.of();
 
   @Option(
       names = "--choice",
       paramLabel = "TEXT",
-      description = "One more choice, taken as typed even if it contains commas; repeatable.")
+      description =
+          "Add one allowed answer, which may contain commas. Repeat the option for more answers.")
   private List<String> literalChoices = List.of();
 
   @Option(
       names = "--within",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Then it ends with its default.")
+      description =
+          "Expire the question with its --default answer if it is still open after this long, such"
+              + " as 2d (default: never).")
   private Duration within = Duration.ZERO;
 
   @Option(
       names = "--default",
       paramLabel = "ANSWER",
-      description = "Counts if nobody answers in time.")
+      description = "The answer to use if the question expires unanswered. Requires --within.")
   private String fallback = "";
 
   @Option(
       names = "--remind-every",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "A notice each time.")
+      description =
+          "Submit a reminder task to --notice-queue at this interval, such as 4h, while the"
+              + " question is open (default: no reminders).")
   private Duration remind = Duration.ZERO;
 
   @Option(
       names = "--escalate-after",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Then it goes to --escalate-to.")
+      description =
+          "Reassign the question to --escalate-to if it is still open after this long, such as 1d"
+              + " (default: never).")
   private Duration escalate = Duration.ZERO;
 
-  @Option(names = "--escalate-to", paramLabel = "WHO", description = "Who is to answer then.")
+  @Option(
+      names = "--escalate-to",
+      paramLabel = "WHO",
+      description =
+          "The person or team to reassign the question to when --escalate-after has passed.")
   private String escalateTo = "";
 
   @Option(
       names = "--notice-queue",
       paramLabel = "NAME",
-      description = "Gets a task now, at reminders and at the escalation.")
+      description =
+          "Submit a task to this queue when the question is asked, at each reminder and on"
+              + " escalation, so that your agent can notify people. The payload is the question's"
+              + " text.")
   private String queue = "";
 
-  @Option(names = "--answer-to", paramLabel = "AGENT", description = "Is sent the answer.")
+  @Option(
+      names = "--answer-to",
+      paramLabel = "AGENT",
+      description = "Send the answer to this agent as a message.")
   private String agent = "";
 
   @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "question",
     mixinStandardHelpOptions = true,
-    description = "Shows what agents ask people, and answers it.",
+    description = "Lists, answers and creates questions for people, such as approval requests.",
     subcommands = {
       QuestionCommand.ListAll.class,
       QuestionCommand.Get.class,
@@ -36,19 +36,22 @@ import picocli.CommandLine.Parameters;
 public final class QuestionCommand {
   @Command(
       name = "list",
-      description = "Lists open questions, the oldest first.",
+      description = "Lists open questions, oldest first.",
       footer = {"", "Example:", "  caxton question list --to support"})
   static final class ListAll extends ClientCommand {
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many (default: 1000).")
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "The maximum number of results to list (default: 1000).")
     private int limit = 1_000;
 
     @Option(
         names = "--to",
         paramLabel = "WHO",
-        description = "Only those that this one is to answer.")
+        description = "List only questions that are currently assigned to this person or team.")
     private String to;
 
-    @Option(names = "--all", description = "Also those that have ended.")
+    @Option(names = "--all", description = "Include answered, expired and withdrawn questions.")
     private boolean ended;
 
     @Override
@@ -83,7 +86,7 @@ public final class QuestionCommand {
 
   @Command(
       name = "get",
-      description = "Shows one question, with what it permits and its answer.",
+      description = "Shows a question, the action that it asks to approve, and its answer.",
       footer = {"", "Example:", "  caxton question get release-7"})
   static final class Get extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ID", description = "The question's id.")
@@ -99,8 +102,8 @@ public final class QuestionCommand {
               new Sheet()
                   .line("text", asked.getText())
                   .line("state", Names.of(question.getState().getValueDescriptor()))
-                  .line("to", question.getDebtor())
-                  .line("for", question.getSubject())
+                  .line("assigned to", question.getDebtor())
+                  .line("task or message", question.getSubject())
                   .line("choices", String.join(", ", asked.getChoicesList()))
                   .line(
                       "form",
@@ -108,9 +111,9 @@ public final class QuestionCommand {
                           .map(FormField::getName)
                           .collect(Collectors.joining(", ")))
                   .line("permits", asked.getPermits())
-                  .line("its hash", question.getPermitsSha256())
+                  .line("permits hash", question.getPermitsSha256())
                   .line("asked", Names.wall(question.getAskedWallMillis()))
-                  .duration("within", asked.getWithinMillis())
+                  .duration("expires after", asked.getWithinMillis())
                   .line("default", asked.getDefaultAnswer())
                   .duration("remind every", asked.getRemindEveryMillis())
                   .duration("escalate after", asked.getEscalateAfterMillis())
@@ -118,14 +121,18 @@ public final class QuestionCommand {
                   .line("answer", question.getAnswer())
                   .line("values", Names.labels(question.getValuesList()))
                   .line("note", question.getNote())
-                  .line("by", question.getAnsweredBy()));
+                  .line("answered by", question.getAnsweredBy()));
       return ExitCode.OK;
     }
   }
 
   @Command(
       name = "answer",
-      description = "Answers a question. The first answer counts; a later one hears who was first.",
+      description = {
+        "Answers a question.",
+        "Only the first answer is accepted. A competing answer is rejected with an error that says"
+            + " who answered first."
+      },
       footer = {"", "Example:", "  caxton question answer release-7 yes"})
   static final class Reply extends ClientCommand {
     @Parameters(index = "0", paramLabel = "ID", description = "The question's id.")
@@ -135,25 +142,34 @@ public final class QuestionCommand {
         index = "1",
         arity = "0..1",
         paramLabel = "ANSWER",
-        description = "One of its choices, or any text.")
+        description =
+            "The answer: one of the question's choices, or any text if it has no choices.")
     private String answer = "";
 
     @Option(
         names = "--value",
         paramLabel = "NAME=VALUE",
-        description = "A field of its form; repeatable.")
+        description = "Fill in one field of the question's form. Repeat the option for each field.")
     private Map<String, String> values = Map.of();
 
-    @Option(names = "--note", paramLabel = "TEXT", description = "Kept with the answer.")
+    @Option(
+        names = "--note",
+        paramLabel = "TEXT",
+        description = "A comment to store with the answer, up to 16 KiB.")
     private String note = "";
 
-    @Option(names = "--by", paramLabel = "WHO", description = "Who answers (default: your login).")
+    @Option(
+        names = "--by",
+        paramLabel = "WHO",
+        description = "The name to record as the author of the answer (default: your user name).")
     private String by = System.getProperty("user.name");
 
     @Option(
         names = "--permits",
         paramLabel = "HASH",
-        description = "Refuse unless it permits what has this hash.")
+        description =
+            "Answer only if the action to approve has this SHA-256 hash, so that you approve"
+                + " exactly what you reviewed. 'caxton question get' shows it as 'permits hash'.")
     private String permits = "";
 
     @Override

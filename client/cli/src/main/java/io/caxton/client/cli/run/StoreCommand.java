@@ -28,14 +28,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "store",
     mixinStandardHelpOptions = true,
-    description = "Looks after the store of what is too large for the cluster.",
+    description = "Maintains the external object store that holds data too large for the cluster.",
     subcommands = {StoreCommand.Prune.class})
 public final class StoreCommand {
   @Command(
       name = "prune",
-      description =
-          "Sets aside what nobody refers to, and deletes what an earlier run has set aside. Exit"
-              + " code 1 if an object is missing.",
+      description = {
+        "Removes objects that the cluster no longer refers to from the object store.",
+        "Removal takes two runs. The first sets an unused object aside, where it remains readable."
+            + " A later run deletes the object, or restores it if it is in use again. Do not run"
+            + " two prunes concurrently. Exits with code 1 if a referenced object is missing."
+      },
       footer = {"", "Example:", "  caxton store prune --store objects --backups backups --yes"})
   static final class Prune extends ClientCommand {
     private static final String OWNER = "cluster";
@@ -44,13 +47,22 @@ public final class StoreCommand {
         names = "--grace",
         paramLabel = "DURATION",
         converter = DurationConverter.class,
-        description = "How long an object waits before each of the two steps (default: 7d).")
+        description =
+            "The minimum age of an unused object before it is set aside, and the minimum time from"
+                + " then until it is deleted (default: 7d).")
     private Duration grace = Duration.ofDays(7);
 
-    @Option(names = "--yes", description = "Do it; without this nothing is changed.")
+    @Option(
+        names = "--yes",
+        description =
+            "Apply the changes. Without --yes, the command only reports what it would do.")
     private boolean yes;
 
-    @Option(names = "--adopt", description = "The store is this cluster's, whatever it looks like.")
+    @Option(
+        names = "--adopt",
+        description =
+            "Make this cluster the store's owner, for example after a restore. Objects that only"
+                + " another cluster uses are then treated as unused.")
     private boolean adopt;
 
     @Mixin private BackupProtection backups;
@@ -61,7 +73,11 @@ public final class StoreCommand {
           connection
               .store()
               .orElseThrow(
-                  () -> new CommandFailure(ExitCode.USAGE, "no store is named", "Give --store."))) {
+                  () ->
+                      new CommandFailure(
+                          ExitCode.USAGE,
+                          "no object store was given",
+                          "Give the store's directory or bucket with --store."))) {
         Instant before = Instant.now().minus(grace);
         Set<String> referred =
             Pages.all(
@@ -80,8 +96,9 @@ public final class StoreCommand {
         if (!adopt && !Arrays.equals(store.get(OWNER).orElse(owner), owner)) {
           throw new CommandFailure(
               ExitCode.USAGE,
-              "this store is another cluster's",
-              "If this cluster was restored from that one, add --adopt.");
+              "this object store belongs to another cluster",
+              "Check --store. If this cluster was restored from the owner's backup and replaces it,"
+                  + " add --adopt.");
         }
         BackupProtection.Needed needed =
             backups.read(client, new String(owner, StandardCharsets.UTF_8));
@@ -106,8 +123,9 @@ public final class StoreCommand {
         if (!adopt && !plan.setAside().isEmpty() && !usesStore && store.get(OWNER).isEmpty()) {
           throw new CommandFailure(
               ExitCode.USAGE,
-              "this cluster refers to nothing in this store, and has never pruned it",
-              "If the store is this cluster's, add --adopt.");
+              "this cluster refers to nothing in this store and has never pruned it, so the store"
+                  + " may belong to another cluster",
+              "Check --store. If the store belongs to this cluster, add --adopt.");
         }
         if (yes && (adopt || usesStore)) {
           store.put(OWNER, owner);
@@ -135,13 +153,13 @@ public final class StoreCommand {
                     "missing",
                     plan.missing()),
             () ->
-                "%d in use, %d set aside, %d brought back, %d deleted%s"
+                "%d in use, %d set aside, %d restored, %d deleted%s"
                         .formatted(
                             referred.size(),
                             plan.setAside().size(),
                             plan.broughtBack().size(),
                             plan.deleted().size(),
-                            yes ? "." : ", if you add --yes.")
+                            yes ? "." : ". This is a preview: add --yes to apply it.")
                     + (keptForBackups == 0 ? "" : "\n" + keptForBackups + " kept for backups.")
                     + plan.missing().stream()
                         .map(hash -> "\nMISSING: " + hash)

@@ -26,7 +26,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "saga",
     mixinStandardHelpOptions = true,
-    description = "Runs steps in order, and undoes them in reverse when one fails.",
+    description = {
+      "Manages sagas, which run steps in order and undo them if a step fails.",
+      "Each step is a task and can have a compensation, which is a task that undoes it."
+          + " Compensations run in reverse order."
+    },
     subcommands = {
       SagaSubmit.class,
       SagaCommand.Get.class,
@@ -35,7 +39,7 @@ import picocli.CommandLine.Parameters;
       SagaCommand.Resolve.class
     })
 public final class SagaCommand {
-  @Command(name = "get", description = "Shows one saga with its steps.")
+  @Command(name = "get", description = "Shows a saga and the state of each step.")
   static final class Get extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The saga's id.")
     private String id;
@@ -55,7 +59,7 @@ public final class SagaCommand {
         "",
         "Examples:",
         "  caxton saga list --state compensating",
-        "  caxton saga list --held --json      what waits for somebody to resolve it"
+        "  caxton saga list --held --json    # sagas that need an operator"
       })
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
@@ -64,13 +68,22 @@ public final class SagaCommand {
         names = "--state",
         paramLabel = "STATE",
         split = ",",
-        description = "Only of these: running, completed, compensating, failed, cancelled.")
+        description =
+            "List only sagas in these comma-separated states: running, completed, compensating,"
+                + " failed, cancelled (default: all).")
     private List<String> states = List.of();
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only ids that start so.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "TEXT",
+        description = "List only sagas whose ids start with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--held", description = "Only those with a compensation that is held.")
+    @Option(
+        names = "--held",
+        description =
+            "List only sagas with a held compensation: an undo task that failed or took too long,"
+                + " and now waits for 'caxton saga resolve'.")
     private boolean held;
 
     @Override
@@ -104,14 +117,14 @@ public final class SagaCommand {
               () ->
                   new CommandFailure(
                       ExitCode.USAGE,
-                      "'" + name + "' is no state of a saga",
-                      "Known are RUNNING, COMPLETED, COMPENSATING, FAILED, CANCELLED."));
+                      "'" + name + "' is not a valid saga state",
+                      "Valid states are RUNNING, COMPLETED, COMPENSATING, FAILED, CANCELLED."));
     }
   }
 
   @Command(
       name = "cancel",
-      description = "Cancels the step that waits or runs; what is completed is undone.")
+      description = "Cancels a saga's current step and runs the compensations that undo its work.")
   static final class Cancel extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The saga's id.")
     private String id;
@@ -145,40 +158,49 @@ public final class SagaCommand {
 
   @Command(
       name = "resolve",
-      description = "Decides upon a compensation that is held.",
+      description = "Retries a held compensation (undo task), or marks it as done.",
       footer = {
         "",
-        "done: somebody has undone it by hand, the saga goes on; retry: it is tried again at once.",
+        "A compensation is held when it fails permanently, runs out of attempts or takes too long."
+            + " It does not run again until you resolve it.",
         "",
         "Examples:",
         "  caxton saga resolve trip-17 --step 2 --as retry",
-        "  caxton saga resolve --task order-3/undo --as done       that of a single task"
+        "  caxton saga resolve --task order-3/undo --as done    # by task id"
       })
   static final class Resolve extends ClientCommand {
-    @Parameters(paramLabel = "ID", arity = "0..1", description = "The saga's id.")
+    @Parameters(paramLabel = "ID", arity = "0..1", description = "The saga's id. Requires --step.")
     private String id;
 
-    @Option(names = "--step", paramLabel = "N", description = "The saga's step, from 1.")
+    @Option(
+        names = "--step",
+        paramLabel = "N",
+        description = "The number of the step whose compensation is held, starting at 1.")
     private int step;
 
     @Option(
         names = "--task",
         paramLabel = "ID",
-        description = "The compensation's own task, instead of a saga and its step.")
+        description =
+            "The task id of the held compensation. Use this instead of a saga id and --step.")
     private String task;
 
     @Option(
         names = "--as",
-        paramLabel = "HOW",
+        paramLabel = "ACTION",
         required = true,
-        description = "${COMPLETION-CANDIDATES}.")
+        description =
+            "How to resolve the compensation: 'done' if you have undone the step manually, or"
+                + " 'retry' to run the compensation again now.")
     private As as;
 
     @Override
     public int run(CaxtonClient client) {
       if ((id == null) == (task == null) || (task == null) == (step == 0)) {
         throw new CommandFailure(
-            ExitCode.USAGE, "it is not clear what to resolve", "Give ID and --step, or --task.");
+            ExitCode.USAGE,
+            "the arguments do not identify exactly one compensation",
+            "Give either a saga id with --step, or only --task.");
       }
       ResolveCompensationResponse resolved =
           join(

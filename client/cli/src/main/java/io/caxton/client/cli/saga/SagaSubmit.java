@@ -24,7 +24,11 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "submit",
-    description = "Begins a saga: its steps in order, each perhaps with what undoes it.",
+    description = {
+      "Starts a saga and prints its id.",
+      "The steps run in order, each as a task. If a step fails permanently, the --undo tasks run in"
+          + " reverse order."
+    },
     footer = {
       "",
       "--attempts applies to each step. The backoff options also apply to each --undo.",
@@ -39,7 +43,9 @@ final class SagaSubmit extends ClientCommand {
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "The saga's id: the same id and content again is no second saga.")
+      description =
+          "The saga's id (default: generated). Submitting the same id and content again does not"
+              + " create a duplicate.")
   private String id = "";
 
   @ArgGroup(exclusive = false, multiplicity = "1..64")
@@ -51,13 +57,17 @@ final class SagaSubmit extends ClientCommand {
         names = "--step",
         paramLabel = "QUEUE=PAYLOAD",
         required = true,
-        description = "A step; repeatable, in order.")
+        description =
+            "Add a step that submits PAYLOAD as a task to QUEUE. Repeat the option for up to 64"
+                + " steps, in order.")
     private String step;
 
     @Option(
         names = "--undo",
         paramLabel = "QUEUE=PAYLOAD",
-        description = "What undoes the step before it.")
+        description =
+            "The compensation for the preceding --step: a task that is submitted to QUEUE to undo"
+                + " that step.")
     private String undo;
   }
 
@@ -66,10 +76,15 @@ final class SagaSubmit extends ClientCommand {
   @Option(
       names = "--undo-attempts",
       paramLabel = "N",
-      description = "Attempts to undo a step before it is held (default: 20).")
+      description =
+          "The maximum number of attempts for each --undo task. After that, the task is held until"
+              + " you run 'caxton saga resolve' (default: 20).")
   private int undoAttempts;
 
-  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label; repeatable.")
+  @Option(
+      names = "--label",
+      paramLabel = "KEY=VALUE",
+      description = "Attach this label to the saga. Repeat the option for more labels.")
   private Map<String, String> labels = Map.of();
 
   @Override
@@ -82,7 +97,7 @@ final class SagaSubmit extends ClientCommand {
     SubmitSagaResponse begun = join(client.sagas().submit(request.build()));
     print(
         () -> ProtoJson.of(begun),
-        () -> begun.getSagaId() + (begun.getCreated() ? "" : " (was there already)"));
+        () -> begun.getSagaId() + (begun.getCreated() ? "" : " (already exists)"));
     return ExitCode.OK;
   }
 
@@ -96,7 +111,7 @@ final class SagaSubmit extends ClientCommand {
         if (!afterStep) {
           throw new CommandFailure(
               ExitCode.USAGE,
-              "an --undo has no --step of its own before it",
+              "each --undo must follow its own --step",
               "Give at most one --undo after each --step.");
         }
         afterStep = false;
@@ -129,7 +144,9 @@ final class SagaSubmit extends ClientCommand {
     int equals = text.indexOf('=');
     if (equals < 1) {
       throw new CommandFailure(
-          ExitCode.USAGE, option + " '" + text + "' names no queue", "Write QUEUE=PAYLOAD.");
+          ExitCode.USAGE,
+          option + " '" + text + "' does not name a queue",
+          "Use the form QUEUE=PAYLOAD, such as hotels='book Lux'.");
     }
     return text.substring(0, equals);
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "schedule",
     mixinStandardHelpOptions = true,
-    description = "Keeps tasks that are submitted by themselves at set times.",
+    description = "Manages schedules, which submit tasks automatically at set times.",
     subcommands = {
       SchedulePut.class,
       ScheduleCommand.Get.class,
@@ -46,7 +46,9 @@ public final class ScheduleCommand {
     }
   }
 
-  @Command(name = "get", description = "Shows one schedule with its task's payload.")
+  @Command(
+      name = "get",
+      description = "Shows a schedule's settings, task payload, next scheduled time and counters.")
   static final class Get extends OfOne {
     @Override
     public int run(CaxtonClient client) {
@@ -61,14 +63,19 @@ public final class ScheduleCommand {
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only ids that start so.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "TEXT",
+        description = "List only schedules whose ids start with this prefix.")
     private String prefix = "";
 
     @Option(
         names = "--state",
         paramLabel = "STATE",
         split = ",",
-        description = "Only in these states: active, paused, ended.")
+        description =
+            "List only schedules in these comma-separated states: active, paused, ended (default:"
+                + " all).")
     private List<String> states = List.of();
 
     @Override
@@ -102,14 +109,19 @@ public final class ScheduleCommand {
               () ->
                   new CommandFailure(
                       ExitCode.USAGE,
-                      "'" + name + "' is no state of a schedule",
-                      "Known are ACTIVE, PAUSED, ENDED."));
+                      "'" + name + "' is not a valid schedule state",
+                      "Valid states are ACTIVE, PAUSED, ENDED."));
     }
   }
 
-  @Command(name = "pause", description = "Submits nothing by itself until it is resumed.")
+  @Command(
+      name = "pause",
+      description = "Stops a schedule from submitting tasks until it is resumed.")
   static final class Pause extends OfOne {
-    @Option(names = "--note", paramLabel = "TEXT", description = "Why, for people.")
+    @Option(
+        names = "--note",
+        paramLabel = "TEXT",
+        description = "The reason for the pause, up to 256 bytes. 'caxton schedule get' shows it.")
     private String note = "";
 
     @Override
@@ -118,7 +130,13 @@ public final class ScheduleCommand {
     }
   }
 
-  @Command(name = "resume", description = "Goes on; what was missed meanwhile is caught up with.")
+  @Command(
+      name = "resume",
+      description = {
+        "Resumes a paused schedule.",
+        "The schedule's --catch-up policy decides whether tasks are submitted for the times missed"
+            + " during the pause. By default, they are skipped."
+      })
   static final class Resume extends OfOne {
     @Override
     public int run(CaxtonClient client) {
@@ -126,12 +144,14 @@ public final class ScheduleCommand {
     }
   }
 
-  @Command(name = "delete", description = "Deletes a schedule; its tasks stay.")
+  @Command(
+      name = "delete",
+      description = "Deletes a schedule. Tasks that it has already submitted are not affected.")
   static final class Delete extends OfOne {
     @Option(
         names = "--expect",
         paramLabel = "REVISION",
-        description = "Only if this is its revision now.")
+        description = "Delete the schedule only if it has this revision.")
     private Long expected;
 
     @Override
@@ -143,7 +163,14 @@ public final class ScheduleCommand {
     }
   }
 
-  @Command(name = "trigger", description = "Submits its task now; prints the task's id.")
+  @Command(
+      name = "trigger",
+      description = {
+        "Submits a schedule's task immediately and prints the task's id.",
+        "This also works while the schedule is paused, and counts toward its --runs-max. It is"
+            + " rejected while the previous task is unfinished, unless the schedule has '--overlap"
+            + " allow'."
+      })
   static final class Trigger extends OfOne {
     @Override
     public int run(CaxtonClient client) {

@@ -31,13 +31,17 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "put",
-    description = "Creates or replaces a schedule; it begins anew.",
+    description = {
+      "Creates or replaces a schedule.",
+      "Give exactly one of --cron, --every and --at. Replacing a schedule discards its missed and"
+          + " buffered times and restarts the count for --runs-max. A paused schedule stays paused."
+    },
     footer = {
       "",
       "Examples:",
       "  caxton schedule put nightly 'report' --cron '30 2 * * *' --zone Europe/Berlin",
       "  caxton schedule put poll --every 5m --queue polls --overlap buffer_one",
-      "  caxton schedule put once --at 2026-12-24T18:00:00Z --catch-up one"
+      "  caxton schedule put once --at 2030-12-24T18:00:00Z --catch-up one"
     })
 final class SchedulePut extends ClientCommand {
   /** When it runs. */
@@ -46,7 +50,10 @@ final class SchedulePut extends ClientCommand {
         names = "--cron",
         paramLabel = "EXPRESSION",
         required = true,
-        description = "Minute, hour, day of month, month, day of week, as in crontab; or @daily.")
+        description =
+            "Submit the task at the times that match this cron expression. Give five fields"
+                + " (minute, hour, day of month, month, day of week) or a shorthand such as"
+                + " @daily.")
     private String cron;
 
     @Option(
@@ -54,15 +61,15 @@ final class SchedulePut extends ClientCommand {
         paramLabel = "DURATION",
         required = true,
         converter = DurationConverter.class,
-        description = "Each time this has passed, at least 1s.")
+        description = "Submit the task at this fixed interval, from 1s to 365d.")
     private Duration every;
 
     @Option(
         names = "--at",
-        paramLabel = "MOMENT",
+        paramLabel = "TIME",
         required = true,
         converter = WallConverter.class,
-        description = "Once, such as 2026-12-24T18:00:00Z.")
+        description = "Submit the task once at this future time, such as 2030-12-24T18:00:00Z.")
     private Long at;
   }
 
@@ -99,7 +106,7 @@ final class SchedulePut extends ClientCommand {
       index = "1",
       paramLabel = "PAYLOAD",
       arity = "0..1",
-      description = "Its task's payload as text.")
+      description = "The payload of each submitted task, as text of up to 64 KiB (default: empty).")
   private String payload;
 
   @ArgGroup(multiplicity = "1")
@@ -108,20 +115,31 @@ final class SchedulePut extends ClientCommand {
   @Mixin private PayloadFile payloadFile;
   @Mixin private Encoding encoding;
 
-  @Option(names = "--zone", paramLabel = "ZONE", description = "Of --cron (default: UTC).")
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "The time zone for --cron, such as Europe/Berlin (default: UTC).")
   private String zone = "";
 
   @Option(
       names = "--anchor",
-      paramLabel = "MOMENT",
+      paramLabel = "TIME",
       converter = WallConverter.class,
-      description = "Of --every: from when the steps count (default: 1970).")
+      description =
+          "The time from which --every intervals are counted (default: 1970-01-01T00:00:00Z).")
   private long anchor;
 
-  @Option(names = "--queue", paramLabel = "NAME", description = "The queue (default: default).")
+  @Option(
+      names = "--queue",
+      paramLabel = "NAME",
+      description = "The queue to submit the task to (default: the queue named 'default').")
   private String queue = "";
 
-  @Option(names = "--priority", paramLabel = "0-9", description = "9 goes first (default: 0).")
+  @Option(
+      names = "--priority",
+      paramLabel = "0-9",
+      description =
+          "The task's priority within its queue. Higher priorities start first (default: 0).")
   private int priority;
 
   @Mixin private RetryOptions retry;
@@ -129,57 +147,76 @@ final class SchedulePut extends ClientCommand {
   @Option(
       names = "--catch-up",
       paramLabel = "skip|one|all",
-      description = "What becomes of missed instants (default: skip).")
+      description =
+          "How to handle scheduled times that were missed during an outage or a pause: 'skip'"
+              + " ignores them, 'one' submits a task for the latest, and 'all' submits up to"
+              + " --catch-up-max tasks, subject to --overlap (default: skip).")
   private Missed missed = Missed.SKIP;
 
   @Option(
       names = "--catch-up-max",
       paramLabel = "N",
-      description = "Of 'all': the newest N, 1 to 300 (default: 10).")
+      description =
+          "With '--catch-up all', submit tasks for at most the latest N missed times, from 1 to 300"
+              + " (default: 10).")
   private int catchUpMax;
 
   @Option(
       names = "--late-after",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "So much later an instant counts as missed, 100ms to 10m (default: 10s).")
+      description =
+          "Treat a scheduled time as missed if its task cannot be submitted within this long, from"
+              + " 100ms to 10m (default: 10s).")
   private Duration lateAfter = Duration.ZERO;
 
   @Option(
       names = "--overlap",
       paramLabel = "skip|allow|buffer_one",
-      description = "What becomes of an instant while the last task is unfinished (default: skip).")
+      description =
+          "What to do at a scheduled time if the previous task is unfinished: 'skip' submits"
+              + " nothing, 'allow' submits the task anyway, and 'buffer_one' submits one task when"
+              + " the previous one finishes (default: skip).")
   private Beside beside = Beside.SKIP;
 
   @Option(
       names = "--until",
-      paramLabel = "MOMENT",
+      paramLabel = "TIME",
       converter = WallConverter.class,
-      description = "No instant after this.")
+      description =
+          "End the schedule after this time, such as 2030-12-31T00:00:00Z (default: no end).")
   private long until;
 
-  @Option(names = "--runs-max", paramLabel = "N", description = "It ends after so many runs.")
+  @Option(
+      names = "--runs-max",
+      paramLabel = "N",
+      description = "End the schedule after it has submitted N tasks (default: no limit).")
   private long runsMax;
 
-  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label; repeatable.")
+  @Option(
+      names = "--label",
+      paramLabel = "KEY=VALUE",
+      description = "Attach this label to the schedule. Repeat the option for more labels.")
   private Map<String, String> labels = Map.of();
 
   @Option(
       names = "--expect",
       paramLabel = "REVISION",
-      description = "Only if this is its revision now; 0: only if there is no such schedule.")
+      description =
+          "Replace the schedule only if it has this revision (compare-and-set). Use 0 to require"
+              + " that the schedule does not exist yet.")
   private Long expected;
 
   @Override
   public int run(CaxtonClient client) throws IOException {
     if (payload != null && payloadFile.given()) {
-      throw usage("PAYLOAD and --payload-file exclude each other");
+      throw usage("PAYLOAD and --payload-file cannot be combined");
     }
     if (!zone.isEmpty() && when.cron == null) {
-      throw usage("--zone goes with --cron");
+      throw usage("--zone requires --cron");
     }
     if (given("--anchor") && when.every == null) {
-      throw usage("--anchor goes with --every");
+      throw usage("--anchor requires --every");
     }
     requireFor("--catch-up-max", missed == Missed.ALL, "--catch-up all");
     requireFor("--encoding", payloadFile.given(), "--payload-file");

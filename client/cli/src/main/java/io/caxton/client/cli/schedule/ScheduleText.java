@@ -57,8 +57,8 @@ public final class ScheduleText {
         .line("triggered", schedule.getTriggeredTotal())
         .line("missed", schedule.getMissedTotal())
         .line("overlapped", schedule.getOverlappedTotal())
-        .line("refused", schedule.getRefusedTotal())
-        .line("last refusal", schedule.getLastRefusal().getMessage())
+        .line("rejected", schedule.getRefusedTotal())
+        .line("last rejection", schedule.getLastRefusal().getMessage())
         .line("labels", Names.labels(schedule.getLabelsList()))
         .line("revision", schedule.getRevision());
   }

@@ -45,13 +45,23 @@ final class NewTaskOptions {
     }
   }
 
-  @Option(names = "--queue", paramLabel = "NAME", description = "The queue (default: default).")
+  @Option(
+      names = "--queue",
+      paramLabel = "NAME",
+      description = "The queue to submit the task to (default: the queue named 'default').")
   private String queue = "";
 
-  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label; repeatable.")
+  @Option(
+      names = "--label",
+      paramLabel = "KEY=VALUE",
+      description = "Attach this label to the task. Repeat the option for more labels.")
   private Map<String, String> labels = Map.of();
 
-  @Option(names = "--priority", paramLabel = "0-9", description = "9 goes first (default: 0).")
+  @Option(
+      names = "--priority",
+      paramLabel = "0-9",
+      description =
+          "The task's priority within its queue. Higher priorities start first (default: 0).")
   private int priority;
 
   @Mixin private RetryOptions retry;
@@ -61,9 +71,9 @@ final class NewTaskOptions {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "Wait this long before the task may start. The delay pauses while the cluster is down or"
-              + " has no leader, and resumes from the backup after a restore. For a wall-clock"
-              + " time, use --at or 'caxton schedule put --at'.")
+          "Wait this long, such as 10m, before the task may start. The delay pauses while the"
+              + " cluster is down or has no leader, and resumes from the backup after a restore."
+              + " For a wall-clock time, use --at or 'caxton schedule put --at'.")
   private Duration delay = Duration.ZERO;
 
   @Option(
@@ -82,53 +92,67 @@ final class NewTaskOptions {
       paramLabel = "DURATION",
       converter = DurationConverter.class,
       description =
-          "DEAD instead of granted once this time has passed, counted by the wall clock from the"
-              + " first submit.")
+          "Dead-letter the task instead of starting or retrying it once this much wall-clock time,"
+              + " such as 2h, has passed since it was first submitted (default: no deadline).")
   private Duration deadline = Duration.ZERO;
 
   @Option(
       names = "--attempt-timeout",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "Time limit for one attempt; 0 means no limit.")
+      description =
+          "Fail an attempt that runs for longer than this, such as 5m (default: 0, which means no"
+              + " limit).")
   private Duration attemptTimeout = Duration.ZERO;
 
   @Option(
       names = "--start-timeout",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "DEAD if it is not granted within this time; 0 means no limit.")
+      description =
+          "Dead-letter the task if no agent starts it within this time, such as 10m, after it"
+              + " becomes due (default: 0, which means no limit).")
   private Duration startTimeout = Duration.ZERO;
 
   @Option(
       names = "--total-timeout",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "DEAD if it has not ended within this time; 0 means no limit.")
+      description =
+          "Dead-letter the task if it has not finished within this time, such as 1h, after"
+              + " submission. This includes waiting and all attempts (default: 0, which means no"
+              + " limit).")
   private Duration totalTimeout = Duration.ZERO;
 
   @Option(
       names = "--key",
       paramLabel = "KEY",
-      description = "Tasks of one key and queue run one at a time, in the order of submission.")
+      description =
+          "The task's ordering key. Tasks with the same key in the same queue run one at a time, in"
+              + " submission order.")
   private String key = "";
 
   @Option(
       names = "--capability",
       paramLabel = "NAME[:VERSION]",
-      description = "Only agents that can do this are granted it.")
+      description =
+          "Give the task only to agents that registered with this capability (default: any agent).")
   private String capability = "";
 
   @Option(
       names = "--needs-provider",
-      description = "Refuse it if no agent that runs can do it now (default: it waits for one).")
+      description =
+          "Reject the submission if no running agent has the --capability. By default, the task"
+              + " waits for such an agent.")
   private boolean needsProvider;
 
   @Option(
       names = "--late",
-      paramLabel = "WAY",
+      paramLabel = "POLICY",
       description =
-          "What becomes of a result that comes too late: ${COMPLETION-CANDIDATES} (default:"
+          "How to handle a result that arrives after the agent has lost the task's lease: 'reject'"
+              + " discards it, 'accept-if-unassigned' accepts it if the task is still waiting for"
+              + " its next attempt, and 'park' stores it for 'caxton dead settle' (default:"
               + " reject).")
   private Late late = Late.REJECT;
 
@@ -136,20 +160,24 @@ final class NewTaskOptions {
       names = "--traceparent",
       paramLabel = "TRACE",
       description =
-          "The trace that it belongs to, as W3C trace context writes it (default: that of the"
-              + " variable TRACEPARENT).")
+          "The W3C traceparent value that links the task to a distributed trace (default: the"
+              + " TRACEPARENT environment variable).")
   private String traceparent;
 
   @Option(
       names = "--outcome-to",
       paramLabel = "AGENT",
-      description = "Is sent its outcome when it ends.")
+      description =
+          "Send the task's outcome to this agent as a message when the task finishes. The agent"
+              + " must already be known to the cluster.")
   private String outcomeTo = "";
 
   @Option(
       names = "--charge",
       paramLabel = "KEY:UNIT=N",
-      description = "Reserved of this budget by each claim; repeatable.")
+      description =
+          "Reserve N units from a budget for each attempt, such as acme:tokens=500. The task waits"
+              + " until the budget has enough left. Repeat the option for up to 8 budgets.")
   private Map<String, Long> charges = Map.of();
 
   private static Charge charge(String budget, long amount) {
@@ -158,7 +186,7 @@ final class NewTaskOptions {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--charge names '" + budget + "' without a unit",
-          "Give it as acme:tokens=500.");
+          "Use the form KEY:UNIT=N, such as acme:tokens=500.");
     }
     return Budgets.charge(budget.substring(0, colon), budget.substring(colon + 1), amount);
   }
@@ -194,7 +222,7 @@ final class NewTaskOptions {
   NewTask.Builder template() {
     if (at != 0 && !delay.isZero()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--at and --delay exclude each other", "Give one of the two.");
+          ExitCode.USAGE, "--at and --delay cannot be combined", "Remove one of the two options.");
     }
     if (!deadline.isZero() && at >= System.currentTimeMillis() + deadline.toMillis()) {
       throw new CommandFailure(

@@ -14,10 +14,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "await",
-    description = "Waits until a task has ended and shows it with its result.",
+    description = "Waits for a task to finish, then shows the task and its result.",
     footer = {
       "",
-      "Exit code 0 if it is COMPLETED; 1 if it ended otherwise, or not in time.",
+      "Exits with code 0 if the task is COMPLETED, and with code 1 if it is DEAD, CANCELLED or"
+          + " still unfinished when the wait ends.",
       "",
       "Example:",
       "  caxton task await order-17 --for 5m"
@@ -31,7 +32,7 @@ final class TaskAwait extends ClientCommand {
       paramLabel = "DURATION",
       defaultValue = "30s",
       converter = DurationConverter.class,
-      description = "How long to wait (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for the task to finish (default: ${DEFAULT-VALUE}).")
   private Duration atMost;
 
   @Override

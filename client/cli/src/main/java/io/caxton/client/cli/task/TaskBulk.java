@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
     name = "bulk",
     mixinStandardHelpOptions = true,
     description = {
-      "Does one thing to all tasks that meet the conditions. Without --yes it only shows how many"
-          + " there are, and some of them.",
-      "It goes in steps of 1 000, between which other calls go on. When it was broken off, give the"
-          + " same command again: it goes on with the rest."
+      "Cancels, deletes, resubmits or reprioritizes all tasks that match a filter.",
+      "Without --yes, these commands only show the number of matching tasks and some examples."
+          + " Changes are applied in batches of 1000 and are not atomic. If a command is"
+          + " interrupted, run it again to process the remaining tasks."
     },
     subcommands = {
       TaskBulk.Cancel.class,
@@ -47,10 +47,14 @@ final class TaskBulk {
     @Option(
         names = "--label",
         paramLabel = "KEY=VALUE",
-        description = "Only those with this label; repeatable, all must match.")
+        description =
+            "Include only tasks with this label. Repeat the option to require several labels.")
     private Map<String, String> labels = Map.of();
 
-    @Option(names = "--yes", description = "Do it, do not only show it.")
+    @Option(
+        names = "--yes",
+        description =
+            "Apply the change. Without --yes, the command only previews the matching tasks.")
     private boolean yes;
 
     private final TaskChange change;
@@ -74,8 +78,8 @@ final class TaskBulk {
       if (chosen.equals(TaskFilter.getDefaultInstance())) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "no condition is given, so all tasks of the fleet are meant",
-            "Name a queue, a state or another condition; see --help.");
+            "a bulk change requires at least one filter option",
+            "Select tasks with --queue, --state, --prefix, --label, --agent or --older-than.");
       }
       ChangeTasksRequest request =
           ChangeTasksRequest.newBuilder()
@@ -113,7 +117,7 @@ final class TaskBulk {
                       + Text.plural(preview.getMatching(), "task")
                       + " would be "
                       + done
-                      + ". Add --yes to do it.");
+                      + ". Add --yes to confirm.");
       return ExitCode.OK;
     }
 
@@ -153,7 +157,7 @@ final class TaskBulk {
       }
       text.append(Text.plural(result.changed(), "task")).append(' ').append(done);
       if (result.refused() > 0) {
-        text.append(", ").append(Text.count(result.refused())).append(" refused");
+        text.append(", ").append(Text.count(result.refused())).append(" rejected");
       }
       return text.toString();
     }
@@ -161,7 +165,7 @@ final class TaskBulk {
 
   @Command(
       name = "cancel",
-      description = "Cancels pending and running tasks, whoever owns them.",
+      description = "Cancels the pending and running tasks that match the filter options.",
       footer = {"", "Example:", "  caxton task bulk cancel --queue reviews --older-than 2d"})
   static final class Cancel extends Change {
     Cancel() {
@@ -171,7 +175,10 @@ final class TaskBulk {
 
   @Command(
       name = "purge",
-      description = "Removes pending and ended tasks for good; running ones go on.",
+      description = {
+        "Permanently deletes the pending and finished tasks that match the filter options.",
+        "This includes dead-lettered tasks. Running tasks continue."
+      },
       footer = {
         "",
         "Example:",
@@ -186,7 +193,10 @@ final class TaskBulk {
   @Command(
       name = "redrive",
       aliases = "retry",
-      description = "Submits dead tasks again, each as a new task with all attempts before it.",
+      description = {
+        "Resubmits the dead-lettered tasks that match the filter options.",
+        "Each task gets a new id and a fresh set of attempts."
+      },
       footer = {"", "Example:", "  caxton task bulk redrive --label customer=17 --yes"})
   static final class Redrive extends Change {
     Redrive() {
@@ -196,14 +206,17 @@ final class TaskBulk {
 
   @Command(
       name = "priority",
-      description = "Gives pending and running tasks another priority.",
+      description =
+          "Changes the priority of pending and running tasks that match the filter options.",
       footer = {"", "Example:", "  caxton task bulk priority 9 --prefix urgent- --yes"})
   static final class Priority extends Change {
-    @Parameters(paramLabel = "PRIORITY", description = "0 to 9; 9 goes first.")
+    @Parameters(
+        paramLabel = "PRIORITY",
+        description = "The new priority, from 0 to 9. Higher priorities start first.")
     private int priority;
 
     Priority() {
-      super(TaskChange.TASK_CHANGE_PRIORITY, "given that priority");
+      super(TaskChange.TASK_CHANGE_PRIORITY, "reprioritized");
     }
 
     @Override

@@ -30,7 +30,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "task",
     mixinStandardHelpOptions = true,
-    description = "Submits tasks and looks after them.",
+    description = {
+      "Submits, inspects and cancels tasks.",
+      "A task is a unit of work with a payload. It waits in a queue until an agent (a worker"
+          + " process) leases it, and it is retried if the attempt fails."
+    },
     subcommands = {
       TaskSubmit.class,
       TaskCommand.Get.class,
@@ -61,7 +65,7 @@ public final class TaskCommand {
 
   @Command(
       name = "list",
-      description = "Lists tasks in the order they were submitted, all read at one position.",
+      description = "Lists tasks in submission order, from one consistent view of the cluster.",
       footer = {"", "Example:", "  caxton task list --queue reviews --state pending,running"})
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
@@ -87,7 +91,7 @@ public final class TaskCommand {
     }
   }
 
-  @Command(name = "count", description = "Counts tasks, in all and by state.")
+  @Command(name = "count", description = "Counts tasks, in total and by state.")
   static final class Count extends ClientCommand {
     @Mixin private ListOptions list;
     @Mixin private TaskFilterOptions filter;
@@ -115,7 +119,7 @@ public final class TaskCommand {
           () -> {
             Sheet sheet = new Sheet();
             states.forEach(sheet::line);
-            return sheet + "in all " + response.getCount();
+            return sheet + "total " + response.getCount();
           });
       return ExitCode.OK;
     }
@@ -123,14 +127,15 @@ public final class TaskCommand {
 
   @Command(
       name = "cancel",
-      description = "Cancels pending and running tasks, whoever owns them.",
+      description = "Cancels pending or running tasks by id.",
       footer = {
         "",
-        "Exit code 1 if one of them could not be cancelled, for example had ended.",
-        "All of a queue, of a label, of an age: 'caxton task bulk cancel'."
+        "The exit code is not 0 if any task could not be cancelled, for example because it had"
+            + " already finished.",
+        "To cancel tasks by queue, label or age, use 'caxton task bulk cancel'."
       })
   static final class Cancel extends ClientCommand {
-    @Parameters(paramLabel = "ID", arity = "1..*", description = "The tasks' ids.")
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "The ids of the tasks to cancel.")
     private List<String> ids;
 
     @Override
@@ -162,27 +167,39 @@ public final class TaskCommand {
 
   /** Which tasks a list or a count is about. */
   static final class TaskFilterOptions {
-    @Option(names = "--queue", paramLabel = "NAME", description = "Only of this queue.")
+    @Option(
+        names = "--queue",
+        paramLabel = "NAME",
+        description = "Include only tasks in this queue (default: all queues).")
     private String queue = "";
 
     @Option(
         names = "--state",
         paramLabel = "STATE",
         split = ",",
-        description = "Only in these states: pending, running, completed, dead, cancelled …")
+        description =
+            "Include only tasks in these comma-separated states: pending, running, completed,"
+                + " compensating, dead, cancelled (default: all).")
     private List<String> states = List.of();
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only ids that start so.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "TEXT",
+        description = "Include only tasks whose ids start with this prefix.")
     private String prefix = "";
 
-    @Option(names = "--agent", paramLabel = "ID", description = "Only granted last to this agent.")
+    @Option(
+        names = "--agent",
+        paramLabel = "ID",
+        description = "Include only tasks whose latest attempt was given to this agent.")
     private String agent = "";
 
     @Option(
         names = "--older-than",
         paramLabel = "DURATION",
         converter = DurationConverter.class,
-        description = "Only those submitted at least so long ago, such as 12h or 2d.")
+        description =
+            "Include only tasks that were submitted at least this long ago, such as 12h or 2d.")
     private Duration olderThan = Duration.ZERO;
 
     io.caxton.v1.TaskFilter filter(List<io.caxton.v1.Label> labels) {

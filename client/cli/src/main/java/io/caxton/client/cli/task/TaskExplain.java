@@ -15,9 +15,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "explain",
-    description =
-        "Says why a task waits or runs, who could take it, and when something happens next."
-            + " Changes nothing.",
+    description = {
+      "Explains why a task is waiting or running, without changing anything.",
+      "Use it when a task seems stuck. The output shows what blocks the task, which agents are"
+          + " eligible to run it, and when its next retry or timeout is due."
+    },
     footer = {"", "Example:", "  caxton task explain order-17"})
 final class TaskExplain extends ClientCommand {
   private static final int NAMED_MAX = 10;
@@ -43,12 +45,14 @@ final class TaskExplain extends ClientCommand {
             .line("agent", task.getAgentId())
             .line("trace", Traceparent.traceId(task.getTraceparent()))
             .line("attempts left", explained.getAttemptsLeft())
-            .line("next", Names.wall(explained.getNextWallMillis()))
-            .line("could take it", able(explained))
+            .line("next change", Names.wall(explained.getNextWallMillis()))
+            .line("eligible agents", able(explained))
             .line(
-                "claims that wait",
+                "waiting claims",
                 explained.hasWaitingClaims() && task.getFinishedTick() == 0
-                    ? "" + explained.getWaitingClaims() + " for its queue"
+                    ? ""
+                        + explained.getWaitingClaims()
+                        + " (requests from agents for a task from this queue)"
                     : ""));
     out.append('\n');
     explained.getRemarksList().forEach(r -> out.append("- ").append(r.getText()).append('\n'));
@@ -57,7 +61,7 @@ final class TaskExplain extends ClientCommand {
 
   private static String able(ExplainTaskResponse explained) {
     if (explained.getAbleAgentsTotal() == 0) {
-      return explained.getTask().getFinishedTick() == 0 ? "nobody" : "";
+      return explained.getTask().getFinishedTick() == 0 ? "none" : "";
     }
     int named = Math.min(NAMED_MAX, explained.getAbleAgentsCount());
     long others = explained.getAbleAgentsTotal() - named;

@@ -13,9 +13,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "follow",
-    description =
-        "Prints what a task's handlers say on the way, until it has ended. With --json one part a"
-            + " line.",
+    description = {
+      "Prints the output that a task's handler streams, until the task finishes.",
+      "If a retry replaces earlier output, the command prints a marker and the corrected output."
+          + " With --json, each line is one chunk of output."
+    },
     footer = {"", "Example:", "  caxton task follow order-17"})
 final class TaskFollow extends ClientCommand {
   @Parameters(index = "0", paramLabel = "ID", description = "The task's id.")
@@ -40,7 +42,9 @@ final class TaskFollow extends ClientCommand {
     boolean replaces = part.getOffsetBytes() < text.size();
     text = text.substring(0, (int) part.getOffsetBytes()).concat(part.getBody());
     String shown =
-        replaces ? "\n--- anew ---\n" + text.toStringUtf8() : part.getBody().toStringUtf8();
+        replaces
+            ? "\n--- output replaced ---\n" + text.toStringUtf8()
+            : part.getBody().toStringUtf8();
     out().print(shown.replaceAll("[\\p{Cc}&&[^\\n\\t]]", "?"));
     out().flush();
   }

@@ -29,10 +29,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "submit",
-    description = "Submits a task, or one for each line of a file.",
+    description = "Submits a task and prints its id, or submits one task for each line of a file.",
     footer = {
       "",
-      "Exit code 1 if one of many was refused.",
+      "With --lines, exits with code 1 if any task was rejected.",
       "",
       "Examples:",
       "  caxton task submit 'hello' --queue greetings",
@@ -41,10 +41,16 @@ import picocli.CommandLine.Parameters;
       "  find . -type f | caxton task submit --lines - --queue files"
     })
 final class TaskSubmit extends ClientCommand {
-  @Parameters(paramLabel = "PAYLOAD", arity = "0..1", description = "The payload as text.")
+  @Parameters(
+      paramLabel = "PAYLOAD",
+      arity = "0..1",
+      description = "The task's input, as text (default: empty).")
   private String payload;
 
-  @Option(names = "--payload", paramLabel = "TEXT", description = "The same as an option.")
+  @Option(
+      names = "--payload",
+      paramLabel = "TEXT",
+      description = "The task's input, as text. This is an alternative to the PAYLOAD argument.")
   private String payloadOption;
 
   @Mixin private PayloadFile payloadFile;
@@ -53,13 +59,17 @@ final class TaskSubmit extends ClientCommand {
   @Option(
       names = "--lines",
       paramLabel = "FILE",
-      description = "A task for each line of a file that is not blank; - for standard input.")
+      description =
+          "Submit one task for each non-blank line of this file, with the line as its payload. Use"
+              + " - for standard input.")
   private String lines;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "The task's id: the same id and content again is no second task.")
+      description =
+          "The task's id (default: generated). Submitting the same id and content again does not"
+              + " create a duplicate while the first task is retained.")
   private String id = "";
 
   @Mixin private NewTaskOptions options;
@@ -67,19 +77,19 @@ final class TaskSubmit extends ClientCommand {
   @Override
   public int run(CaxtonClient client) throws IOException {
     if (payload != null && payloadOption != null) {
-      throw usage("PAYLOAD and --payload exclude each other");
+      throw usage("PAYLOAD and --payload cannot be combined");
     }
     requireFor("--encoding", lines != null || payloadFile.given(), "--payload-file or --lines");
     requireFor("--needs-provider", given("--capability"), "--capability");
     payload = payload == null ? payloadOption : payload;
     if (lines != null) {
       if (payload != null || payloadFile.given() || !id.isEmpty()) {
-        throw usage("--lines goes without PAYLOAD, --payload-file and --id");
+        throw usage("--lines cannot be combined with PAYLOAD, --payload, --payload-file or --id");
       }
       return submitLines(client);
     }
     if (payload != null && payloadFile.given()) {
-      throw usage("PAYLOAD and --payload-file exclude each other");
+      throw usage("PAYLOAD and --payload-file cannot be combined");
     }
     NewTask task = options.template().setId(id).setPayload(payload()).build();
     Submitted submitted = submit(client, task);
@@ -94,7 +104,7 @@ final class TaskSubmit extends ClientCommand {
           object.put("deadline_after_millis", options.deadlineMillis());
           return object;
         },
-        () -> taskId + (submitted.getCreated() ? "" : "  (was there already)"));
+        () -> taskId + (submitted.getCreated() ? "" : "  (already exists)"));
     if (submitted.getCreated() && !connection.json() && !options.timing().isEmpty()) {
       // Scripts read the id from standard output.
       err().println(options.timing());
@@ -158,13 +168,18 @@ final class TaskSubmit extends ClientCommand {
     object.put("refused", calls.size() - ids.size());
     object.put("task_ids", ids);
     object.put("blank_lines", blank);
-    String note = blank == 0 ? "" : ", " + Text.plural(blank, "blank line") + " left out";
+    String note = blank == 0 ? "" : ", " + Text.plural(blank, "blank line") + " skipped";
     print(() -> object, () -> ids.size() + " submitted" + note);
     if (refused != null) {
-      err().println("caxton: " + (calls.size() - ids.size()) + " refused: " + refused.getMessage());
+      err()
+          .println(
+              "caxton: "
+                  + (calls.size() - ids.size())
+                  + " rejected; last error: "
+                  + refused.getMessage());
     }
     if (broken != null) {
-      err().println("caxton: " + broken.getMessage() + "; what was before it is submitted");
+      err().println("caxton: " + broken.getMessage() + "; only the lines before it were submitted");
       err().println("  " + broken.advice());
     }
     return refused == null && broken == null ? ExitCode.OK : ExitCode.FAILED;

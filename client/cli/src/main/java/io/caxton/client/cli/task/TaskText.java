@@ -35,7 +35,7 @@ public final class TaskText {
             .line("queue", task.getQueue())
             .line("state", Names.of(task.getState()))
             .line("attempt", task.getAttempt())
-            .line("charged", task.getAttemptsCharged())
+            .line("attempts used", task.getAttemptsCharged())
             .line("agent", task.getAgentId())
             .line("epoch", task.getAgentEpoch())
             .line("fence", task.getFence())
@@ -49,7 +49,7 @@ public final class TaskText {
             .retry(task.getRetry())
             .duration("attempt timeout", task.getAttemptTimeoutMillis())
             .line("progress", task.getProgress())
-            .line("key", task.getOrderingKey())
+            .line("ordering key", task.getOrderingKey())
             .line("capability", task.getCapability())
             .line("redriven from", task.getRedrivenFrom())
             .line("redriven to", task.getRedrivenTo())
@@ -57,13 +57,15 @@ public final class TaskText {
             .line("trace", Traceparent.traceId(task.getTraceparent()))
             .line("undoes", task.getCompensatesTaskId())
             .line("undone by", task.getCompensationTaskId())
-            .line("held", task.getHeldTick() == 0 ? "" : "until it is resolved")
+            .line(
+                "held",
+                task.getHeldTick() == 0 ? "" : "until an operator runs 'caxton saga resolve'")
             .line("revision", task.getRevision());
     for (FailedAttempt failed : task.getFailuresList()) {
       sheet.line(
           "failure " + failed.getAttempt(),
           failed.getCause()
-              + (failed.getAgentId().isEmpty() ? "" : " at " + failed.getAgentId())
+              + (failed.getAgentId().isEmpty() ? "" : " on agent " + failed.getAgentId())
               + (failed.getMessage().isEmpty() ? "" : ": " + failed.getMessage()));
     }
     for (ParkedResult parked : task.getParkedList()) {

@@ -18,15 +18,16 @@ import picocli.CommandLine.Option;
 public final class Encoding {
   private static final String RAW = "bytes";
   private static final String ADVICE =
-      "Save it as UTF-8, or name its encoding, such as --encoding windows-1252; 'bytes' sends it as"
-          + " it is.";
+      "Save the file as UTF-8, or give its encoding, such as --encoding windows-1252. To send"
+          + " binary data unchanged, use --encoding bytes.";
 
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
       description =
-          "Of text in a file, such as windows-1252 (default: UTF-8, or UTF-16 if it is marked so);"
-              + " 'bytes' sends any bytes as they are.")
+          "The character encoding of the input file, such as windows-1252. Text is converted to"
+              + " UTF-8. Use 'bytes' to send the file unchanged (default: UTF-8, or UTF-16 if the"
+              + " file has that byte order mark).")
   private String name;
 
   public boolean given() {
@@ -46,7 +47,9 @@ public final class Encoding {
       return given() ? SavedText.utf8(in, Charset.forName(name)) : SavedText.utf8(in);
     } catch (IllegalCharsetNameException | UnsupportedCharsetException e) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--encoding " + name + " is not known", "Try UTF-8 or windows-1252.");
+          ExitCode.USAGE,
+          "--encoding " + name + " is not a known character encoding",
+          "Use a name such as UTF-8 or windows-1252, or 'bytes' for binary data.");
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, file + " " + e.getMessage(), ADVICE);
     }

@@ -85,7 +85,9 @@ public final class Names {
             .map(n -> n.substring(n.indexOf("STATE_") + 6))
             .collect(Collectors.joining(", "));
     return new CommandFailure(
-        ExitCode.USAGE, "'" + name + "' is no state of a " + noun, "Known are " + known + ".");
+        ExitCode.USAGE,
+        "'" + name + "' is not a valid " + noun + " state",
+        "Valid states are " + known + ".");
   }
 
   public static List<Label> labels(Map<String, String> labels) {

@@ -7,15 +7,21 @@ import picocli.CommandLine.Option;
 
 /** What the lists of values and conflicts can be told. */
 final class ByPrefix {
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Only those that begin so.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "List only results whose names or ids start with this prefix.")
   private String prefix = "";
 
-  @Option(names = "--limit", paramLabel = "N", description = "At most so many (default: 1000).")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The maximum number of results to list (default: 1000).")
   private int limit = 1_000;
 
   @Option(
       names = "--stale",
-      description = "Take any node's state, however old; works without a quorum.")
+      description = "Read from any node, even if its state is out of date. Works without a quorum.")
   private boolean stale;
 
   String prefix() {

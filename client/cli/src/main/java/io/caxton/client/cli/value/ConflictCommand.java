@@ -25,7 +25,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "conflict",
     mixinStandardHelpOptions = true,
-    description = "What was done on two sides of a split, and no rule could merge.",
+    description = {
+      "Shows and resolves conflicting writes that were made during a network partition.",
+      "A conflict arises when changes to a shared value or to an agent's state cannot be merged"
+          + " automatically after the partition heals."
+    },
     subcommands = {
       ConflictCommand.ListAll.class,
       ConflictCommand.Show.class,
@@ -34,12 +38,14 @@ import picocli.CommandLine.Parameters;
 public final class ConflictCommand {
   @Command(
       name = "list",
-      description = "Lists the open conflicts, the oldest first.",
+      description = "Lists unresolved conflicts, oldest first.",
       footer = {"", "Example:", "  caxton conflict list --all"})
   static final class ListAll extends ClientCommand {
     @Mixin private ByPrefix options;
 
-    @Option(names = "--all", description = "Those that were decided in the last seven days, too.")
+    @Option(
+        names = "--all",
+        description = "Include conflicts that were resolved in the last 7 days.")
     private boolean decided;
 
     @Override
@@ -74,10 +80,12 @@ public final class ConflictCommand {
 
   @Command(
       name = "show",
-      description = "Shows the sides of a conflict, and where each comes from.",
+      description = "Shows the competing writes (sides) of a conflict and where each was made.",
       footer = {"", "Example:", "  caxton conflict show stock/owner"})
   static final class Show extends ClientCommand {
-    @Parameters(paramLabel = "ID", description = "As 'conflict list' has it.")
+    @Parameters(
+        paramLabel = "ID",
+        description = "The conflict's id, as shown by 'caxton conflict list'.")
     private String id;
 
     @Override
@@ -110,14 +118,17 @@ public final class ConflictCommand {
                       .append('\n'));
       return text
           + (conflict.getOpen()
-              ? "To decide: caxton conflict resolve " + conflict.getId() + " --side N"
+              ? "To resolve: caxton conflict resolve " + conflict.getId() + " --side N"
               : "");
     }
   }
 
   @Command(
       name = "resolve",
-      description = "Decides a conflict, for all nodes. Only the first decision counts.",
+      description = {
+        "Resolves a conflict by choosing one of the competing writes or a new value.",
+        "Give either --side or --text. Only the first resolution of a conflict is accepted."
+      },
       footer = {
         "",
         "Examples:",
@@ -125,22 +136,31 @@ public final class ConflictCommand {
         "  caxton conflict resolve stock/owner --text both"
       })
   static final class Resolve extends ClientCommand {
-    @Parameters(paramLabel = "ID", description = "As 'conflict list' has it.")
+    @Parameters(
+        paramLabel = "ID",
+        description = "The conflict's id, as shown by 'caxton conflict list'.")
     private String id;
 
     @Option(
         names = "--side",
         paramLabel = "N",
-        description = "This side holds, as 'conflict show' numbers them.")
+        description =
+            "Keep the write with this number, as shown by 'caxton conflict show'. For a step that"
+                + " an agent recorded during a partition, 1 discards the step and 2 applies it.")
     private Optional<Integer> side = Optional.empty();
 
-    @Option(names = "--text", paramLabel = "TEXT", description = "The field is set to this.")
+    @Option(
+        names = "--text",
+        paramLabel = "TEXT",
+        description =
+            "Set the conflicting field to this text instead of choosing one of the writes.")
     private Optional<String> text = Optional.empty();
 
     @Option(
         names = "--by",
         paramLabel = "NAME",
-        description = "Who decides (default: your user name).")
+        description =
+            "The name to record as the author of the resolution (default: your user name).")
     private String by = System.getProperty("user.name");
 
     @Override
@@ -148,8 +168,10 @@ public final class ConflictCommand {
       if (side.isPresent() == text.isPresent()) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "give either --side or --text",
-            "'caxton conflict show " + Text.oneLine(id) + "' has the sides.");
+            "give either --side or --text, but not both",
+            "'caxton conflict show "
+                + Text.oneLine(id)
+                + "' lists the competing writes with their side numbers.");
       }
       Decision decision =
           side.isPresent() ? new Decision.Side(side.get()) : new Decision.Text(text.get());

@@ -22,7 +22,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "value",
     mixinStandardHelpOptions = true,
-    description = "Shared values, which both sides of a split may change.",
+    description = {
+      "Manages shared values (CRDTs), which can be updated during a network partition.",
+      "A shared value is a named set of fields. Each field's merge rule determines how writes from"
+          + " different sides of a partition are combined."
+    },
     subcommands = {
       ValueDeclare.class, ValueUpdate.Add.class, ValueUpdate.Insert.class, ValueUpdate.Remove.class,
           ValueUpdate.SetTo.class,
@@ -32,20 +36,23 @@ import picocli.CommandLine.Parameters;
 public final class ValueCommand {
   @Command(
       name = "get",
-      description = "Shows all fields of a value.",
+      description = "Shows all fields of a shared value.",
       footer = {"", "Example:", "  caxton value get stock --apart"})
   static final class Get extends ClientCommand {
-    @Parameters(paramLabel = "NAME", description = "The value.")
+    @Parameters(paramLabel = "NAME", description = "The name of the shared value.")
     private String name;
 
     @Option(
         names = "--apart",
-        description = "Without a majority, show what a node that is apart has.")
+        description =
+            "Allow a node that is partitioned from the majority to respond with its local state,"
+                + " including writes that are not merged yet.")
     private boolean apart;
 
     @Option(
         names = "--stale",
-        description = "Take any node's state, however old; works without a quorum.")
+        description =
+            "Read from any node, even if its state is out of date. Works without a quorum.")
     private boolean stale;
 
     @Override
@@ -67,7 +74,7 @@ public final class ValueCommand {
 
   @Command(
       name = "list",
-      description = "Lists values by name.",
+      description = "Lists shared values, sorted by name.",
       footer = {"", "Example:", "  caxton value list --prefix cart/"})
   static final class ListAll extends ClientCommand {
     @Mixin private ByPrefix options;
@@ -98,10 +105,14 @@ public final class ValueCommand {
 
   @Command(
       name = "delete",
-      description = "Forgets a value with all its fields.",
+      description = {
+        "Deletes a shared value and all its fields.",
+        "A write that is still buffered on a partitioned node recreates the value when the"
+            + " partition heals."
+      },
       footer = {"", "Example:", "  caxton value delete stock"})
   static final class Delete extends ClientCommand {
-    @Parameters(paramLabel = "NAME", description = "The value.")
+    @Parameters(paramLabel = "NAME", description = "The name of the shared value.")
     private String name;
 
     @Override

@@ -22,18 +22,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "declare",
-    description =
-        "Makes a value, or adds fields to it. A field without a rule can be set too: if two sides"
-            + " do, that is a conflict.",
+    description = {
+      "Creates a shared value, or adds fields with merge rules to an existing one.",
+      "You can also set a field that has no rule. If two sides of a network partition set such a"
+          + " field to different texts, the result is a conflict."
+    },
     footer = {
       "",
-      "Rules, for changes that did not see each other:",
-      "  counter  all that is added counts",
-      "  set      an insert wins over a remove",
-      "  newest   the latest by the clock holds",
-      "  all      all texts stay, until the field is set again",
-      "  list     all items stay, in the order of the clock",
-      "  map-of-RULE  one of these for each key",
+      "Merge rules for writes on different sides of a network partition:",
+      "  counter      All increments are summed.",
+      "  set          An insert wins over a concurrent remove.",
+      "  newest       The write with the latest wall-clock time wins.",
+      "  all          All concurrent texts are kept until the field is set again.",
+      "  list         All appended items are kept, ordered by wall-clock time.",
+      "  map-of-RULE  A map in which each key is merged separately by RULE.",
       "",
       "Example:",
       "  caxton value declare stock sold=counter tags=set price=newest shelves=map-of-counter"
@@ -58,20 +60,26 @@ final class ValueDeclare extends ClientCommand {
     }
   }
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The value.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the shared value.")
   private String name;
 
   @Parameters(
       index = "1..*",
       paramLabel = "FIELD=RULE",
       split = ",",
-      description = "How each field merges.")
+      description =
+          "A field and its merge rule, such as sold=counter. The rule of an existing field cannot"
+              + " be changed.")
   private List<String> fields = List.of();
 
   @Option(
       names = "--on-conflict",
       paramLabel = "POLICY",
-      description = "ask (a handler or a person; the default), majority, apart or newest.")
+      description =
+          "How to resolve conflicts in fields without a merge rule: 'ask' waits for a conflict"
+              + " handler or an operator, 'majority' prefers the majority's write, 'apart' prefers"
+              + " the partitioned side's write, and 'newest' prefers the latest write (default:"
+              + " unchanged, or ask for a new value).")
   private Optional<Policy> policy = Optional.empty();
 
   @Override
@@ -91,8 +99,9 @@ final class ValueDeclare extends ClientCommand {
     if (!parts.matches()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          '"' + Text.oneLine(typed) + "\" is not FIELD=RULE",
-          "A rule is counter, set, newest, all or list, or map-of- and one of these.");
+          '"' + Text.oneLine(typed) + "\" is not a valid FIELD=RULE",
+          "RULE must be counter, set, newest, all or list, optionally prefixed with map-of-. For"
+              + " example: sold=counter.");
     }
     return FieldRule.newBuilder()
         .setField(parts.group(1))

@@ -53,7 +53,7 @@ public final class ValueText {
     }
     return content
             .apart()
-            .map(part -> "As this part has it: " + ApartText.of(part) + ".\n")
+            .map(part -> "Local view during a network partition: " + ApartText.of(part) + ".\n")
             .orElse("")
         + (table.isEmpty() ? "no fields" : table);
   }
@@ -78,7 +78,7 @@ public final class ValueText {
                     "  "
                         + place(entry)
                         + (entry.getRemoved() && entry.getRule() != MergeRule.MERGE_RULE_COUNTER
-                            ? " without "
+                            ? " removed "
                             : " ")
                         + shown(entry))
             .collect(Collectors.joining());
@@ -92,7 +92,7 @@ public final class ValueText {
   static String state(Conflict conflict) {
     return conflict.getOpen()
         ? "open"
-        : "decided by " + conflict.getDecidedBy() + ": " + conflict.getDecision();
+        : "resolved by " + conflict.getDecidedBy() + ": " + conflict.getDecision();
   }
 
   /** Who wrote it, and what they knew. */
@@ -102,7 +102,7 @@ public final class ValueText {
     }
     String origin = side.getDots(0).getOrigin();
     return (origin.equals(side.getWriter()) ? "an agent" : origin.split("/", 2)[0])
-        + ", apart after position "
+        + ", partitioned after position "
         + side.getSeen().getPosition();
   }
 }

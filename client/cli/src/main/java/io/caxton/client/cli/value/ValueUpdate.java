@@ -17,18 +17,25 @@ import picocli.CommandLine.Parameters;
 
 /** One change of one field. */
 abstract class ValueUpdate extends ClientCommand {
-  @Parameters(index = "0", paramLabel = "NAME", description = "The value.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the shared value.")
   private String name;
 
-  @Parameters(index = "1", paramLabel = "FIELD", description = "Its field.")
+  @Parameters(index = "1", paramLabel = "FIELD", description = "The name of the field to change.")
   private String field;
 
-  @Option(names = "--key", paramLabel = "KEY", description = "Of a field that is a map.")
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description =
+          "The map key to change. Required for a field with a map-of- rule, and not allowed for"
+              + " other fields.")
   private String key = "";
 
   @Option(
       names = "--apart",
-      description = "Without a majority, a node that is apart may keep it until it is merged.")
+      description =
+          "Accept the write during a network partition. A node that cannot reach a majority buffers"
+              + " the write on disk, and it is merged when the partition heals.")
   private boolean apart;
 
   abstract FieldChange change(String of);
@@ -43,37 +50,40 @@ abstract class ValueUpdate extends ClientCommand {
         () -> ProtoJson.of(done),
         () ->
             done.hasApart()
-                ? "kept apart, on "
+                ? "buffered until the partition heals, on "
                     + Text.plural(done.getApart().getNodes(), "node")
                     + ": "
                     + ApartText.of(done.getApart().getPart())
-                : "done at position " + done.getApplied().getPosition());
+                : "committed at position " + done.getApplied().getPosition());
     return ExitCode.OK;
   }
 
   /** A change that has a text. */
   abstract static class WithText extends ValueUpdate {
-    @Parameters(index = "2", paramLabel = "TEXT", description = "At most 16 KiB.")
+    @Parameters(
+        index = "2",
+        paramLabel = "TEXT",
+        description = "The text of the field, set element or list item, up to 16 KiB.")
     String text;
   }
 
   @Command(
       name = "add",
-      description = "Adds to a counter.",
+      description = "Adds an amount to a counter field of a shared value.",
       footer = {"", "Example:", "  caxton value add stock sold 3 --apart"})
   static final class Add extends ValueUpdate {
     @Parameters(
         index = "2",
         arity = "0..1",
         paramLabel = "AMOUNT",
-        description = "A whole number, also below 0 (default: 1).")
+        description = "The integer to add. A negative amount subtracts (default: 1).")
     private BigInteger amount = BigInteger.ONE;
 
     @Override
     FieldChange change(String of) {
       if (amount.bitLength() >= Long.SIZE) {
         throw new CommandFailure(
-            ExitCode.USAGE, "AMOUNT is " + amount + ", at most 10^15 up or down", "");
+            ExitCode.USAGE, "AMOUNT is " + amount + ", must be between -10^15 and 10^15", "");
       }
       return Fields.add(of, amount.longValue());
     }
@@ -81,7 +91,7 @@ abstract class ValueUpdate extends ClientCommand {
 
   @Command(
       name = "insert",
-      description = "Puts an element into a set.",
+      description = "Inserts an element into a set field of a shared value.",
       footer = {"", "Example:", "  caxton value insert stock tags sale"})
   static final class Insert extends WithText {
     @Override
@@ -92,7 +102,7 @@ abstract class ValueUpdate extends ClientCommand {
 
   @Command(
       name = "remove",
-      description = "Takes an element out of a set.",
+      description = "Removes an element from a set field of a shared value.",
       footer = {"", "Example:", "  caxton value remove stock tags sale"})
   static final class Remove extends WithText {
     @Override
@@ -103,7 +113,10 @@ abstract class ValueUpdate extends ClientCommand {
 
   @Command(
       name = "set",
-      description = "Sets a field that is newest, all, or has no rule.",
+      description = {
+        "Sets a field of a shared value to a text.",
+        "The field must have the merge rule 'newest' or 'all', or no rule."
+      },
       footer = {"", "Example:", "  caxton value set stock price 9.90"})
   static final class SetTo extends WithText {
     @Override
@@ -114,7 +127,10 @@ abstract class ValueUpdate extends ClientCommand {
 
   @Command(
       name = "clear",
-      description = "Takes away what a field was set to.",
+      description = {
+        "Clears a field of a shared value.",
+        "The field must have the merge rule 'newest' or 'all', or no rule."
+      },
       footer = {"", "Example:", "  caxton value clear stock price"})
   static final class Clear extends ValueUpdate {
     @Override
@@ -125,7 +141,7 @@ abstract class ValueUpdate extends ClientCommand {
 
   @Command(
       name = "append",
-      description = "Appends an item to a list.",
+      description = "Appends an item to a list field of a shared value.",
       footer = {"", "Example:", "  caxton value append stock notes 'counted by hand'"})
   static final class Append extends WithText {
     @Override

@@ -20,7 +20,7 @@ class AgentExplainTest {
                 .build());
 
     assertThat(text)
-        .contains("would be refused: see the remarks")
+        .contains("would be rejected: see the remarks")
         .contains("SCHEMA_UNREADABLE")
         .doesNotContain("events to apply");
   }
@@ -33,7 +33,7 @@ class AgentExplainTest {
             AgentExplain.text(
                 ExplainRecoveryResponse.newBuilder().setAgent(AGENT).setPlan(plan).build()))
         .contains("events to apply")
-        .doesNotContain("refused");
+        .doesNotContain("rejected");
   }
 
   @Test

@@ -13,9 +13,9 @@ class PlanTextTest {
   @Test
   void shouldSayThatThereIsNothingToDo() {
     assertThat(PlanText.of(RecoveryPlan.newBuilder().setFromSeq(1).build()))
-        .contains("none: from the empty state")
-        .contains("events to apply  none")
-        .doesNotContain("careful");
+        .contains("none (replay starts from the empty state)")
+        .containsPattern("events to apply +none")
+        .doesNotContain("crash tracing");
   }
 
   @Test
@@ -43,15 +43,15 @@ class PlanTextTest {
     }
 
     assertThat(PlanText.of(plan.build()))
-        .contains("version 7, covers events to 40")
+        .contains("version 7, covers events up to 40")
         .contains("1 200 (41 to 1240, 2.0 KiB)")
-        .contains("above 99")
-        .contains("passed over 8")
+        .contains("after event 99")
+        .contains("skipped checkpoint 8")
         .contains("bad hash")
         .contains("1.5 s")
         .contains("task t9 ")
         .doesNotContain("task t10 ")
         .contains("and 2 more")
-        .contains("owes an answer to boss: c#3 (r1)");
+        .contains("owes a reply to boss: c#3 (r1)");
   }
 }

@@ -25,7 +25,7 @@ class DeadMessagesTest {
   void shouldRefuseWhatNamesNone(String name) {
     assertThatThrownBy(() -> DeadMessages.id(name))
         .isInstanceOf(CommandFailure.class)
-        .hasMessageContaining("'" + name + "' is no message");
+        .hasMessageContaining("'" + name + "' is not a valid message id");
   }
 
   @Test
@@ -45,8 +45,8 @@ class DeadMessagesTest {
                     .addFailed(failing.clone().setSeq(1).setDeadTick(5))
                     .setFailedTotal(2)
                     .build()))
-        .contains("no answer is owed")
-        .containsPattern("k#2 +p +3 +tried again +cannot read")
+        .contains("no outstanding replies")
+        .containsPattern("k#2 +p +3 +retrying +cannot read")
         .containsPattern("k#1 +p +3 +dead");
   }
 }

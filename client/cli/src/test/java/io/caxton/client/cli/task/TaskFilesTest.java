@@ -95,7 +95,7 @@ class TaskFilesTest {
       assertThat(run("task", "submit", "--payload-file", file.toString()))
           .as(bad)
           .isEqualTo(ExitCode.USAGE);
-      assertThat(err.toString()).contains("bad.json is no JSON", "--encoding bytes");
+      assertThat(err.toString()).contains("bad.json is not valid JSON", "--encoding bytes");
     }
     Path latin = Files.write(dir.resolve("latin.json"), "{\"a\": \"\u00fc\"}".getBytes(WINDOWS));
     assertThat(run("task", "submit", "--payload-file", latin.toString())).isEqualTo(ExitCode.USAGE);
