@@ -82,7 +82,7 @@ public final class EmbeddedNode implements AutoCloseable {
     long began = System.nanoTime();
     while (!node.serves(FeatureLevel.NEWEST)) {
       if (System.nanoTime() - began > START_NANOS_MAX) {
-        throw new StartException("the node does not serve after 30 seconds");
+        throw new StartException("the embedded node did not become ready within 30 seconds");
       }
       LockSupport.parkNanos(LOOK_NANOS);
     }

@@ -31,14 +31,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * docs/reference.md has every setting, limit and metric. What fails here names the row that is
- * missing; where it ends with "…" somebody has to say what it means.
+ * Checks that docs/reference lists every setting, limit and metric. A failure shows the missing
+ * row.
  */
 class ReferenceTest {
   private static final Path DOCS = Path.of("../docs");
   private static final Pattern DOCUMENTED = Pattern.compile("`(caxton_[a-z0-9_]+)");
   private static final Pattern EXPORTED = Pattern.compile("(?m)^# TYPE (caxton_\\S+)");
-  private static final Pattern SENTENCE_END = Pattern.compile("(?<=[.…]) ");
 
   private static final String ONLY_WITH_TLS = "caxton_certificate_expiry_seconds";
 
@@ -46,7 +45,10 @@ class ReferenceTest {
 
   @Test
   void shouldHaveEverySetting() throws IOException {
-    List<String> shown = rows("Settings").filter(row -> row.startsWith("| `")).toList();
+    List<String> shown =
+        rows("settings")
+            .filter(row -> row.startsWith("| `") && !row.startsWith("| `CAXTON_"))
+            .toList();
 
     assertThat(shown)
         .containsExactlyElementsOf(Settings.all().stream().map(ReferenceTest::row).toList());
@@ -54,13 +56,13 @@ class ReferenceTest {
 
   @Test
   void shouldNameWhatTurnsTracesOn() throws IOException {
-    assertThat(Files.readString(DOCS.resolve("reference.md")))
+    assertThat(Files.readString(DOCS.resolve("reference/settings.md")))
         .contains(TaskTraces.SWITCHES.stream().map(name -> "`" + name + "`").toList());
   }
 
   @Test
   void shouldHaveEveryLimit() throws ReflectiveOperationException, IOException {
-    List<String> shown = rows("Limits").toList();
+    List<String> shown = rows("limits").toList();
 
     assertThat(beginnings(Limits.BUILT_IN))
         .filteredOn(beginning -> shown.stream().noneMatch(row -> row.startsWith(beginning)))
@@ -72,7 +74,7 @@ class ReferenceTest {
   void shouldHaveEveryMetricThatANodeExports() throws Exception {
     // given: an alarm on a name that no node exports never fires
     Set<String> anywhere = new TreeSet<>();
-    try (Stream<Path> pages = Files.list(DOCS)) {
+    try (Stream<Path> pages = Files.walk(DOCS)) {
       for (Path page : pages.filter(file -> file.toString().endsWith(".md")).toList()) {
         anywhere.addAll(names(DOCUMENTED, Files.readString(page)));
       }
@@ -84,18 +86,17 @@ class ReferenceTest {
 
     // then
     assertThat(exported).containsAll(anywhere);
-    Set<String> shown = names(DOCUMENTED, rows("Metrics").collect(Collectors.joining("\n")));
+    Set<String> shown = names(DOCUMENTED, rows("metrics").collect(Collectors.joining("\n")));
     assertThat(exported)
         .filteredOn(name -> !shown.contains(name))
         .map(name -> "| `" + name + "` | … |")
         .isEmpty();
   }
 
-  /** The page's table rows below a heading. */
-  private static Stream<String> rows(String heading) throws IOException {
-    String page = Files.readString(DOCS.resolve("reference.md"));
-    String section = page.split("(?m)^## " + heading + "$", 2)[1].split("(?m)^## ", 2)[0];
-    return section.lines().filter(line -> line.startsWith("|"));
+  private static Stream<String> rows(String page) throws IOException {
+    return Files.readString(DOCS.resolve("reference/" + page + ".md"))
+        .lines()
+        .filter(line -> line.startsWith("|"));
   }
 
   private static String row(Setting<?> setting) {
@@ -104,7 +105,7 @@ class ReferenceTest {
             setting.name(),
             setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`",
             range(setting),
-            SENTENCE_END.split(setting.meaning(), 2)[0]);
+            setting.meaning());
   }
 
   /** What a number is told that is too small. */
@@ -127,8 +128,7 @@ class ReferenceTest {
       if (value instanceof Record more) {
         beginnings.addAll(beginnings(more));
       } else {
-        String number =
-            String.format(Locale.ROOT, "%,d", ((Number) value).longValue()).replace(',', ' ');
+        String number = String.format(Locale.ROOT, "%,d", ((Number) value).longValue());
         beginnings.add("| `" + limit.getName() + "` | " + number + " | ");
       }
     }

@@ -76,8 +76,9 @@ public final class Apart implements AutoCloseable {
     } catch (IOException e) {
       throw new StartException(
           e.getMessage()
-              + ": it holds what this node took apart from the cluster. The other nodes of that"
-              + " part have copies; move the file away to start without it",
+              + ". This file holds writes that the node buffered during a network partition. "
+              + "Any other nodes on the same side of the partition have copies. Move the file"
+              + " away to start without it",
           e);
     }
     split = new Split(node.afterMillis(), System::nanoTime, node.wallClock());
@@ -98,7 +99,10 @@ public final class Apart implements AutoCloseable {
       copies.look(status);
     }
     if (split.isApart() && !was) {
-      LOG.info("no majority for {} ms: this node is apart", split.afterMillis());
+      LOG.info(
+          "no majority has been reachable for {} ms: this node now considers itself "
+              + "partitioned",
+          split.afterMillis());
       saved.set(false);
       State state = node.state().get();
       if (state.fleets().stream()
@@ -106,7 +110,10 @@ public final class Apart implements AutoCloseable {
         save();
       }
     } else if (was && !split.isApart()) {
-      LOG.info("this node is back, with {} bytes to be merged", log.bytes());
+      LOG.info(
+          "the network partition has ended; this node has {} bytes of buffered writes "
+              + "to merge",
+          log.bytes());
       keeper.forgetView();
     }
   }
@@ -179,11 +186,12 @@ public final class Apart implements AutoCloseable {
   static Refusal full(String setting, long bound) {
     return Refusals.limit(setting, bound).toBuilder()
         .setMessage(
-            "this node is apart, and takes no more until it reaches a majority: "
+            "this node is partitioned from the majority and has reached its limit for "
+                + "buffering writes ("
                 + setting
                 + " is "
                 + bound
-                + ". What it has taken is kept")
+                + "). Writes that it already accepted are kept. Retry when the partition heals")
         .build();
   }
 

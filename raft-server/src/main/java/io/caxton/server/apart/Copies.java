@@ -164,7 +164,11 @@ final class Copies {
         return true;
       } catch (IOException | RuntimeException notReached) {
         if (reached) {
-          LOG.info("{} is not reached any more: {}", id, notReached.toString());
+          LOG.info(
+              "cannot reach node {} to exchange writes buffered during the network "
+                  + "partition: {}",
+              id,
+              notReached.toString());
         }
         return false;
       }

@@ -110,7 +110,9 @@ final class Healer {
         // The same cause comes many times a second.
         if (!e.getClass().getName().equals(told)) {
           told = e.getClass().getName();
-          LOG.warn("what was kept apart is not merged yet, and stays here: {}", e.getMessage());
+          LOG.warn(
+              "could not merge the writes buffered during a network partition, will retry: {}",
+              e.getMessage());
         }
         return false;
       }
@@ -180,7 +182,10 @@ final class Healer {
 
     private void send(MergeApart.Builder batch, boolean open) {
       String leader =
-          node.status().get().leaderId().orElseThrow(() -> new IllegalStateException("no leader"));
+          node.status()
+              .get()
+              .leaderId()
+              .orElseThrow(() -> new IllegalStateException("no leader is known"));
       batch.setReport(report.setOpen(open));
       has = Batches.union(has, node.peers().merge(leader, batch.build()).getDotsList());
     }

@@ -62,7 +62,9 @@ final class Keeper implements AutoCloseable {
     if (waitingBytes.get() > WAITING_BYTES_MAX) {
       throw RefusedException.retryLater(
           ErrorReason.OVERLOADED,
-          "more than " + WAITING_BYTES_MAX + " bytes wait to be kept apart",
+          "this node is partitioned from the majority, and more than "
+              + WAITING_BYTES_MAX
+              + " bytes of writes are waiting to be buffered on its disk",
           50);
     }
     waitingBytes.addAndGet(call.getSerializedSize());
@@ -115,13 +117,15 @@ final class Keeper implements AutoCloseable {
         write(group).forEach(Runnable::run);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("cannot keep calls apart: {}", e.toString());
+      LOG.warn("cannot buffer writes during the network partition: {}", e.toString());
       view = Optional.empty();
       last = Dot.getDefaultInstance();
       RefusedException unknown =
           RefusedException.of(
               ErrorReason.OUTCOME_UNKNOWN,
-              "this node cannot write what it keeps apart: " + e.getMessage());
+              "this node is partitioned from the majority and could not buffer the write on"
+                  + " disk: "
+                  + e.getMessage());
       group.forEach(one -> one.kept().completeExceptionally(unknown));
     }
   }
@@ -169,7 +173,8 @@ final class Keeper implements AutoCloseable {
       return Optional.of(
           Refusals.of(
               ErrorReason.MEMORY_LOW,
-              "this node is apart, and its heap has no room for more: "
+              "this node is partitioned from the majority and has too little heap to buffer"
+                  + " more writes: "
                   + node.memory().describe()));
     }
     return Math.max(log.bytes(), values.bytes()) < node.bytesMax()

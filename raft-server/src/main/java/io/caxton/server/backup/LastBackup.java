@@ -24,7 +24,8 @@ public final class LastBackup {
   public void note(long ageMillis) {
     if (ageMillis < 0 || ageMillis > AGE_MILLIS_MAX) {
       throw RefusedException.invalid(
-          "age_millis", Long.toUnsignedString(ageMillis) + " is above the bound " + AGE_MILLIS_MAX);
+          "age_millis",
+          Long.toUnsignedString(ageMillis) + " exceeds the limit of " + AGE_MILLIS_MAX);
     }
     wallMillis = System.currentTimeMillis() - ageMillis;
     try {

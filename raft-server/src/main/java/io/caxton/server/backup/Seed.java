@@ -36,22 +36,26 @@ public final class Seed {
     SnapshotManifest manifest =
         whole
             .newest()
-            .orElseThrow(() -> new IOException("the backup is damaged: " + whole.damaged()));
+            .orElseThrow(() -> new IOException("the backup is corrupt: " + whole.damaged()));
     int level = manifest.getHeader().getFeatureLevel();
     if (level > FeatureLevel.NEWEST) {
       throw new IOException(
-          "the backup is of feature level %d, this build knows %d: use a newer Caxton"
+          ("the backup needs feature level %d, but this build supports only up to %d: "
+                  + "use a newer Caxton")
               .formatted(level, FeatureLevel.NEWEST));
     }
     StateLoader loader = new StateLoader(Limits.BUILT_IN);
     store.load(manifest, loader);
     StateMachine machine = loader.machine();
     if (machine.freeze().digest() != digest) {
-      throw new IOException("the backup's files are whole, but not of the state that it names");
+      throw new IOException(
+          "the backup's files are intact, but the state in them does not match the "
+              + "backup's digest: restore another backup");
     }
     if (nowWallMillis < machine.wallMillis() - CLOCK_MILLIS_MAX) {
       throw new IOException(
-          "this machine's clock shows %s, before the backup of %s: set it, for new fences count from it"
+          ("this machine's clock shows %s, which is before the backup was taken (%s). "
+                  + "Correct the clock first, because new fencing tokens are derived from it")
               .formatted(
                   Instant.ofEpochMilli(nowWallMillis), Instant.ofEpochMilli(machine.wallMillis())));
     }

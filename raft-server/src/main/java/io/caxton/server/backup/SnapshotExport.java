@@ -74,7 +74,7 @@ public final class SnapshotExport {
       throw notNow(e.getMessage());
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      throw notNow("it stops");
+      throw notNow("it is shutting down");
     }
   }
 
@@ -122,7 +122,10 @@ public final class SnapshotExport {
               new ReferenceScan(saved.snapshot().bodies()).of(saved.state()), Reference::getSha256);
     } catch (IOException | IllegalStateException e) {
       // The caller has an intact copy of every file, so the backup is still worth completing.
-      LOG.error("a backup does not list its large objects, because a file is unreadable", e);
+      LOG.error(
+          "this backup will not list the large objects that it references, because a "
+              + "snapshot file is unreadable",
+          e);
       return;
     }
     // An empty response distinguishes a state without references from an unknown list.
@@ -156,6 +159,8 @@ public final class SnapshotExport {
 
   private RefusedException notNow(String why) {
     return RefusedException.retryLater(
-        ErrorReason.NOT_READY, nodeId + " cannot send its state: " + why, RETRY_MILLIS);
+        ErrorReason.NOT_READY,
+        "node " + nodeId + " cannot send its state for a backup: " + why,
+        RETRY_MILLIS);
   }
 }

@@ -28,22 +28,26 @@ import picocli.CommandLine.Spec;
     name = "inspect",
     mixinStandardHelpOptions = true,
     description =
-        "Says what the data directories of stopped nodes hold, and which is the best. Changes"
-            + " nothing.",
-    footer = {"", "Exit code 1 if none is usable."})
+        "Check the data directories of stopped nodes and report which is the best one"
+            + " to recover from. This command changes nothing.",
+    footer = {"", "The exit code is 1 if no directory is usable."})
 final class InspectCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DATA-DIR", arity = "1..*", description = "Of one cluster.")
+  @Parameters(
+      paramLabel = "DATA-DIR",
+      arity = "1..*",
+      description = "Data directories of stopped nodes, all from the same cluster.")
   private List<Path> directories;
 
   @Option(
       names = "--after",
       paramLabel = "INDEX",
       description =
-          "Instead print what clients sent behind this entry of the log, a line of JSON each: what"
-              + " a backup with this log_index lacks. Refused and repeated calls are among them.")
+          "Instead of the report, print the client requests logged after this Raft log "
+              + "index, one JSON object per line. Pass a backup's log_index to see what the "
+              + "backup is missing. The output includes rejected and retried requests.")
   private Long after;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print the report as one JSON object.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -54,7 +58,8 @@ final class InspectCommand implements Callable<Integer> {
   public Integer call() {
     if (after != null && (after < 0 || directories.size() > 1)) {
       throw new ParameterException(
-          spec.commandLine(), "--after takes an index from 0 on, and one directory");
+          spec.commandLine(),
+          "--after requires a log index of 0 or more and exactly one data directory");
     }
     List<Inspection> all = new ArrayList<>();
     for (Path directory : directories) {
@@ -86,8 +91,9 @@ final class InspectCommand implements Callable<Integer> {
       all.forEach(this::tell);
       out()
           .println(
-              best.map(one -> "The best is " + one.directory() + ".")
-                  .orElse("None is usable, or they are not of one cluster."));
+              best.map(one -> "The best directory to recover from is " + one.directory() + ".")
+                  .orElse(
+                      "No directory is usable, or the directories belong to different clusters."));
     }
     return best.isPresent() ? 0 : 1;
   }
@@ -116,7 +122,7 @@ final class InspectCommand implements Callable<Integer> {
   private void tell(Inspection one) {
     out()
         .printf(
-            "%s: node %s of %s, log up to entry %d of term %d, %s%n",
+            "%s: node %s of cluster %s, log up to entry %d of term %d, %s%n",
             one.directory(),
             one.identity().nodeId(),
             one.identity().clusterKey(),
@@ -128,11 +134,15 @@ final class InspectCommand implements Callable<Integer> {
 
   private void listCalls(Inspection one) throws IOException {
     one.records().forEachAfter(after, this::print);
-    err().println("Calls behind entry " + after + ": " + counts);
+    err().println("Requests after log entry " + after + ": " + counts);
     one.records().damages().forEach(err()::println);
     long first = one.records().firstIndex().orElse(one.last().index() + 1);
     if (first - 1 > after) {
-      err().println("Those before entry " + first + " are not in this log any more.");
+      err()
+          .println(
+              "Requests before entry "
+                  + first
+                  + " are not shown, because that part of the log has been compacted.");
     }
   }
 

@@ -42,7 +42,7 @@ final class RescueCommand {
   int run(boolean yes, boolean copy) {
     Path directory = config.get(Settings.DATA_DIR);
     if (!Files.isDirectory(directory)) {
-      return refuse("there is no directory " + directory);
+      return refuse("the data directory " + directory + " does not exist: check --data-dir");
     }
     try (DataDirectory data = DataDirectory.open(directory);
         PeerChannels channels =
@@ -50,28 +50,32 @@ final class RescueCommand {
       Rescue rescue = Rescue.of(data);
       Rescue.Plan plan = rescue.plan(members -> new GrpcPeerIdentity(channels, asPeers(members)));
       if (!plan.nodeId().equals(config.get(Settings.NODE_ID))) {
-        return refuse(data + " is of node " + plan.nodeId() + ": say --node-id " + plan.nodeId());
+        return refuse(
+            data + " belongs to node " + plan.nodeId() + ": pass --node-id " + plan.nodeId());
       }
       if (plan.majorityLives() && !copy) {
         return refuse(
-            "a majority of the cluster can run, nothing is lost: start "
+            "a majority of the cluster is still available, so no rescue is needed: start "
                 + plan.nodeId()
-                + " as ever. If "
+                + " normally. If "
                 + data
-                + " is a copy that is to become a cluster of its own, say "
+                + " is a copy that should become a separate cluster, pass "
                 + COPY_OPTION);
       }
       describe(plan, data);
       if (!yes) {
-        out.println("Nothing was changed. Copy the directory, then say the same with --yes.");
+        out.println(
+            "Nothing was changed. Make a copy of the data directory, then run this "
+                + "command again with --yes.");
         return EXIT_NOT_DONE;
       }
       rescue.run(self(), System.currentTimeMillis());
       out.println(
           plan.nodeId()
-              + " is the only member of a new cluster with all of this. Start it as before, and add"
-              + " others with --join. None of the old ones can take part in it. Sessions, epochs"
-              + " and fences of before have ended.");
+              + " is now the only member of a new cluster that holds this data. Start it as "
+              + "before, and add new nodes with --join. Members of the old cluster cannot "
+              + "take part in the new one. Earlier client sessions, agent epochs and fencing "
+              + "tokens are no longer valid.");
       return EXIT_OK;
     } catch (DataDirectoryException e) {
       return refuse(e.getMessage());
@@ -82,23 +86,24 @@ final class RescueCommand {
 
   private void describe(Rescue.Plan plan, DataDirectory data) {
     out.println(
-        plan.nodeId()
-            + ", in "
+        "Node "
+            + plan.nodeId()
+            + " in "
             + data
-            + ", has all up to log entry "
+            + " has the Raft log up to entry "
             + plan.last().index()
             + " of term "
             + plan.last().term()
             + ".");
     if (!plan.silent().isEmpty()) {
       out.println(
-          "Lost is what "
+          "A rescue loses any later writes that "
               + String.join(" and ", plan.silent())
-              + " acknowledged after that without "
+              + " acknowledged without "
               + plan.nodeId()
-              + "; what only "
+              + ". Uncommitted entries that only "
               + plan.nodeId()
-              + " has counts from now on.");
+              + " has become committed.");
     }
   }
 

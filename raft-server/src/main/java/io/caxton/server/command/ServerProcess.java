@@ -93,7 +93,9 @@ public final class ServerProcess {
   private static void endFor(String stacks) {
     endAfter(
         EXIT_START_AGAIN,
-        () -> System.err.println(stacks + "\ncaxton: the threads above wait for each other"));
+        () ->
+            System.err.println(
+                stacks + "\ncaxton: the threads above are deadlocked; start the node again"));
   }
 
   /** Leases and time-outs go by another clock; a machine may well set this one later. */
@@ -101,8 +103,8 @@ public final class ServerProcess {
     Instant now = Instant.now();
     if (now.toEpochMilli() < Version.fileMillis()) {
       LOG.warn(
-          "this machine's clock is not set: it shows {}, when this program did not exist yet."
-              + " Schedules and certificates go by it, so they may have to wait until it is",
+          "this machine's clock shows {}, which is before this program was built. Set "
+              + "the clock: schedules and certificate validation depend on it",
           now);
     }
   }
@@ -125,7 +127,7 @@ public final class ServerProcess {
               try {
                 System.in.skipNBytes(Long.MAX_VALUE);
               } catch (IOException e) {
-                LOG.info("standard input ended: stopping");
+                LOG.info("standard input was closed and exit-with-stdin is set: stopping");
               } finally {
                 stop.countDown();
               }

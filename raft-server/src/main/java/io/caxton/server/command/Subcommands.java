@@ -31,11 +31,15 @@ public final class Subcommands {
   public static CommandLine line() {
     CommandSpec root = CommandSpec.create().name("caxton");
     root.addSubcommand(
-        "server", settings("server", "Runs one node of a cluster until it is told to stop."));
+        "server",
+        settings("server", "Run one node of a cluster in the foreground until it is stopped."));
     root.addSubcommand(
         "config",
-        settings("config", "Prints the effective configuration, each value with its source.")
-            .addOption(OptionSpec.builder(JSON_OPTION).description("One JSON object.").build()));
+        settings("config", "Print the effective server settings and the source of each value.")
+            .addOption(
+                OptionSpec.builder(JSON_OPTION)
+                    .description("Print the settings as one JSON object.")
+                    .build()));
     root.addSubcommand("rescue", rescue());
     root.addSubcommand(
         "inspect",
@@ -53,15 +57,20 @@ public final class Subcommands {
   private static CommandSpec rescue() {
     return settings(
             "rescue",
-            "Founds a new cluster from the data of one stopped node, when most of its cluster is"
-                + " gone for good. Takes the options of that node's 'caxton server'.")
+            "Create a new cluster from the data of one stopped node after a majority of "
+                + "its cluster is permanently lost. Pass the same options as for that node's "
+                + "'caxton server'.")
         .addOption(
             OptionSpec.builder(RescueCommand.YES_OPTION)
-                .description("Do it. Without this it only says what would be lost.")
+                .description(
+                    "Perform the rescue. Without this option, the command only reports what would"
+                        + " be lost.")
                 .build())
         .addOption(
             OptionSpec.builder(RescueCommand.COPY_OPTION)
-                .description("The directory is a copy; its cluster may live on beside the new one.")
+                .description(
+                    "Treat the data directory as a copy, and create a separate cluster from it "
+                        + "even if the original cluster is still running.")
                 .build());
   }
 
@@ -74,9 +83,10 @@ public final class Subcommands {
             .paramLabel("FILE")
             .type(Path.class)
             .description(
-                "Configuration file of lines 'name = value'; the same names as the options below.",
-                "Each is also read from the environment: CAXTON_NODE_ID for --node-id, and so on."
-                    + " Options win over environment, environment over file.")
+                "Read settings from a file of 'name = value' lines, where each name is a "
+                    + "setting's option without the leading dashes.",
+                "Settings are also read from environment variables, such as CAXTON_NODE_ID "
+                    + "for --node-id. Options override the environment, which overrides the file.")
             .build());
     for (Setting<?> setting : Settings.all()) {
       boolean flag = setting.defaultText().equals("false");

@@ -105,7 +105,8 @@ public final class Config {
               + text
               + "\" (from "
               + variable
-              + ") has a # in it: take the remark away, or put quotes around a value that has one");
+              + ") contains a #: remove the comment, or quote the value if the # is part of "
+              + "it");
     }
   }
 
@@ -113,7 +114,7 @@ public final class Config {
   private static void refuseFolderWithQuotes(Setting<?> setting, String typed, String value) {
     if (setting.equals(Settings.DATA_DIR) && !typed.equals(value) && Files.exists(Path.of(typed))) {
       throw new IllegalArgumentException(
-          "has quotes, and there is a folder with quotes in its name: move it to " + value);
+          "is quoted, but a directory with the quotes in its name exists: move it to " + value);
     }
   }
 }

@@ -26,7 +26,7 @@ final class Rules {
               + max
               + " must be at least 1.5 times election-timeout-min-millis = "
               + min
-              + ", else nodes stand for election together and split the vote");
+              + "; otherwise nodes start elections at the same time and split the vote");
     }
   }
 
@@ -38,7 +38,7 @@ final class Rules {
     boolean none = certificate.isEmpty() && key.isEmpty() && ca.isEmpty();
     if (!all && !none) {
       throw new ConfigException(
-          "tls-certificate, tls-key and tls-ca belong together: give all three or none");
+          "tls-certificate, tls-key and tls-ca must be used together: set all three or none");
     }
     requires(config, Settings.TLS_NODE_NAMES, all, "tls-certificate, tls-key and tls-ca");
     boolean nodesNamed = !config.get(Settings.TLS_NODE_NAMES).isEmpty();
@@ -55,7 +55,7 @@ final class Rules {
   private static void requires(
       Config config, Setting<List<String>> names, boolean given, String needed) {
     if (!config.get(names).isEmpty() && !given) {
-      throw new ConfigException(names.name() + " is without effect unless you also give " + needed);
+      throw new ConfigException(names.name() + " has no effect unless you also set " + needed);
     }
   }
 
@@ -66,8 +66,8 @@ final class Rules {
           setting.name()
               + " = "
               + address
-              + " is reachable from other machines without TLS: give tls-certificate, tls-key and"
-              + " tls-ca, or say --insecure if the network is closed");
+              + " is reachable from other machines without TLS: set tls-certificate, tls-key "
+              + "and tls-ca, or pass --insecure if the network is trusted");
     }
   }
 
@@ -76,14 +76,14 @@ final class Rules {
     boolean secure = config.get(Settings.ADMIN_TLS);
     if (secure && !config.tls()) {
       throw new ConfigException(
-          "admin-tls needs the files of tls-certificate, tls-key and tls-ca: give them too");
+          "admin-tls needs a certificate: also set tls-certificate, tls-key and tls-ca");
     }
     if (!address.isLoopback() && !secure && !config.get(Settings.INSECURE)) {
       throw new ConfigException(
           "admin-address = "
               + address
-              + " has no TLS: keep it on loopback, say admin-tls, or --insecure for /metrics"
-              + " alone");
+              + " is reachable from other machines without TLS: use a loopback address, set "
+              + "admin-tls, or pass --insecure to serve only /metrics");
     }
   }
 
@@ -91,13 +91,14 @@ final class Rules {
     boolean join = config.get(Settings.JOIN);
     if (join && config.get(Settings.BOOTSTRAP)) {
       throw new ConfigException(
-          "--bootstrap forms a new cluster, --join enters an old one: not both");
+          "pass --bootstrap to form a new cluster or --join to join an existing one, "
+              + "but not both");
     }
     if (config.self().isEmpty() && !join) {
       throw new ConfigException(
           "peers does not name this node \""
               + config.get(Settings.NODE_ID)
-              + "\": add it, or say --join to enter an existing cluster");
+              + "\": add it, or pass --join to join an existing cluster");
     }
     config.self().ifPresent(self -> checkRaftPort(config, self));
   }
@@ -109,9 +110,9 @@ final class Rules {
       throw new ConfigException(
           "raft-address = "
               + address
-              + " has another port than peers gives for this node, "
+              + " uses a different port than this node's entry in peers ("
               + self.raft()
-              + ": the others would dial in vain");
+              + "), so other nodes could not connect: use the same port in both");
     }
   }
 }

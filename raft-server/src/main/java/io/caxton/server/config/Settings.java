@@ -9,111 +9,133 @@ import java.util.List;
 public final class Settings {
   /** Begins the meaning of a setting that nothing reads. */
   static final String WITHOUT_EFFECT =
-      "Without effect; accepted so that configurations that have it go on working.";
+      "This setting has no effect and is accepted only for compatibility.";
 
   public static final Setting<String> NODE_ID =
       new Setting<>(
-          "node-id", "n1", NodeId::check, "This node's id, never reused after a lost disk.");
+          "node-id",
+          "n1",
+          NodeId::check,
+          "This node's unique id in the cluster. Never reuse an id after the node has lost "
+              + "its disk.");
 
   public static final Setting<Path> DATA_DIR =
       new Setting<>(
           "data-dir",
           "caxton-data",
           Settings::folder,
-          "Where this node keeps its log and snapshots. One node, one directory, one disk.");
+          "The directory that stores this node's Raft log and snapshots. Give each node its"
+              + " own directory and disk.");
 
   public static final Setting<List<Peer>> PEERS =
       new Setting<>(
           "peers",
           "n1=127.0.0.1:7001/127.0.0.1:7101",
           Peer::parseList,
-          "The members of a new cluster: id=clientHost:port/raftHost:port,… Used at bootstrap;"
-              + " later the replicated membership counts, and this list serves to find members that"
-              + " have new addresses.");
+          "The initial members of the cluster, as a comma-separated list of "
+              + "id=clientHost:port/raftHost:port. After bootstrap the replicated membership "
+              + "applies, and this list is used to find members whose addresses have changed. "
+              + "With --join, list the members of the cluster to join.");
 
   public static final Setting<Boolean> BOOTSTRAP =
       Setting.flag(
           "bootstrap",
-          "Allow an empty data directory to form the new cluster of --peers. Give it to each node"
-              + " at its first start only: without it an empty directory is refused, because a node"
-              + " that lost its disk must not vote.");
+          "Allow a node with an empty data directory to form a new cluster with the nodes "
+              + "in --peers. Pass it only at each node's first start. Without --bootstrap or "
+              + "--join an empty directory is rejected, because a node that lost its disk must "
+              + "not vote.");
 
   public static final Setting<Boolean> JOIN =
       Setting.flag(
           "join",
-          "Start an empty data directory as a listener under a new node id; the cluster then adds"
-              + " it with 'caxton cluster join'.");
+          "Start a node with an empty data directory and a new node id as a listener "
+              + "(non-voting member) for an existing cluster. Then add it to the cluster with "
+              + "'caxton cluster join'.");
 
   public static final Setting<String> CLUSTER_NAME =
       Setting.text(
           "cluster-name",
           "caxton",
-          "Names the cluster; nodes of differently named clusters refuse each other.");
+          "The name of the cluster. Nodes with different cluster names reject each other.");
 
   public static final Setting<HostPort> CLIENT_ADDRESS =
       Setting.address(
           "client-address",
           "127.0.0.1:7001",
-          "Where this node serves the gRPC API. Other than loopback needs TLS or --insecure.");
+          "The host:port on which this node serves the gRPC API. A non-loopback address "
+              + "requires TLS or --insecure.");
 
   public static final Setting<HostPort> RAFT_ADDRESS =
       Setting.address(
-          "raft-address", "127.0.0.1:7101", "Where this node speaks Raft with its peers.");
+          "raft-address",
+          "127.0.0.1:7101",
+          "The host:port on which this node listens for Raft traffic from other nodes. A "
+              + "non-loopback address requires TLS or --insecure.");
 
   public static final Setting<HostPort> ADMIN_ADDRESS =
       Setting.address(
           "admin-address",
           "127.0.0.1:0",
-          "Where the console, the API as HTTP and JSON, and /metrics for Prometheus are served;"
-              + " port 0 picks a free one and logs it. Other than loopback needs admin-tls, or"
-              + " --insecure for /metrics alone.");
+          "The host:port on which this node serves the web console, the HTTP API and "
+              + "Prometheus metrics (/metrics). Port 0 picks a free port and logs it. A "
+              + "non-loopback address requires admin-tls, or --insecure to serve only /metrics.");
 
   public static final Setting<Boolean> ADMIN_TLS =
       Setting.flag(
           "admin-tls",
-          "Serve admin-address with TLS, by the files of tls-certificate. Callers show a"
-              + " certificate of tls-ca or the token.");
+          "Serve admin-address over HTTPS, using tls-certificate and tls-key. Clients "
+              + "authenticate with a certificate signed by tls-ca or with the token in "
+              + "admin-token-file.");
 
   public static final Setting<String> ADMIN_TOKEN_FILE =
       Setting.text(
           "admin-token-file",
           "",
-          "A file with a secret of 16 characters or more, for callers of admin-address that have no"
-              + " certificate; read at the start.");
+          "A file containing a secret token of at least 16 characters, which authenticates "
+              + "clients of admin-address that have no certificate. The file is read once, at "
+              + "start-up.");
 
   public static final Setting<Boolean> INSECURE =
       Setting.flag(
           "insecure",
-          "Allow other addresses than loopback without TLS. Whoever reaches them can do"
-              + " everything.");
+          "Allow listening on non-loopback addresses without TLS. Anyone who can reach the "
+              + "client or Raft address then has full access to the cluster.");
 
   public static final Setting<String> TLS_CERTIFICATE =
       Setting.text(
-          "tls-certificate", "", "PEM file of this node's certificate chain; empty means no TLS.");
+          "tls-certificate",
+          "",
+          "The PEM file with this node's certificate chain. Set it together with tls-key "
+              + "and tls-ca to enable mutual TLS.");
 
   public static final Setting<String> TLS_KEY =
-      Setting.text("tls-key", "", "PEM file of the certificate's private key (PKCS#8).");
+      Setting.text(
+          "tls-key", "", "The PEM file with the private key (PKCS#8) for tls-certificate.");
 
   public static final Setting<String> TLS_CA =
       Setting.text(
           "tls-ca",
           "",
-          "PEM file of the authorities that signed the nodes' and the clients' certificates: with"
-              + " TLS everybody must show one (mutual TLS). All three files are read again when"
-              + " they change.");
+          "The PEM file with the certificate authorities that sign node and client "
+              + "certificates. Every node and gRPC client must present such a certificate (mutual"
+              + " TLS). The files in tls-ca, tls-certificate and tls-key are reloaded when they "
+              + "change.");
 
   public static final Setting<List<String>> TLS_NODE_NAMES =
       Setting.list(
           "tls-node-names",
-          "Names of which every node's certificate bears one, as alternative name (DNS, IP, URI) or"
-              + " common name, and no other's does. Separated by commas. Only they may speak Raft"
-              + " and read snapshots. Empty: whoever has a certificate can do everything.");
+          "Comma-separated certificate names that identify nodes. Each node's certificate, "
+              + "and no client's, must have one of them as a subject alternative name (DNS, IP or"
+              + " URI) or common name. Only nodes may use the Raft port and read snapshot files. "
+              + "If the list is empty, every certificate signed by tls-ca has full access.");
 
   public static final Setting<List<String>> TLS_OPERATOR_NAMES =
       Setting.list(
           "tls-operator-names",
-          "Names, as in tls-node-names, of those who may change the members, move leadership and"
-              + " take snapshots besides the nodes.");
+          "Comma-separated certificate names (subject alternative or common names) that "
+              + "identify operators. Only operators and nodes may administer the cluster, for "
+              + "example change members, transfer leadership or take snapshots. This setting "
+              + "requires tls-node-names.");
 
   public static final Setting<Long> ELECTION_TIMEOUT_MIN_MILLIS =
       Setting.number(
@@ -121,9 +143,10 @@ public final class Settings {
           200,
           50,
           60_000,
-          "A follower that hears nothing for this long may stand for election. Too small: false"
-              + " elections when a machine is busy. Too big: long outages after a machine's"
-              + " crash.");
+          "The minimum of the randomized election timeout: how long a follower waits for a "
+              + "silent leader before it starts an election. A value that is too small causes "
+              + "needless elections on busy machines. One that is too large lengthens the outage "
+              + "after the leader's machine crashes.");
 
   public static final Setting<Long> ELECTION_TIMEOUT_MAX_MILLIS =
       Setting.number(
@@ -131,8 +154,9 @@ public final class Settings {
           400,
           100,
           120_000,
-          "Upper end of the random election timeout; also after how long a leader without a quorum"
-              + " steps down. At least 1.5 times the minimum.");
+          "The maximum of the randomized election timeout. It also determines how soon a "
+              + "leader without a quorum steps down. It must be at least 1.5 times "
+              + "election-timeout-min-millis.");
 
   public static final Setting<Long> WRITE_TIMEOUT_MILLIS =
       Setting.number(
@@ -140,7 +164,8 @@ public final class Settings {
           2_000,
           200,
           60_000,
-          "After how long an unanswered write is answered with OUTCOME_UNKNOWN.");
+          "How long the leader waits for a proposed write to commit before it responds with"
+              + " OUTCOME_UNKNOWN.");
 
   public static final Setting<Long> RECORDS_IN_FLIGHT_MAX =
       Setting.number(
@@ -148,8 +173,10 @@ public final class Settings {
           2,
           1,
           64,
-          "Log records under way at once; while fewer are, a command is proposed at once, else it"
-              + " waits for company. Too big: small records, which cost as much as big ones.");
+          "The maximum number of Raft log records that the leader replicates concurrently. "
+              + "Below the limit a command is proposed immediately; at the limit commands are "
+              + "batched into the next record. A value that is too large produces many small "
+              + "records, which cost as much as large ones.");
 
   public static final Setting<Long> RECORD_BYTES_MAX =
       Setting.number(
@@ -157,8 +184,8 @@ public final class Settings {
           1_048_576,
           65_536,
           1_048_576,
-          "Commands are gathered into one record up to this size; a larger single command (at most"
-              + " 2 MiB) makes a record of its own.");
+          "The maximum size of a batch of commands in one Raft log record. A larger single "
+              + "command (at most 2 MiB) gets its own record.");
 
   public static final Setting<Long> PENDING_BYTES_MAX =
       Setting.number(
@@ -166,8 +193,10 @@ public final class Settings {
           67_108_864,
           4_194_304,
           1_073_741_824,
-          "Commands waiting or under way before new ones are refused with OVERLOADED: submits at"
-              + " half of it, other calls at nine tenths, renewals and completions at all of it.");
+          "The maximum total size of the commands that are queued or being replicated on "
+              + "the leader. Requests are rejected with OVERLOADED in stages: task submissions at"
+              + " half of this size, other calls at nine tenths, and lease renewals and "
+              + "completions at the full size.");
 
   public static final Setting<Long> SNAPSHOT_LOG_BYTES =
       Setting.number(
@@ -175,8 +204,9 @@ public final class Settings {
           67_108_864,
           65_536,
           4_294_967_296L,
-          "A snapshot is begun after this many bytes of log at the latest. Too small: constant"
-              + " writing. Too big: long restarts, much disk.");
+          "The maximum growth of the Raft log before the node starts a snapshot, which "
+              + "allows log compaction. A value that is too small causes constant snapshot "
+              + "writing. One that is too large slows restarts and uses more disk space.");
 
   public static final Setting<Long> SNAPSHOT_BYTES_PER_SECOND =
       Setting.number(
@@ -184,7 +214,8 @@ public final class Settings {
           67_108_864,
           1_048_576,
           10_000_000_000L,
-          "How fast a snapshot may be written, so that the log keeps its share of the disk.");
+          "The rate limit for writing snapshots, which leaves disk bandwidth for the Raft "
+              + "log. The node exceeds it when it needs a snapshot urgently to free memory.");
 
   public static final Setting<Long> LOG_ENTRIES_KEPT =
       Setting.number(
@@ -193,8 +224,8 @@ public final class Settings {
           0,
           10_000_000,
           WITHOUT_EFFECT
-              + " The log is kept from the older of the two newest snapshots on, which bounds it by"
-              + " bytes (snapshot-log-bytes); entries may have 1 MiB each.");
+              + " The Raft log is retained back to the older of the two newest snapshots, so "
+              + "snapshot-log-bytes controls its size.");
 
   public static final Setting<Long> DISK_FREE_BYTES_MIN =
       Setting.number(
@@ -202,8 +233,8 @@ public final class Settings {
           268_435_456,
           0,
           1_000_000_000_000L,
-          "Below this free space the leader refuses new work with DISK_LOW; completions, renewals"
-              + " and reads go on.");
+          "The free disk space below which the leader rejects new work with DISK_LOW. Task "
+              + "completions, lease renewals and reads continue.");
 
   public static final Setting<Long> OVERLOAD_ITEMS =
       Setting.number(
@@ -211,9 +242,10 @@ public final class Settings {
           1_500,
           1,
           1_000_000_000,
-          "The leader is overloaded while so many items or kilobytes keep waiting for the log. Too"
-              + " small: queues and agents of low criticality wait for nothing; too big: the others"
-              + " wait with them.");
+          "The sustained backlog of uncommitted writes, in request items or kilobytes, at "
+              + "which the leader is overloaded and throttles low-criticality queues and agents. "
+              + "A value that is too small throttles them needlessly. One that is too large lets "
+              + "them delay more critical work.");
 
   public static final Setting<Long> FAILOVER_OBJECTIVE_MILLIS =
       Setting.number(
@@ -221,7 +253,9 @@ public final class Settings {
           3_000,
           1,
           86_400_000,
-          "What the loss of a leader may take; incidents are held against it.");
+          "The recovery time objective for the loss of a leader. A failover that takes "
+              + "longer is reported as an incident that missed its objective. This setting does "
+              + "not change how fast failover is.");
 
   public static final Setting<Long> RECOVERY_OBJECTIVE_MILLIS =
       Setting.number(
@@ -229,7 +263,9 @@ public final class Settings {
           30_000,
           1,
           86_400_000,
-          "What every other kind of incident may take.");
+          "The recovery time objective for incidents other than the loss of a leader, such "
+              + "as a lost node or agent. An incident that takes longer is reported as having "
+              + "missed its objective.");
 
   public static final Setting<Long> APART_AFTER_MILLIS =
       Setting.number(
@@ -237,8 +273,9 @@ public final class Settings {
           2_000,
           100,
           3_600_000,
-          "So long without a majority, and a node keeps the updates that allow it. Too short: it"
-              + " does so in elections.");
+          "How long a node must be unable to reach a majority before it assumes a network "
+              + "partition. It then buffers locally the writes that allow this (--apart). A value"
+              + " that is too small makes nodes buffer writes during ordinary elections.");
 
   public static final Setting<Long> APART_BYTES_MAX =
       Setting.number(
@@ -246,8 +283,8 @@ public final class Settings {
           192 << 20,
           1 << 10,
           1L << 40,
-          "What a node that is apart keeps on disk, and in its heap; then it refuses with"
-              + " LIMIT_REACHED.");
+          "The maximum size of the writes that a node buffers, on disk and in its heap, "
+              + "during a network partition. Further writes are rejected with LIMIT_REACHED.");
 
   public static final Setting<Long> APART_MILLIS_MAX =
       Setting.number(
@@ -255,8 +292,9 @@ public final class Settings {
           86_400_000,
           0,
           604_800_000,
-          "For how long it takes such updates; 0: never. What it has taken is kept until it is"
-              + " merged.");
+          "How long a node continues to accept writes for local buffering during a network "
+              + "partition. A value of 0 disables buffering. Writes that were already accepted "
+              + "are kept until they are merged.");
 
   public static final Setting<Long> STREAMS_MAX =
       Setting.number(
@@ -264,7 +302,8 @@ public final class Settings {
           20_000,
           1,
           1_000_000,
-          "Watch and grant streams a node serves at once; more are refused with LIMIT_REACHED.");
+          "The maximum number of streams (such as task, message and watch streams) that a node"
+              + " serves concurrently. Further streams are rejected with LIMIT_REACHED.");
 
   public static final Setting<Long> FEATURE_LEVEL_RAISE_MILLIS =
       Setting.number(
@@ -272,31 +311,34 @@ public final class Settings {
           86_400_000,
           0,
           31_536_000_000L,
-          "After an upgrade of all nodes the cluster's feature level rises by itself when so much"
-              + " time has passed; until then the old build can be started again. 0: only by"
-              + " 'caxton cluster raise-level'.");
+          "How long after all nodes are upgraded the cluster automatically raises its "
+              + "feature level, which enables the new build's features. Until then you can roll "
+              + "back to the old build. With 0, only 'caxton cluster raise-level' raises the "
+              + "level.");
 
   public static final Setting<Long> IDLE_QUEUE_RETENTION_MILLIS =
       retention(
           "idle-queue-retention-millis",
-          "How long a queue is kept that is empty and has no defaults; its totals go with it.");
+          "How long an empty queue with no configured defaults is kept before it is deleted"
+              + " together with its counters.");
 
   public static final Setting<Long> GONE_AGENT_RETENTION_MILLIS =
       retention(
           "gone-agent-retention-millis",
-          "How long an agent is kept that left or was lost, and has no journal, checkpoints or"
-              + " messages.");
+          "How long the record of an agent that left or was lost is kept, if the agent has "
+              + "no journal, checkpoints or messages.");
 
   public static final Setting<Long> ENDED_SCHEDULE_RETENTION_MILLIS =
       retention(
           "ended-schedule-retention-millis",
-          "How long a schedule is kept that has ended: 'put' begins it anew.");
+          "How long a schedule is kept after it has ended. Once it is deleted, 'caxton "
+              + "schedule put' starts it again from scratch.");
 
   public static final Setting<Boolean> EXIT_WITH_STDIN =
       Setting.flag(
           "exit-with-stdin",
-          "Stop when standard input ends: for a server that must not outlive the program that"
-              + " started it.");
+          "Stop the node when its standard input is closed. Use this for a server that must"
+              + " not outlive the program that started it.");
 
   private static final List<Setting<?>> ALL = collect();
 
@@ -305,7 +347,8 @@ public final class Settings {
   /** No shell looks at a settings file: these would make a folder of that very name. */
   private static Path folder(String text) {
     if (text.isEmpty() || text.startsWith("~") || text.startsWith("$") || text.contains("${")) {
-      throw new IllegalArgumentException("must be a whole path: nothing replaces ~ and $ here");
+      throw new IllegalArgumentException(
+          "must be a non-empty, literal path: ~ and $ are not expanded");
     }
     return Path.of(text);
   }
@@ -316,7 +359,9 @@ public final class Settings {
         604_800_000,
         0,
         31_536_000_000L,
-        meaning + " 0: for ever. The leader's value counts: give all nodes the same.");
+        meaning
+            + " A value of 0 disables deletion. The leader's value applies, so set the same"
+            + " value on all nodes.");
   }
 
   public static List<Setting<?>> all() {

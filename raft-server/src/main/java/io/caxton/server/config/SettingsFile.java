@@ -86,7 +86,11 @@ final class SettingsFile {
       throw new ConfigException(name + " in file " + file + " " + e.getMessage() + ": " + text);
     }
     if (values.put(name, value) != null) {
-      throw new ConfigException(name + " stands twice in file " + file + ", written differently");
+      throw new ConfigException(
+          name
+              + " is set twice in file "
+              + file
+              + " with different spellings: remove one of the lines");
     }
   }
 }

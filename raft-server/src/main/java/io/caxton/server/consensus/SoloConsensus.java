@@ -133,7 +133,8 @@ public final class SoloConsensus implements Consensus {
 
   private static <T> CompletableFuture<T> refused() {
     return CompletableFuture.failedFuture(
-        new IllegalStateException("this cluster has one node and stays so"));
+        new IllegalStateException(
+            "an embedded single-node cluster cannot change its members or its leader"));
   }
 
   @Override

@@ -68,8 +68,10 @@ public final class Degrader {
               .thenRun(
                   () ->
                       LOG.info(
-                          "work of low criticality {}",
-                          cause.isEmpty() ? "goes on" : "waits: " + cause));
+                          "low-criticality work {}",
+                          cause.isEmpty()
+                              ? "is no longer throttled"
+                              : "is throttled because of " + cause));
     }
   }
 }

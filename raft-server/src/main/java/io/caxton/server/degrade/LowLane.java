@@ -251,7 +251,8 @@ public final class LowLane {
   private static RefusedException overloaded() {
     return RefusedException.retryLater(
         ErrorReason.OVERLOADED,
-        "work of low criticality gives way to other work, and much of it waits",
+        "low-criticality work is being throttled in favor of more critical work, and "
+            + "too many low-criticality requests are already waiting",
         RETRY_MILLIS);
   }
 }

@@ -49,7 +49,7 @@ public final class RoomierLeader {
             .toList();
     if (2 * roomy.size() > voters.size()) {
       String next = consensus.transferLeadership(Optional.of(roomy.getFirst().getNodeId())).join();
-      LOG.warn("leadership handed to {}: {}", next, disk.describe());
+      LOG.warn("transferred leadership to {} because disk space is low: {}", next, disk.describe());
     }
   }
 }

@@ -62,8 +62,9 @@ public final class BodyMemory {
 
   public String describe() {
     return bytes
-        + " bytes of tasks, events, messages and checkpoints wait in memory for a snapshot, the"
-        + " bound is "
-        + refusedFromBytes();
+        + " bytes of tasks, events, messages and checkpoints are waiting in memory for "
+        + "the next snapshot; the limit is "
+        + refusedFromBytes()
+        + " bytes";
   }
 }

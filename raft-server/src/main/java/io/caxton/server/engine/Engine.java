@@ -191,7 +191,7 @@ public final class Engine implements Replicated {
   private void awaitNoDoubt() {
     while (inDoubt) {
       if (closed) {
-        throw new IllegalStateException("closed while the state was in doubt");
+        throw new IllegalStateException("the node stopped before its diverged state was replaced");
       }
       noDoubt.awaitUninterruptibly();
     }
@@ -242,7 +242,10 @@ public final class Engine implements Replicated {
         if (!inDoubt) {
           throw damaged;
         }
-        LOG.error("a record could not be applied", damaged);
+        LOG.error(
+            "a log record could not be applied while this node's state is awaiting "
+                + "replacement",
+            damaged);
       }
     }
   }

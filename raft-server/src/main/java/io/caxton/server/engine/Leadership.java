@@ -85,7 +85,7 @@ public final class Leadership {
           proposer.close();
           clock.stop();
           onEnd.run();
-          LOG.info("not leading any more in term {}", term);
+          LOG.info("no longer the leader of term {}", term);
         });
   }
 }

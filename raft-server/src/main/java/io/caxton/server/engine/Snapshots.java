@@ -115,13 +115,13 @@ public final class Snapshots {
     store.newest().ifPresent(Snapshots::warnIfLarge);
     try {
       Whole<StateLoader> whole = store.loadNewestWhole(() -> new StateLoader(limits));
-      whole.damaged().forEach(damage -> LOG.error("a snapshot is damaged: {}", damage));
+      whole.damaged().forEach(damage -> LOG.error("a snapshot is corrupt: {}", damage));
       if (whole.newest().isEmpty() && !whole.damaged().isEmpty()) {
         throw new StartException(
-            "no whole snapshot is left, damaged: "
+            "this node has lost its state because all its snapshots are corrupt: "
                 + whole.damaged()
-                + "; this node lost its state: give it a new id and an empty directory, and let it"
-                + " join again with 'caxton cluster join'");
+                + ". Start it with a new node id, an empty data directory and --join, then add "
+                + "it with 'caxton cluster join'");
       }
       whole.newest().ifPresent(sink -> count(sink.manifest()));
       return whole.newest().map(sink -> new Loaded(at(sink.manifest()), sink.machine()));
@@ -135,9 +135,9 @@ public final class Snapshots {
     long heapBytes = Runtime.getRuntime().maxMemory();
     if (bytes(manifest) > heapBytes / 2) {
       LOG.warn(
-          "the snapshot has {} MB and the heap {} MB: if this node ends with an OutOfMemoryError,"
-              + " start it with a larger heap,"
-              + " CAXTON_SERVER_OPTS=\"-Xmx{}m -XX:+UseG1GC -XX:G1HeapRegionSize=4m\"",
+          "the snapshot is {} MB and the heap is only {} MB. If this node fails with an"
+              + " OutOfMemoryError, start it with a larger heap: CAXTON_SERVER_OPTS=\"-Xmx{}m"
+              + " -XX:+UseG1GC -XX:G1HeapRegionSize=4m\"",
           bytes(manifest) >> 20,
           heapBytes >> 20,
           heapBytes >> 19);
@@ -225,14 +225,14 @@ public final class Snapshots {
       forgetPacked(view, machine, store.newSections(manifest, view.packs()));
       store.retain(KEPT);
       LOG.info(
-          "snapshot at index {} (position {}) is durable after {} ms, {} runs",
+          "snapshot at index {} (position {}) is durable after {} ms, in {} files",
           at.index(),
           manifest.getHeader().getPosition(),
           (System.nanoTime() - began) / 1_000_000,
           manifest.getRunsCount());
     } catch (IOException e) {
       failures.failed(e);
-      LOG.error("a snapshot was not written, the older ones stay: {}", e.toString());
+      LOG.error("a snapshot was not written; the older snapshots are kept: {}", e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -248,7 +248,9 @@ public final class Snapshots {
       LOG.error("tasks in the new snapshot cannot be read", damaged);
     } catch (RuntimeException broken) {
       throw new AssertionError(
-          "tasks did not get from memory to disk; nothing holds any more", broken);
+          "moving tasks from memory to the snapshot failed, so the in-memory state can "
+              + "no longer be trusted",
+          broken);
     } finally {
       stateLock.unlock();
     }
@@ -288,7 +290,10 @@ public final class Snapshots {
           .mergeBodies(bodies, pacer)
           .ifPresent(merged -> machine.bodiesMerged(merged.inputs(), merged.output()));
     } catch (IOException e) {
-      LOG.error("runs of bodies were not merged, they stay as they are: {}", e.toString());
+      LOG.error(
+          "could not compact the snapshot files of events and messages; the existing "
+              + "files stay in use: {}",
+          e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -85,9 +85,10 @@ public final class StateMemory {
       helpBytes.set(0);
     }
     if (isFull() && !wasFull) {
-      LOG.warn("no room for new work: {}", describe());
+      LOG.warn("memory is too low to accept new work: {}", describe());
     } else if (wasFull && !isFull()) {
-      LOG.info("room for new work again: the state takes about {} MB", bytes >> 20);
+      LOG.info(
+          "there is enough memory for new work again: the state uses about {} MB", bytes >> 20);
     }
   }
 
@@ -142,11 +143,11 @@ public final class StateMemory {
   }
 
   public String describe() {
-    return "the state takes about "
+    return "the replicated state uses about "
         + (bytes >> 20)
-        + " MB of memory, the bound is "
+        + " MB of memory, and the smallest heap in the cluster limits it to "
         + (smallestMax() >> 20)
-        + " MB by the smallest heap of the cluster: let workers finish tasks, remove some with"
-        + " 'caxton queue purge', or start the nodes with larger heaps (CAXTON_SERVER_OPTS)";
+        + " MB. Let agents finish tasks, delete tasks with 'caxton queue purge', or "
+        + "restart the nodes with larger heaps (CAXTON_SERVER_OPTS)";
   }
 }

@@ -81,7 +81,8 @@ public final class TakenDigests {
       return;
     }
     LOG.error(
-        "this node's state at position {} has digest {}, a majority has {}",
+        "this node's state has diverged: at position {} its digest is {}, but a "
+            + "majority has {}",
         position,
         Long.toHexString(own),
         Long.toHexString(agreed));
@@ -96,7 +97,8 @@ public final class TakenDigests {
 
   private static void giveUp(CompletableFuture<Long> digest) {
     digest.completeExceptionally(
-        RefusedException.of(ErrorReason.NOT_READY, "this node was not there at that position"));
+        RefusedException.of(
+            ErrorReason.NOT_READY, "this node has no state digest for the requested position"));
   }
 
   /** The last position at which a majority had the same; 0 before the first. */

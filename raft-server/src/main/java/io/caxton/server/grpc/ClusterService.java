@@ -163,7 +163,9 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       throw RefusedException.of(ErrorReason.OUTCOME_UNKNOWN, cause.getMessage());
     }
     throw RefusedException.retryLater(
-        ErrorReason.NOT_READY, "not now: " + cause.getMessage(), RETRY_MILLIS);
+        ErrorReason.NOT_READY,
+        "the cluster cannot make this change now: " + cause.getMessage(),
+        RETRY_MILLIS);
   }
 
   @Override
@@ -309,7 +311,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         requireMember(request.getRemove());
         yield leader.remove(request.getRemove());
       }
-      case CHANGE_NOT_SET -> throw new IllegalArgumentException("was not checked");
+      case CHANGE_NOT_SET ->
+          throw new IllegalArgumentException("the membership request names no change");
     };
   }
 
@@ -317,10 +320,11 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private void requireReady(NodeAddress listener) {
     if (listener.getListener() && peers.of(listener).filter(GetNodeResponse::getReady).isEmpty()) {
       throw new IllegalStateException(
-          listener.getNodeId()
-              + " does not say at "
+          "node "
+              + listener.getNodeId()
+              + " at "
               + listener.getClientAddress()
-              + " that it is ready; try again when it does");
+              + " is unreachable or not ready; try again when it is running and has caught up");
     }
   }
 

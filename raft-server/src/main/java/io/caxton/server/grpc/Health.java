@@ -42,15 +42,17 @@ final class Health {
 
   private String whyNotReady() {
     if (engine.inDoubt()) {
-      return "this node's state differed from the others': it is getting theirs";
+      return "this node's state diverged from the majority's and is being replaced with a "
+          + "copy from another node";
     }
     return consensus
         .status()
         .leaderId()
-        .map(leader -> "this node has not caught up with the log of " + leader)
+        .map(leader -> "this node has not caught up with the log of leader " + leader)
         .orElseGet(
             () ->
-                "no leader: a majority of the nodes must run and reach each other"
+                "no leader: a majority of the nodes must be running and able to reach each "
+                    + "other"
                     + apart.now().map(part -> "; " + ApartText.of(part)).orElse(""));
   }
 

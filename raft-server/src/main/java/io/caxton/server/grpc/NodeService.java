@@ -130,7 +130,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
       if (request.getOffset() < 0) {
         throw RefusedException.invalid(
             "offset",
-            Long.toUnsignedString(request.getOffset()) + " is above the bound " + Long.MAX_VALUE);
+            Long.toUnsignedString(request.getOffset()) + " exceeds the limit of " + Long.MAX_VALUE);
       }
       try (FileChannel file = files.open(request.getFileName())) {
         long position = request.getOffset();
@@ -227,13 +227,17 @@ final class NodeService extends NodeGrpc.NodeImplBase {
           try {
             requireCluster(request.getClusterId());
             if (!request.getNodeId().equals(nodeId)) {
-              throw RefusedException.invalid("node_id", "this node is " + nodeId);
+              throw RefusedException.invalid(
+                  "node_id", "does not match this node, which is " + nodeId);
             }
             answer.complete(KeptResponse.newBuilder().setHas(take.call()).build());
           } catch (IOException e) {
             answer.completeExceptionally(
                 RefusedException.of(
-                    ErrorReason.OUTCOME_UNKNOWN, "cannot keep it: " + e.getMessage()));
+                    ErrorReason.OUTCOME_UNKNOWN,
+                    "this node could not store a copy of the writes buffered during the network "
+                        + "partition: "
+                        + e.getMessage()));
           } catch (Exception e) {
             answer.completeExceptionally(e);
           }

@@ -53,7 +53,7 @@ final class SchedulesService extends SchedulesGrpc.SchedulesImplBase {
             SPEC + "cron.expression",
             "\""
                 + spec.getCron().getExpression()
-                + "\" never comes true: none of its months has such a day");
+                + "\" never matches a date: none of its months has that day");
       }
     } catch (BadSpecException e) {
       throw RefusedException.invalid(SPEC + e.field(), e.getMessage());

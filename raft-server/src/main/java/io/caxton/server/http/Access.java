@@ -29,7 +29,9 @@ public record Access(boolean loopback, boolean certified, boolean tls, Optional<
       return Optional.of("without TLS only /metrics is served to other machines");
     }
     return certified && token.isEmpty()
-        ? Optional.of("this cluster wants certificates, so without TLS only /metrics is served")
+        ? Optional.of(
+            "this cluster requires client certificates, so without TLS only /metrics is "
+                + "served")
         : Optional.empty();
   }
 

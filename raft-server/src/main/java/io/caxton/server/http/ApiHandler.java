@@ -58,16 +58,16 @@ final class ApiHandler implements HttpHandler {
           exchange,
           404,
           ErrorReason.NOT_FOUND,
-          "no call has the address " + ROOT + address(exchange) + near(address(exchange)),
-          "/openapi.json has all calls, with what they take.");
+          "there is no API endpoint at " + ROOT + address(exchange) + near(address(exchange)),
+          "See /openapi.json for all endpoints and their parameters.");
     } else if (!allows(endpoint.get(), exchange.getRequestMethod())) {
       exchange.getResponseHeaders().set("Allow", endpoint.get().onlyReads() ? "GET, POST" : "POST");
       Answer.refuse(
           exchange,
           405,
           ErrorReason.INVALID_ARGUMENT,
-          exchange.getRequestMethod() + " is not for this address",
-          "Send it with POST.");
+          "this endpoint does not support the method " + exchange.getRequestMethod(),
+          "Send the request with POST.");
     } else {
       answer(exchange, endpoint.get());
     }
@@ -88,7 +88,7 @@ final class ApiHandler implements HttpHandler {
         endpoints.all().keySet().stream()
             .filter(other -> !noun.isEmpty() && other.startsWith(noun))
             .toList();
-    return known.isEmpty() ? "" : "; there are " + String.join(", ", known);
+    return known.isEmpty() ? "" : "; related endpoints are " + String.join(", ", known);
   }
 
   private void answer(HttpExchange exchange, Endpoint endpoint) throws IOException {

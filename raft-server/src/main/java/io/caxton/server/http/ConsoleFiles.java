@@ -31,8 +31,8 @@ final class ConsoleFiles implements HttpHandler {
             exchange,
             404,
             ErrorReason.NOT_FOUND,
-            "there is no " + path,
-            "The console is at /, the calls are at " + ApiHandler.ROOT + ".");
+            "the path " + path + " does not exist",
+            "The console is at /, and the HTTP API is under " + ApiHandler.ROOT + ".");
       } else {
         exchange.getResponseHeaders().set("Cache-Control", "no-cache");
         Answer.send(exchange, 200, type, file.readAllBytes());

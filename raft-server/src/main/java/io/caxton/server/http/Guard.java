@@ -68,14 +68,15 @@ final class Guard implements HttpHandler {
       return Optional.of(
           new Objection(
               403,
-              "the host name \"" + host + "\" is not this machine's",
-              "Use localhost or 127.0.0.1: another name may be another site's."));
+              "the Host header \"" + host + "\" does not name this machine",
+              "Use localhost or 127.0.0.1. Other host names are rejected to prevent DNS "
+                  + "rebinding."));
     }
     if (isOfAnotherSite(asked, host)) {
       return Optional.of(
           new Objection(
               403,
-              "another site's page asks for this",
+              "cross-origin browser requests are not allowed",
               "Open the console at this node's own address."));
     }
     if (!access.admits(exchange)) {
@@ -83,8 +84,9 @@ final class Guard implements HttpHandler {
       return Optional.of(
           new Objection(
               401,
-              "neither a certificate nor the token was shown",
-              "Send 'Authorization: Bearer TOKEN', or in a browser the token as the password."));
+              "the request has neither a valid client certificate nor the admin token",
+              "Send 'Authorization: Bearer TOKEN' with the token from admin-token-file. In "
+                  + "a browser, enter the token as the password."));
     }
     return Optional.empty();
   }

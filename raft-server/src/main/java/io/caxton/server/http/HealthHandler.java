@@ -55,12 +55,12 @@ final class HealthHandler implements HttpHandler {
           exchange,
           404,
           ErrorReason.NOT_FOUND,
-          "there is no service \"" + asked + "\"",
-          "Ask for "
+          "there is no health check named \"" + asked + "\"",
+          "Request "
               + ROOT
-              + ", or for one of "
+              + ", or add one of these names to that path: "
               + String.join(", ", services.keySet())
-              + " below it.");
+              + ".");
     }
   }
 }

@@ -54,7 +54,7 @@ final class JsonAnswer {
     try {
       return printer.print(answer);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("only messages of unknown types cannot be written", e);
+      throw new IllegalStateException("the response could not be converted to JSON", e);
     }
   }
 

@@ -56,7 +56,8 @@ final class JsonRequest {
       String at = path + name;
       FieldDescriptor field = field(into.getDescriptorForType(), name);
       if (field == null) {
-        throw RefusedException.invalid(at, "is no field of " + fields(into.getDescriptorForType()));
+        throw RefusedException.invalid(
+            at, "is not a field of " + fields(into.getDescriptorForType()));
       }
       if (value.isJsonNull() && !isNullPayload(from, field, name)) {
         continue;
@@ -64,7 +65,11 @@ final class JsonRequest {
       if (field.getRealContainingOneof() != null
           && into.hasOneof(field.getContainingOneof())
           && !into.hasField(field)) {
-        throw RefusedException.invalid(at, "excludes another field that is given too");
+        throw RefusedException.invalid(
+            at,
+            "cannot be combined with "
+                + into.getOneofFieldDescriptor(field.getRealContainingOneof()).getName()
+                + ": set only one of them");
       }
       String key = protoPath + field.getName();
       if (!field.isRepeated()
@@ -149,7 +154,7 @@ final class JsonRequest {
       return ByteString.copyFromUtf8(value.toString());
     }
     if (!(value instanceof JsonPrimitive single)) {
-      throw RefusedException.invalid(at, "must be a single value");
+      throw RefusedException.invalid(at, "must be a single value, not a list or an object");
     }
     return switch (field.getJavaType()) {
       case STRING -> string(single, at);
@@ -166,7 +171,7 @@ final class JsonRequest {
 
   private static String string(JsonPrimitive value, String at) {
     if (!value.isString()) {
-      throw RefusedException.invalid(at, "must be text in quotes");
+      throw RefusedException.invalid(at, "must be a JSON string");
     }
     return value.getAsString();
   }
@@ -187,7 +192,8 @@ final class JsonRequest {
       // Said below.
     }
     throw RefusedException.invalid(
-        at, "must be base64; for text there is " + at.substring(at.lastIndexOf('.') + 1) + TEXT);
+        at,
+        "must be base64; to send plain text, use " + at.substring(at.lastIndexOf('.') + 1) + TEXT);
   }
 
   private static boolean bool(JsonPrimitive value, String at) {

@@ -113,11 +113,13 @@ final class OpenApi {
         object(
             "200",
             answer(
-                endpoint.answersOnce() ? "The answer." : "Events, each with one answer.",
+                endpoint.answersOnce()
+                    ? "The response."
+                    : "A stream of server-sent events, each containing one response.",
                 endpoint.answersOnce() ? "application/json" : "text/event-stream",
                 reference(method.getOutputType())),
             "default",
-            answer("A refusal.", "application/json", reference(ERROR)));
+            answer("An error, with its reason and advice.", "application/json", reference(ERROR)));
     JsonArray parameters = new JsonArray();
     if (endpoint.answersOnce() && !endpoint.onlyReads()) {
       parameters.add(

@@ -68,7 +68,9 @@ final class Query {
         || field.isRepeated()
         || field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
       throw RefusedException.invalid(
-          outer, "has no parts that a query string can set: check the name, or use a JSON body");
+          outer,
+          "has no nested fields that a query string can set: check the name, or use a "
+              + "JSON body");
     }
     JsonElement inner = into.has(outer) ? into.get(outer) : new JsonObject();
     if (!inner.isJsonObject()) {
@@ -86,7 +88,9 @@ final class Query {
               .getBytes(StandardCharsets.ISO_8859_1);
       return RequestText.decode(bytes, StandardCharsets.UTF_8, "address");
     } catch (IllegalArgumentException e) {
-      throw RefusedException.invalid("address", "has a % that no two hex digits follow");
+      throw RefusedException.invalid(
+          "address",
+          "contains a % that is not followed by two hex digits: write a literal % as " + "%25");
     }
   }
 }

@@ -72,7 +72,9 @@ final class RequestText {
     byte[] bytes = in.readNBytes(BODY_BYTES_MAX + 1);
     if (bytes.length > BODY_BYTES_MAX) {
       throw new UnreadableException(
-          413, "body", "has more than " + BODY_BYTES_MAX + " bytes: send it in parts");
+          413,
+          "body",
+          "exceeds the limit of " + BODY_BYTES_MAX + " bytes: split it into smaller requests");
     }
     return bytes;
   }

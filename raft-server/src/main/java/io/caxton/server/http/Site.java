@@ -67,12 +67,12 @@ public final class Site implements HttpHandler {
         console.handle(exchange);
       }
     } catch (RuntimeException e) {
-      LOG.error("a request failed by a fault of the server", e);
+      LOG.error("a request failed with an internal server error", e);
       if (exchange.getResponseCode() < 0) {
         Answer.refuse(
             exchange,
             RefusedException.of(
-                ErrorReason.INTERNAL, "a fault in the server; its log has the details"));
+                ErrorReason.INTERNAL, "internal server error; the node's log has the details"));
       }
     }
   }

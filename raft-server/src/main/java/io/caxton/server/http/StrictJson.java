@@ -26,7 +26,7 @@ final class StrictJson {
     try {
       JsonElement tree = value(reader);
       if (reader.peek() != JsonToken.END_DOCUMENT) {
-        throw RefusedException.invalid("body", "has something after the JSON object");
+        throw RefusedException.invalid("body", "has extra content after the JSON object");
       }
       return tree;
     } catch (IOException | JsonParseException e) {

@@ -36,7 +36,7 @@ final class LostAgents {
               reporter.record(
                   row.toBuilder()
                       .setOpen(false)
-                      .setRemark("not followed to its end: the leader changed")));
+                      .setRemark("tracking stopped early because the leader changed")));
     }
   }
 
@@ -89,7 +89,7 @@ final class LostAgents {
       }
     }
     if (phases.getRedistributionMillis() > patience) {
-      row.setRemark("nobody has taken some of the tasks");
+      row.setRemark("some of the released tasks were not claimed by any agent");
     }
     // Tasks wait while agents recover: that time counts once.
     long recovery = settled.stream().mapToLong(this::recoveryMillis).max().orElse(0);

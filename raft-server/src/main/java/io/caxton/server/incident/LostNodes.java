@@ -78,7 +78,7 @@ final class LostNodes {
     long returning = servesAt - answeredAt;
     Optional<Long> uptime = view(id).map(GetNodeResponse::getUptimeMillis);
     if (member(id).isEmpty()) {
-      row.setRemark("removed from the members");
+      row.setRemark("the node was removed from the cluster");
     } else if (uptime.orElse(0L) > sinceLoss) {
       row.setKind(IncidentKind.INCIDENT_KIND_HEALED);
     } else {

@@ -76,7 +76,7 @@ public final class Reporter {
             incident.run();
           } catch (RuntimeException e) {
             if (!over) {
-              LOG.warn("an incident is not followed to its end", e);
+              LOG.warn("stopped tracking an incident because of an error", e);
             }
           }
         },

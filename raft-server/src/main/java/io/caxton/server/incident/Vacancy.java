@@ -133,7 +133,8 @@ final class Vacancy {
     return row.setAwayMillis(millis)
         .setRemark(
             last.ticking()
-                ? "so long there was no majority before this start"
-                : "at most so long there was no majority before this start: the cluster was idle");
+                ? "the cluster had no majority for that time before this restart"
+                : "the unavailable time is an upper estimate, because the cluster was idle before"
+                    + " this restart");
   }
 }

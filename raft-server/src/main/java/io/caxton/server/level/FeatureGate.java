@@ -40,8 +40,14 @@ public final class FeatureGate {
     /** For who sent it. */
     public String describe(int now) {
       return level == LEVEL_OF_THE_UNKNOWN
-          ? path + " is " + what + " that this cluster does not know"
-          : path + " is " + what + " of feature level " + level + ", the cluster is at " + now;
+          ? path + " is " + what + " that this cluster does not support"
+          : path
+              + " is "
+              + what
+              + " that requires feature level "
+              + level
+              + ", but the cluster is at level "
+              + now;
     }
   }
 

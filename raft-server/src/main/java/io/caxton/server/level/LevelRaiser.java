@@ -114,7 +114,8 @@ public final class LevelRaiser {
     if (knownSinceNanos == 0) {
       knownSinceNanos = now;
       LOG.info(
-          "every member knows feature level {}; the cluster is at {} until it is raised",
+          "every member supports feature level {}; the cluster stays at level {} until "
+              + "it is raised automatically or with 'caxton cluster raise-level'",
           common,
           level.getAsInt());
     }
@@ -130,7 +131,11 @@ public final class LevelRaiser {
   public CompletableFuture<Integer> raise(int wanted) {
     if (wanted > FeatureLevel.NEWEST) {
       throw RefusedException.invalid(
-          "level", wanted + " is above " + FeatureLevel.NEWEST + ", the highest this build knows");
+          "level",
+          wanted
+              + " is above "
+              + FeatureLevel.NEWEST
+              + ", the highest feature level that this build supports");
     }
     if (wanted != 0 && wanted <= level.getAsInt()) {
       return CompletableFuture.completedFuture(level.getAsInt());
@@ -173,14 +178,15 @@ public final class LevelRaiser {
   private static RefusedException tooOld(NodeAddress node, int known, int wanted) {
     return RefusedException.memberTooOld(
         node.getNodeId(),
-        "node " + node.getNodeId() + " knows feature level " + known + ", not " + wanted);
+        "node " + node.getNodeId() + " supports only feature level " + known + ", not " + wanted);
   }
 
   /** The highest level that every member knows; each must answer. */
   private int common() {
     int common = FeatureLevel.NEWEST;
     if (status.get().members().isEmpty()) {
-      throw RefusedException.retryLater(ErrorReason.NOT_READY, "the members are not known yet", 50);
+      throw RefusedException.retryLater(
+          ErrorReason.NOT_READY, "this node has not loaded the cluster membership yet", 50);
     }
     for (NodeAddress member : status.get().members()) {
       common = Math.min(common, newestOf(member));
@@ -199,6 +205,6 @@ public final class LevelRaiser {
                 member.getNodeId(),
                 "node "
                     + member.getNodeId()
-                    + " does not answer: it is not known which feature levels its build knows"));
+                    + " does not respond, so the feature levels that it supports are unknown"));
   }
 }

@@ -37,12 +37,15 @@ public final class AgentMetrics implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     State state = newest.get();
-    GaugeSnapshot.Builder agents = gauge("caxton_agents", "Agents, by how they are");
+    GaugeSnapshot.Builder agents = gauge("caxton_agents", "Number of agents in each state");
     GaugeSnapshot.Builder slow =
-        gauge("caxton_agents_slow", "Living agents whose last recovery missed their objective");
-    GaugeSnapshot.Builder owed = gauge("caxton_answers_owed", "Questions without an answer yet");
+        gauge(
+            "caxton_agents_slow",
+            "Live agents whose last recovery missed their recovery objective");
+    GaugeSnapshot.Builder owed =
+        gauge("caxton_answers_owed", "Questions that an agent or a person has not answered yet");
     GaugeSnapshot.Builder longest =
-        gauge("caxton_answer_owed_seconds_max", "Since the oldest of these questions was asked");
+        gauge("caxton_answer_owed_seconds_max", "Age of the oldest unanswered question");
     // The default one from the start: an alarm on a rise misses a series that begins with it.
     Set<String> fleets = new TreeSet<>(state.fleets());
     fleets.add(Fleets.nameOf(""));

@@ -31,15 +31,17 @@ public final class IncidentMetrics implements MultiCollector {
     StateHeader header = newest.get().header();
     IncidentLog log = header.getIncidentLog();
     CounterSnapshot.Builder ended =
-        CounterSnapshot.builder().name("caxton_incidents").help("Incidents that have ended");
+        CounterSnapshot.builder()
+            .name("caxton_incidents")
+            .help("Incidents, such as the loss of a leader, node or agent, that have ended");
     CounterSnapshot.Builder missed =
         CounterSnapshot.builder()
             .name("caxton_incidents_missed")
-            .help("Those that took longer than their objective");
+            .help("Incidents that took longer than their recovery time objective");
     GaugeSnapshot.Builder phases =
         GaugeSnapshot.builder()
             .name("caxton_incident_phase_seconds")
-            .help("Of the last incident of each kind");
+            .help("Duration of each phase of the last finished incident of each kind");
     for (IncidentKind kind :
         EnumSet.complementOf(
             EnumSet.of(IncidentKind.INCIDENT_KIND_UNSPECIFIED, IncidentKind.UNRECOGNIZED))) {
@@ -73,7 +75,9 @@ public final class IncidentMetrics implements MultiCollector {
     GaugeSnapshot degraded =
         GaugeSnapshot.builder()
             .name("caxton_degraded")
-            .help("1 while work of low criticality waits")
+            .help(
+                "1 while low-criticality work is throttled because of overload or low disk "
+                    + "space")
             .dataPoint(
                 new GaugeDataPointSnapshot(header.hasDegradation() ? 1 : 0, Labels.EMPTY, null))
             .build();

@@ -78,11 +78,13 @@ public final class QueueMetrics implements MultiCollector {
     private final GaugeSnapshot.Builder tasks =
         GaugeSnapshot.builder()
             .name("caxton_tasks")
-            .help("Tasks in a queue, by what they wait for");
+            .help("Number of tasks in each queue and state");
     private final GaugeSnapshot.Builder headAge =
         GaugeSnapshot.builder()
             .name("caxton_queue_head_age_seconds")
-            .help("Since the oldest of the tasks that are granted next was submitted; 0 for none");
+            .help(
+                "Time since the oldest task at the head of the queue was submitted; 0 if no "
+                    + "task is ready");
     private final Map<String, CounterSnapshot.Builder> totals = new LinkedHashMap<>();
     private final Map<String, Long> others = new LinkedHashMap<>();
     private int queues;
@@ -94,7 +96,7 @@ public final class QueueMetrics implements MultiCollector {
                   event,
                   CounterSnapshot.builder()
                       .name("caxton_tasks_" + event)
-                      .help("Tasks of a queue that were " + event + ", since it exists")));
+                      .help("Tasks counted as " + event + " since the queue was created")));
     }
 
     void add(String fleet, Queue queue) {

@@ -38,26 +38,37 @@ public final class RecoveryMetrics {
 
   public RecoveryMetrics(PrometheusRegistry registry) {
     recoveryTime =
-        histogram("caxton_recovery_time_seconds", "From an agent's begin to its commit", SECONDS)
+        histogram(
+                "caxton_recovery_time_seconds",
+                "Time from the start of an agent's recovery to its completion",
+                SECONDS)
             .register(registry);
-    recovered = counter("caxton_recovered_agents_total", "Recoveries committed", registry);
-    attempts = counter("caxton_recovery_attempts_total", "Recoveries begun", registry);
+    recovered =
+        counter("caxton_recovered_agents_total", "Agent recoveries that completed", registry);
+    attempts = counter("caxton_recovery_attempts_total", "Agent recoveries that started", registry);
     failed =
-        counter("caxton_failed_recoveries_total", "Recoveries begun and never committed", registry);
+        counter(
+            "caxton_failed_recoveries_total",
+            "Agent recoveries that started but never completed",
+            registry);
     dataLosses =
         Counter.builder()
             .name("caxton_data_loss_events_total")
-            .help("What was acknowledged and cannot be given back, and falls back to older states")
+            .help(
+                "Times that acknowledged agent data was unavailable or an agent fell back to "
+                    + "an older state")
             .labelNames("cause")
             .register(registry);
     CAUSES.forEach(dataLosses::initLabelValues);
     checkpointSize =
-        histogram("caxton_checkpoint_size_bytes", "Sizes of the checkpoints saved", BYTES)
+        histogram("caxton_checkpoint_size_bytes", "Size of saved agent checkpoints", BYTES)
             .register(registry);
     replaySpeed =
         Gauge.builder()
             .name("caxton_replay_speed_events_per_second")
-            .help("Of the last recovery that applied events, as the agent measured it")
+            .help(
+                "Event replay speed that the agent measured in the last recovery that "
+                    + "replayed events")
             .register(registry);
   }
 

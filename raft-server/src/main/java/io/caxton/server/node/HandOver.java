@@ -31,9 +31,9 @@ final class HandOver {
       try {
         String next =
             consensus.transferLeadership(Optional.empty()).get(MILLIS_MAX, TimeUnit.MILLISECONDS);
-        LOG.info("leadership handed to {}", next);
+        LOG.info("transferred leadership to {} before shutting down", next);
       } catch (Exception e) {
-        LOG.warn("leadership not handed over: {}", e.toString());
+        LOG.warn("could not transfer leadership before shutting down: {}", e.toString());
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

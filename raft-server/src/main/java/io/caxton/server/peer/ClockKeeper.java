@@ -62,7 +62,8 @@ public final class ClockKeeper {
         boolean expected = offset > 0 && !settled(status.term());
         LOG.atLevel(expected ? Level.INFO : Level.WARN)
             .log(
-                "a majority of the clocks agree: the wall steps by {} ms, to {}",
+                "adjusting the cluster's wall-clock time by {} ms to {}, which a majority of "
+                    + "the nodes' clocks agree on",
                 offset,
                 Instant.ofEpochMilli(agreed.getAsLong()));
         clock.stepWall(agreed.getAsLong());
@@ -79,7 +80,10 @@ public final class ClockKeeper {
     // time it is, this node's own clock is not the one to blame.
     boolean alarm = off && heard;
     if (alarm && disagreementMillis == 0) {
-      LOG.error("this node's clock is {} ms off what the cluster goes by: check it", own);
+      LOG.error(
+          "this node's clock is {} ms off the cluster's wall-clock time: check this "
+              + "machine's time synchronization",
+          own);
     }
     disagreementMillis = alarm ? own : 0;
     probe.confirm(status.term(), others);

@@ -108,12 +108,12 @@ public final class MemberFinder implements AutoCloseable {
         consensus.recordAddresses().exceptionally(this::notYet);
       }
     } catch (RuntimeException e) {
-      LOG.warn("the members were not looked for, will try again: {}", e.toString());
+      LOG.warn("could not check the members' addresses, will retry: {}", e.toString());
     }
   }
 
   private Void notYet(Throwable failure) {
-    LOG.debug("where the members are is not in the log yet: {}", failure.toString());
+    LOG.debug("the members' new addresses are not in the Raft log yet: {}", failure.toString());
     return null;
   }
 
@@ -135,7 +135,8 @@ public final class MemberFinder implements AutoCloseable {
             try {
               findNow(member);
             } catch (RuntimeException e) {
-              LOG.warn("{} was not looked for: {}", member.getNodeId(), e.toString());
+              LOG.warn(
+                  "could not look up the address of node {}: {}", member.getNodeId(), e.toString());
             } finally {
               underWay.remove(member.getNodeId());
             }
@@ -151,12 +152,12 @@ public final class MemberFinder implements AutoCloseable {
         continue;
       }
       if (id.equals(self.getNodeId()) && answer.get().getProcess() != process) {
-        halt.halt(twinAt(place), new IllegalStateException("two processes are one node"));
+        halt.halt(twinAt(place), new IllegalStateException("two processes use the same node id"));
         return;
       }
       NodeAddress found = Places.byItsOwnWord(place, answer.get().getAddressesList());
       if (!Places.isSame(member, found)) {
-        LOG.warn("{} is at {} by now", id, found.getClientAddress());
+        LOG.warn("node {} has moved to {}", id, found.getClientAddress());
       }
       quiet.put(id, QUIET_LOOKS);
       consensus.reached(found);
@@ -175,8 +176,9 @@ public final class MemberFinder implements AutoCloseable {
         + self.getNodeId()
         + " at "
         + place.getClientAddress()
-        + ", and this data directory is a copy of its one: stop that process, or make the copy a"
-        + " cluster of its own with 'caxton rescue --copy'";
+        + ", and this data directory is a copy of that process's directory. Stop that "
+        + "process, or turn the copy into a separate cluster with 'caxton rescue "
+        + "--copy'";
   }
 
   private Optional<GetIdentityResponse> ask(NodeAddress place) {

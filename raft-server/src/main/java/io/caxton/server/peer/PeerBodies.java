@@ -53,7 +53,10 @@ public final class PeerBodies implements WholeBodies.Others {
           return bodies;
         }
       } catch (RuntimeException e) {
-        LOG.warn("could not read bodies from {}: {}", peer.getNodeId(), e.toString());
+        LOG.warn(
+            "could not read stored events, messages or checkpoints from node {}: {}",
+            peer.getNodeId(),
+            e.toString());
       }
     }
     return List.of();

@@ -45,7 +45,8 @@ public final class PeerKept {
         status.get().members().stream()
             .filter(member -> member.getNodeId().equals(nodeId))
             .findFirst()
-            .orElseThrow(() -> new IllegalStateException(nodeId + " is no member"))
+            .orElseThrow(
+                () -> new IllegalStateException(nodeId + " is not a member of the cluster"))
             .getClientAddress();
     try {
       return call.apply(

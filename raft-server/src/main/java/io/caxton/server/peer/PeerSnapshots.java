@@ -86,7 +86,7 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
       return;
     }
     SnapshotManifest shipped = ManifestFile.read(manifestFile);
-    IOException failure = new IOException("no other node is known");
+    IOException failure = new IOException("there is no other node to fetch a snapshot from");
     for (NodeAddress peer : sources()) {
       try {
         fetch(shipped, store.missingAsKnown(shipped), peer);
@@ -120,7 +120,7 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
 
   /** Has another node write a snapshot now, and fetches it. */
   public void fetchCurrent(LogPosition atLeast) throws IOException {
-    IOException failure = new IOException("no other node is known");
+    IOException failure = new IOException("there is no other node to fetch a snapshot from");
     for (NodeAddress peer : status.get().othersThan(nodeId)) {
       try {
         channels.redial(peer.getClientAddress());
@@ -134,10 +134,17 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
         }
         failure =
             new IOException(
-                peer.getNodeId() + " has a snapshot at " + newest.getIndex() + ", not " + atLeast);
+                "the newest snapshot of node "
+                    + peer.getNodeId()
+                    + " is at index "
+                    + newest.getIndex()
+                    + ", but "
+                    + atLeast
+                    + " or later is needed");
       } catch (IOException | RuntimeException e) {
         failure =
-            new IOException("no snapshot from " + peer.getNodeId() + ": " + e.getMessage(), e);
+            new IOException(
+                "could not fetch a snapshot from " + peer.getNodeId() + ": " + e.getMessage(), e);
       }
     }
     throw failure;
@@ -148,7 +155,10 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
     for (SnapshotRun run : missing) {
       Path temporary = store.temporaryFor(run);
       LOG.info(
-          "fetching {} ({} bytes) from {}", run.getName(), run.getLengthBytes(), peer.getNodeId());
+          "fetching snapshot file {} ({} bytes) from {}",
+          run.getName(),
+          run.getLengthBytes(),
+          peer.getNodeId());
       read(run.getName(), peer, temporary);
       store.accept(run, temporary);
       lastSource = peer.getNodeId();
@@ -187,7 +197,7 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
           NodeGrpc.newBlockingStub(channels.to(peer.getClientAddress())).readSnapshotFile(request);
       while (chunks.hasNext()) {
         if (closing.getAsBoolean()) {
-          throw new IOException("this node is closing");
+          throw new IOException("this node is shutting down");
         }
         ByteBuffer data = chunks.next().getData().asReadOnlyByteBuffer();
         while (data.hasRemaining()) {

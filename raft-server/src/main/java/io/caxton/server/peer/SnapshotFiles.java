@@ -14,7 +14,10 @@ public interface SnapshotFiles {
   default SnapshotFiles unless(BooleanSupplier inDoubt) {
     return fileName -> {
       if (inDoubt.getAsBoolean()) {
-        throw new NoSuchFileException(fileName, null, "this node doubts its state");
+        throw new NoSuchFileException(
+            fileName,
+            null,
+            "this node does not serve snapshots while its own state is being replaced");
       }
       return open(fileName);
     };

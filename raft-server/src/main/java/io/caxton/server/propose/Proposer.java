@@ -113,14 +113,15 @@ public final class Proposer {
       if (!open) {
         return CompletableFuture.failedFuture(
             RefusedException.retryLater(
-                ErrorReason.NOT_READY, "this node does not take proposals at the moment", 10));
+                ErrorReason.NOT_READY, "this node is not accepting writes at the moment", 10));
       }
       if (pendingBytes + bytes > bounds.pendingBytesMax() / 1_000 * priority.perMille()) {
         return CompletableFuture.failedFuture(
             RefusedException.retryLater(
                 ErrorReason.OVERLOADED,
                 pendingBytes
-                    + " bytes of commands wait or are under way, the bound is "
+                    + " bytes of commands are queued or being replicated, which is too close to the"
+                    + " limit pending-bytes-max = "
                     + bounds.pendingBytesMax(),
                 RETRY_DELAY_MILLIS));
       }
@@ -171,7 +172,10 @@ public final class Proposer {
     refuse(
         refused,
         RefusedException.retryLater(
-            ErrorReason.NO_QUORUM, "the log did not move for the write timeout", 200));
+            ErrorReason.NO_QUORUM,
+            "the write was not proposed, because the Raft log made no progress within "
+                + "write-timeout-millis",
+            200));
     unknown.forEach(batch -> batch.fail(unknownOutcome()));
   }
 
@@ -261,14 +265,14 @@ public final class Proposer {
   }
 
   private static RuntimeException notLeading() {
-    return RefusedException.of(ErrorReason.NOT_LEADER, "this node does not lead");
+    return RefusedException.of(ErrorReason.NOT_LEADER, "this node is not the leader");
   }
 
   private static RuntimeException unknownOutcome() {
     return RefusedException.of(
         ErrorReason.OUTCOME_UNKNOWN,
-        "proposed, but not seen to commit in time: the outcome is unknown; send the same request"
-            + " again");
+        "the write was proposed but its commit was not confirmed in time, so it may "
+            + "or may not have been applied; send the same request again");
   }
 
   private static void refuse(List<PendingCommand> commands, RuntimeException cause) {

@@ -111,7 +111,9 @@ public final class Sweeper {
                 (result, failure) -> {
                   underWay = false;
                   if (failure != null) {
-                    LOG.debug("sweep not applied, will look again: {}", failure.getMessage());
+                    LOG.debug(
+                        "the command that processes expired timers was not applied, will retry: {}",
+                        failure.getMessage());
                   }
                 }));
   }

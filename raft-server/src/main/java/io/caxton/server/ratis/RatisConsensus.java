@@ -98,7 +98,8 @@ public final class RatisConsensus implements Consensus {
     RatisNode started = node;
     return started == null
         ? CompletableFuture.failedFuture(
-            new NotAppendedException(NotAppendedException.Reason.NOT_READY, "not started"))
+            new NotAppendedException(
+                NotAppendedException.Reason.NOT_READY, "Raft has not started on this node"))
         : started.submitter().submit(proposal);
   }
 
@@ -211,7 +212,7 @@ public final class RatisConsensus implements Consensus {
   RatisNode started() {
     RatisNode started = node;
     if (started == null) {
-      throw new IllegalStateException("not started");
+      throw new IllegalStateException("Raft has not started on this node");
     }
     return started;
   }

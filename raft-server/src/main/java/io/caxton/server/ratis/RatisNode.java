@@ -117,7 +117,7 @@ record RatisNode(
       server.start();
       machine.run();
       if (!server.getDivision(group).getInfo().isAlive()) {
-        throw new IOException("the log closed while it started");
+        throw new IOException("the Raft log closed during start-up");
       }
       return assemble(
           server,

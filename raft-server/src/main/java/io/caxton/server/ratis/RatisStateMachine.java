@@ -147,7 +147,7 @@ final class RatisStateMachine extends BaseStateMachine {
     try {
       snapshots.prepare(log());
     } catch (IOException e) {
-      halt.halt("an arrived snapshot could not be made durable", e);
+      halt.halt("a snapshot received from the leader could not be made durable", e);
       throw new IllegalStateException(e);
     }
     getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -177,7 +177,7 @@ final class RatisStateMachine extends BaseStateMachine {
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
     if (!(request.getMessage() instanceof Submission submission)) {
-      throw new IOException("records are proposed by this process alone");
+      throw new IOException("log records can only be proposed by the node's own process");
     }
     return TransactionContext.newBuilder()
         .setStateMachine(this)
@@ -196,7 +196,8 @@ final class RatisStateMachine extends BaseStateMachine {
     Submission submission = (Submission) transaction.getStateMachineContext();
     long term = submission.proposal().term();
     if (!leadership.isElectedIn(term)) {
-      throw new StateMachineException("proposed in term " + term + ", which is over", false);
+      throw new StateMachineException(
+          "the write was proposed in term " + term + ", which has ended", false);
     }
     submission.reachAppend();
     return transaction;
@@ -222,8 +223,8 @@ final class RatisStateMachine extends BaseStateMachine {
       updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
       return APPLIED;
     } catch (Throwable e) {
-      halt.halt("the entry at " + at + " could not be applied", e);
-      throw new IllegalStateException("the entry at " + at + " could not be applied", e);
+      halt.halt("the log entry at " + at + " could not be applied", e);
+      throw new IllegalStateException("the log entry at " + at + " could not be applied", e);
     }
   }
 
@@ -235,7 +236,7 @@ final class RatisStateMachine extends BaseStateMachine {
     try {
       snapshots.settle();
     } catch (IOException e) {
-      LOG.warn("the state still lacks a snapshot: {}", e.toString());
+      LOG.warn("could not restore the snapshot that this node needs yet: {}", e.toString());
     }
   }
 
@@ -277,7 +278,7 @@ final class RatisStateMachine extends BaseStateMachine {
   /** On the apply thread, when a leader's first entry was applied. */
   @Override
   public void notifyLeaderReady() {
-    settleOrHalt("this node leads");
+    settleOrHalt("this node became the leader");
     leadership.ready();
   }
 
@@ -285,7 +286,7 @@ final class RatisStateMachine extends BaseStateMachine {
     try {
       snapshots.settle();
     } catch (IOException e) {
-      halt.halt(because + ", and it cannot get its own state", e);
+      halt.halt(because + ", but the node cannot restore the snapshot that it needs", e);
       throw new IllegalStateException(e);
     }
   }
@@ -313,8 +314,11 @@ final class RatisStateMachine extends BaseStateMachine {
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     if (member.getPeerId().equals(leader)) {
       if (!gate.isOpen()) {
-        halt.halt("this node was elected, though it may lack what it acknowledged", null);
-        throw new IllegalStateException("elected before it had caught up");
+        halt.halt(
+            "this node was elected leader although its log may be missing entries that it"
+                + " acknowledged",
+            null);
+        throw new IllegalStateException("this node was elected before it had caught up");
       }
       votes.settle();
       leadership.elected(currentTerm());
@@ -333,14 +337,15 @@ final class RatisStateMachine extends BaseStateMachine {
   public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
     // Of a segment that could not be begun Ratis tells with the next write, as that one's cause.
     boolean earlier = cause instanceof RaftLogIOException && cause.getCause() != null;
-    halt.halt("the log failed", earlier ? cause.getCause() : cause);
+    halt.halt("the Raft log failed", earlier ? cause.getCause() : cause);
   }
 
   @Override
   public void close() {
     if (running) {
       halt.halt(
-          "Ratis closed this node: it was removed from the cluster, or failed as logged above",
+          "the Raft library (Ratis) shut this node down: it was removed from the "
+              + "cluster, or failed as logged above",
           null);
     }
   }

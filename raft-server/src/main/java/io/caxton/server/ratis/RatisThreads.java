@@ -13,6 +13,6 @@ final class RatisThreads extends ThreadGroup {
 
   @Override
   public void uncaughtException(Thread thread, Throwable thrown) {
-    halt.halt("a thread of the log died: " + thread.getName(), thrown);
+    halt.halt("a Raft thread died: " + thread.getName(), thrown);
   }
 }

@@ -20,7 +20,8 @@ public record RatisTimeouts(int electionMillisMin, int electionMillisMax) {
               + electionMillisMin
               + " to "
               + electionMillisMax
-              + " ms: the minimum must be at least 50 ms, the maximum larger");
+              + " ms are invalid: the minimum must be at least 50 ms, and the maximum must be"
+              + " larger than the minimum");
     }
   }
 }

@@ -25,13 +25,13 @@ public record StoredRecords(LogFiles log) {
     long next = firstIndex().orElse(0);
     for (LogFiles.Segment segment : log.segments()) {
       if (segment.start() > next) {
-        found.add("the log lacks the entries " + next + " to " + (segment.start() - 1));
+        found.add("the Raft log is missing entries " + next + " to " + (segment.start() - 1));
       }
       if (segment.end().isPresent()) {
         next = segment.end().getAsLong() + 1;
         long whole = SegmentScan.of(bytes(segment), segment.start()).nextIndex();
         if (whole != next) {
-          found.add(segment.file().getFileName() + " is damaged from entry " + whole + " on");
+          found.add(segment.file().getFileName() + " is corrupt from entry " + whole + " onward");
         }
       }
     }

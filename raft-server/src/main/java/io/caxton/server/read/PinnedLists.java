@@ -67,14 +67,16 @@ public final class PinnedLists {
     if (pinned == null || from < 0 || from > pinned.items().size()) {
       throw RefusedException.of(
           ErrorReason.PAGE_EXPIRED,
-          "page.token: this node does not keep the list any more; start it again");
+          "page.token: this node no longer holds the listing for this token; start "
+              + "again from the first page");
     }
     if (!pinned.query().equals(query)) {
       throw RefusedException.invalid(
           "page.token",
           '"'
               + page.getToken()
-              + "\" is of a list with another fleet, filter or kind; start again");
+              + "\" belongs to a listing with a different fleet, filter or resource type; "
+              + "start again from the first page");
     }
     Pinned used = new Pinned(query, pinned.items(), pinned.info(), nanoTime.getAsLong());
     return slice(id, used, from, size(page));

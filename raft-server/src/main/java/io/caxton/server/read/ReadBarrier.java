@@ -172,7 +172,8 @@ public final class ReadBarrier {
                     : CompletableFuture.<State>failedFuture(
                         RefusedException.retryLater(
                             ErrorReason.NO_QUORUM,
-                            "this node could not prove that it still leads",
+                            "this node could not confirm with a majority that it is still the"
+                                + " leader",
                             50)))
         .thenCompose(state -> state);
   }

@@ -37,8 +37,8 @@ public final class ReadThreads implements AutoCloseable {
     return RefusedException.retryLater(
         ErrorReason.OVERLOADED,
         WAITING_MAX
-            + " lists and counts wait at this node already: ask again later, or another node"
-            + " with a stale read",
+            + " list and count requests are already waiting on this node: retry later, or "
+            + "send a stale read to another node",
         RETRY_MILLIS);
   }
 

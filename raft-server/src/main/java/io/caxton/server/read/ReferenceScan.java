@@ -71,7 +71,8 @@ public final class ReferenceScan {
                     });
       }
     } catch (DamagedBodyException e) {
-      throw new IllegalStateException("not all references can be read", e);
+      throw new IllegalStateException(
+          "cannot list all large-object references because stored data is corrupt", e);
     }
   }
 

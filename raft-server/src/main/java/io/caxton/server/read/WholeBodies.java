@@ -43,7 +43,8 @@ public final class WholeBodies implements BodyReader {
           throw damaged;
         }
         LOG.warn(
-            "{} bodies were read from another node, replace this one's disk: {}",
+            "read {} stored items from another node because the local copies are corrupt;"
+                + " replace this node's disk: {}",
             whole.size(),
             damaged.getMessage());
         progress.take(whole);

@@ -37,7 +37,7 @@ public record Inspection(
     Optional<Identity> identity = DataDirectory.identityOf(directory);
     Optional<StoppedLog> log = StoppedLog.in(directory.resolve("raft"));
     if (identity.isEmpty() || log.isEmpty()) {
-      throw new IOException("no data of a node: a data directory has 'identity' and 'raft'");
+      throw new IOException("not a node's data directory: it must contain 'identity' and 'raft'");
     }
     StoredRecords records = log.get().records();
     List<String> damages = new ArrayList<>(records.damages());
@@ -45,7 +45,7 @@ public record Inspection(
     LogPosition last = log.get().end().last();
     long snapshotIndex = newestWhole(directory.resolve("snapshots"), damages);
     if (records.firstIndex().orElse(last.index() + 1) > snapshotIndex + 1) {
-      damages.add("no whole snapshot has what was before the log");
+      damages.add("no intact snapshot covers the entries before the start of the log");
       usable = false;
     }
     return new Inspection(

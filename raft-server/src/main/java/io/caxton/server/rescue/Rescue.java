@@ -77,7 +77,9 @@ public final class Rescue {
     Optional<StoppedLog> log = StoppedLog.in(data.raft());
     if (identity.isEmpty() || log.isEmpty()) {
       throw new DataDirectoryException(
-          data + " has no data of a node that was in a cluster: there is nothing to go on from");
+          data
+              + " holds no data of a cluster member, so there is nothing to rescue: check "
+              + "--data-dir");
     }
     return new Rescue(data, identity.get(), log.get());
   }
@@ -118,7 +120,8 @@ public final class Rescue {
         Math.max(lastWall.get(), snapshot.map(one -> one.getHeader().getWallMillis()).orElse(0L));
     if (nowWallMillis < wallMillis - CLOCK_MILLIS_MAX) {
       throw new DataDirectoryException(
-          "this machine's clock shows %s, before the node's last write of %s: set it, for new fences count from it"
+          ("this machine's clock shows %s, which is before the node's last write (%s). "
+                  + "Correct the clock first, because new fencing tokens are derived from it")
               .formatted(Instant.ofEpochMilli(nowWallMillis), Instant.ofEpochMilli(wallMillis)));
     }
     LogPosition saved =

@@ -52,16 +52,18 @@ final class CronExpression {
     if (line.startsWith("@")) {
       line = NICKNAMES.get(line.toLowerCase(Locale.ROOT));
       if (line == null) {
-        throw new IllegalArgumentException("known are @yearly @monthly @weekly @daily @hourly");
+        throw new IllegalArgumentException(
+            "the supported shortcuts are @yearly @monthly @weekly @daily @hourly");
       }
     }
     if (line.contains("TZ=")) {
-      throw new IllegalArgumentException("the time zone has a field of its own");
+      throw new IllegalArgumentException(
+          "set the time zone separately, not with TZ= in the expression");
     }
     String[] fields = line.split(" ");
     if (fields.length != 5) {
       throw new IllegalArgumentException(
-          "it takes 5 fields (minute, hour, day of month, month, day of week) and has "
+          "it needs 5 fields (minute, hour, day of month, month, day of week) but has "
               + (line.isEmpty() ? 0 : fields.length));
     }
     return new CronExpression(fields);

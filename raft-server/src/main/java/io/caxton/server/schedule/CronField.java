@@ -49,7 +49,9 @@ enum CronField {
   private long part(String part) {
     Matcher form = PART.matcher(part);
     if (!form.matches()) {
-      throw refused(part, "is none of *, a number, a range such as 1-5, or one of these with /2");
+      throw refused(
+          part,
+          "must be *, a number or a range such as 1-5, optionally with a step such as " + "/2");
     }
     int from = form.group(2) == null ? min : value(form.group(2));
     int to = form.group(3) != null ? value(form.group(3)) : from;
@@ -67,7 +69,8 @@ enum CronField {
       to = SUNDAY;
     }
     if (from > to) {
-      throw refused(part, "runs backwards: write " + from + "-" + max + "," + min + "-" + to);
+      throw refused(
+          part, "is a descending range: write " + from + "-" + max + "," + min + "-" + to);
     }
     long values = 0;
     for (int value = from; value <= to; value += step) {
@@ -81,7 +84,7 @@ enum CronField {
     int value = named >= 0 ? named + min : number(word);
     if (value < min || value > max) {
       throw refused(
-          word, "is not " + min + " to " + max + (names.isEmpty() ? "" : " or one of " + names));
+          word, "must be " + min + " to " + max + (names.isEmpty() ? "" : " or one of " + names));
     }
     return value;
   }
@@ -89,7 +92,7 @@ enum CronField {
   private int step(String part, String word) {
     int step = number(word);
     if (step < 1 || step > max) {
-      throw refused(part, "has a step that is not 1 to " + max);
+      throw refused(part, "must have a step of 1 to " + max);
     }
     return step;
   }

@@ -33,7 +33,7 @@ final class CronInstants implements Instants {
     } catch (IllegalArgumentException e) {
       throw new BadSpecException(
           "cron.expression",
-          "\"" + spec.getExpression() + "\" is no cron expression: " + e.getMessage());
+          "\"" + spec.getExpression() + "\" is not a valid cron expression: " + e.getMessage());
     }
   }
 

@@ -19,7 +19,9 @@ public sealed interface Instants permits Instants.At, Instants.Every, CronInstan
       case EVERY ->
           new Every(spec.getEvery().getEveryMillis(), spec.getEvery().getAnchorWallMillis());
       case CRON -> CronInstants.of(spec.getCron());
-      case SPEC_NOT_SET -> throw new BadSpecException("spec", "it is of a newer version");
+      case SPEC_NOT_SET ->
+          throw new BadSpecException(
+              "spec", "this kind of schedule requires a newer version of Caxton");
     };
   }
 

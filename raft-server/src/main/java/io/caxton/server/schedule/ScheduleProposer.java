@@ -59,7 +59,7 @@ public final class ScheduleProposer {
                 (done, failure) -> {
                   underWay = false;
                   if (failure != null) {
-                    LOG.debug("schedules not served now, will try again: {}", failure.toString());
+                    LOG.debug("could not fire due schedules, will retry: {}", failure.toString());
                   }
                 }));
   }

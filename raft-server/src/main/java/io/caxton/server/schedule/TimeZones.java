@@ -14,8 +14,7 @@ public final class TimeZones {
       return ZoneOffset.UTC;
     }
     if (!ZoneId.getAvailableZoneIds().contains(name)) {
-      throw new BadSpecException(
-          field, "\"" + name + "\" is no time zone known here" + meant(name));
+      throw new BadSpecException(field, "\"" + name + "\" is not a known time zone" + meant(name));
     }
     return ZoneId.of(name);
   }
@@ -26,6 +25,6 @@ public final class TimeZones {
         .filter(id -> id.equalsIgnoreCase(written) || id.endsWith("/" + written))
         .min(Comparator.naturalOrder())
         .map(id -> "; did you mean \"" + id + "\"?")
-        .orElse(": write it as Europe/Berlin or UTC");
+        .orElse(": use an IANA name such as Europe/Berlin or UTC");
   }
 }

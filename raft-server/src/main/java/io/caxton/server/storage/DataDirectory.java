@@ -63,7 +63,9 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Called when the log's files exist, before this node votes or acknowledges anything. */
   public void started() throws IOException {
-    Identity now = identity.orElseThrow(() -> new IllegalStateException("no identity yet"));
+    Identity now =
+        identity.orElseThrow(
+            () -> new IllegalStateException("the data directory has no identity file yet"));
     if (now.phase() != Identity.Phase.STARTED) {
       write(now.at(Identity.Phase.STARTED));
     }
@@ -75,7 +77,9 @@ public final class DataDirectory implements AutoCloseable {
    * from now on, before they touch anything.
    */
   public void reached(int featureLevel) throws IOException {
-    Identity now = identity.orElseThrow(() -> new IllegalStateException("no identity yet"));
+    Identity now =
+        identity.orElseThrow(
+            () -> new IllegalStateException("the data directory has no identity file yet"));
     if (now.featureLevel() < featureLevel) {
       write(now.atLevel(featureLevel));
     }
@@ -100,7 +104,8 @@ public final class DataDirectory implements AutoCloseable {
   public void refound(LogMove move) throws IOException {
     Identity next =
         identity
-            .orElseThrow(() -> new IllegalStateException("no identity yet"))
+            .orElseThrow(
+                () -> new IllegalStateException("the data directory has no identity file yet"))
             .founding(Identity.newMark());
     identityFile.setAside();
     move.run(next.clusterKey());

@@ -34,7 +34,7 @@ final class DirectoryLock implements AutoCloseable {
                 + directory
                 + " is in use by another process"
                 + holder(file)
-                + ": stop that one, or give this node a directory of its own");
+                + ": stop that process, or give this node its own directory");
       }
       channel.truncate(0);
       channel.write(

@@ -97,11 +97,11 @@ public final class FirstStart {
               + identity.nodeId()
               + " of cluster "
               + identity.clusterId()
-              + ", this is node "
+              + ", but this is node "
               + claim.nodeId()
               + " of cluster "
               + claim.clusterId()
-              + ": give it its own directory");
+              + ": check --node-id and --cluster-name, or give this node its own directory");
     }
     if (!identity.bootstrapped()) {
       // A backup may have been restored here after a first start that failed.
@@ -109,12 +109,15 @@ public final class FirstStart {
           new SeedMark(data.snapshots()).read().map(identity::marked).orElse(identity);
       if (!seeded.equals(identity)) {
         throw new DataDirectoryException(
-            data + " got its restored state after a first start: delete its file 'identity'");
+            "a backup was restored into "
+                + data
+                + " after a node had already been started there: delete its file 'identity' and"
+                + " start the node again");
       }
     }
     if (identity.phase() == Identity.Phase.STARTED && !data.holdsLog()) {
       throw new DataDirectoryException(
-          "the log of node " + claim.nodeId() + " in " + data + " is gone. " + lostDisk());
+          "the Raft log of node " + claim.nodeId() + " in " + data + " is missing. " + lostDisk());
     }
     return identity;
   }
@@ -122,7 +125,7 @@ public final class FirstStart {
   private Identity begin(long deadline) throws IOException, InterruptedException {
     if (data.movingIdentity().isPresent()) {
       throw new DataDirectoryException(
-          "a rescue of " + data + " was broken off: give 'caxton rescue' again with --yes");
+          "a rescue of " + data + " was interrupted: run 'caxton rescue' again with --yes");
     }
     Optional<String> seed = new SeedMark(data.snapshots()).read();
     if (seed.isPresent() && !data.holdsLog()) {
@@ -135,17 +138,17 @@ public final class FirstStart {
     if (data.holdsData()) {
       throw new DataDirectoryException(
           data
-              + " holds data but no identity: it is not clear whose. Restore the file 'identity',"
-              + " or empty the directory. "
+              + " holds data but no identity file, so the node that owns it is unknown. "
+              + "Restore the file 'identity', or empty the directory. "
               + lostDisk());
     }
     return switch (claim.wish()) {
       case RESUME ->
           throw new DataDirectoryException(
-              data
-                  + " is empty. If this is a new cluster, start all its nodes with --bootstrap; if"
-                  + " this node is to be added to a cluster, start it with --join. If there was"
-                  + " data here: "
+              "the data directory "
+                  + data
+                  + " is empty. To form a new cluster, start all its nodes with --bootstrap. To "
+                  + "add this node to an existing cluster, start it with --join. "
                   + lostDisk());
       case BOOTSTRAP -> prepare(deadline, Identity.newMark());
       case JOIN -> join();
@@ -174,11 +177,11 @@ public final class FirstStart {
   private void requireNotBootstrapped(String peer, PeerIdentity.Answer answer) throws IOException {
     if (answer.bootstrapped()) {
       throw new DataDirectoryException(
-          "the cluster "
-              + claim.clusterId()
-              + " exists already, node "
+          "cannot bootstrap: node "
               + peer
-              + " says: nothing to bootstrap. "
+              + " reports that the cluster "
+              + claim.clusterId()
+              + " already exists. "
               + lostDisk());
     }
   }
@@ -191,11 +194,11 @@ public final class FirstStart {
       throw new DataDirectoryException(
           "node "
               + peer
-              + " is told to bootstrap with "
+              + " is bootstrapping with the members "
               + String.join(", ", new TreeSet<>(answer.founders()))
-              + ", and this one with "
+              + ", but this node with "
               + String.join(", ", own)
-              + ": give all the same --peers");
+              + ": give all nodes the same --peers");
     }
   }
 
@@ -214,7 +217,7 @@ public final class FirstStart {
           throw new DataDirectoryException(
               "node "
                   + claim.nodeId()
-                  + " is a member already, and this directory is empty. "
+                  + " is already a member of the cluster, but its data directory is empty. "
                   + lostDisk());
         }
         answered++;
@@ -226,12 +229,13 @@ public final class FirstStart {
     }
     if (mark.isEmpty() || answered * 2 <= claim.peerIds().size()) {
       throw new DataDirectoryException(
-          answered
+          "cannot join: "
+              + answered
               + " of the nodes "
               + String.join(", ", claim.peerIds())
-              + " answer for a cluster "
+              + " responded as members of the cluster "
               + claim.clusterId()
-              + ": there is nothing to join unless most of those in peers do. Name its members");
+              + ", but a majority of them must. List the cluster's running members in --peers");
     }
     Identity identity =
         new Identity(claim.clusterId(), claim.nodeId(), false, Identity.Phase.FORMED)
@@ -246,9 +250,10 @@ public final class FirstStart {
       throw new DataDirectoryException(
           "node "
               + peer
-              + " belongs to another cluster of the name "
+              + " and the nodes listed before it in peers belong to different clusters that "
+              + "are both named "
               + claim.clusterId()
-              + " than the nodes before it in peers: check the peers' addresses");
+              + ": check the peers' addresses");
     }
   }
 
@@ -286,7 +291,7 @@ public final class FirstStart {
       }
       if (System.nanoTime() - deadline > 0) {
         throw new DataDirectoryException(
-            "the bootstrap waits for all its nodes, and these did not answer: "
+            "bootstrapping needs all initial members, but these did not respond: "
                 + String.join(", ", missing)
                 + ". Start them with --bootstrap too");
       }
@@ -301,9 +306,9 @@ public final class FirstStart {
   private void requireSameCluster(String peer, PeerIdentity.Answer answer) throws IOException {
     if (!answer.nodeId().equals(peer)) {
       throw new DataDirectoryException(
-          "at the address of node "
+          "the address given for node "
               + peer
-              + " answers node "
+              + " belongs to node "
               + answer.nodeId()
               + ": check the peers' addresses");
     }
@@ -320,7 +325,7 @@ public final class FirstStart {
   }
 
   private static String lostDisk() {
-    return "A node that lost its disk must not come back under its id: remove it from the cluster,"
-        + " and start it with an empty directory, a new node id and --join";
+    return "A node that lost its disk must not rejoin under its old id: remove it from "
+        + "the cluster, and start it with an empty directory, a new node id and --join";
   }
 }

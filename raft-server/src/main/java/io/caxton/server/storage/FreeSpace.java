@@ -50,7 +50,7 @@ public final class FreeSpace {
         + directory
         + " has "
         + freeBytes
-        + " bytes free, the bound is disk-free-bytes-min = "
+        + " bytes free; the required minimum is disk-free-bytes-min = "
         + bytesMin;
   }
 }

@@ -62,9 +62,9 @@ record IdentityFile(Path file) {
           file.getParent()
               + " was written by a newer version of Caxton (format "
               + version
-              + ", this one knows "
+              + "; this build supports up to "
               + FORMAT_VERSION
-              + "): start that version");
+              + "): start the newer version");
     }
     int end = text.lastIndexOf(CHECKSUM);
     if (version < 0
@@ -72,8 +72,8 @@ record IdentityFile(Path file) {
         || !text.substring(end + CHECKSUM.length()).strip().equals(checksum(text, end))) {
       throw new DataDirectoryException(
           file
-              + " is damaged: it is not clear whose data this is. Restore the file, or treat the"
-              + " node as one that lost its disk");
+              + " is corrupt, so the node that owns this data is unknown. Restore the file, "
+              + "or replace the node as if it had lost its disk");
     }
     return Optional.of(identity(text.substring(0, end)));
   }
@@ -111,7 +111,10 @@ record IdentityFile(Path file) {
       }
     }
     if (!fields.keySet().containsAll(List.of("cluster", "node", "founder", "phase"))) {
-      throw new DataDirectoryException(file + " lacks a line it must have");
+      throw new DataDirectoryException(
+          file
+              + " is missing one of the required lines cluster, node, founder and phase: "
+              + "restore the file");
     }
     int level = Integer.parseInt(fields.getOrDefault(LEVEL, Integer.toString(FeatureLevel.FIRST)));
     if (level > FeatureLevel.NEWEST) {
@@ -119,9 +122,9 @@ record IdentityFile(Path file) {
           file.getParent()
               + " belongs to a cluster at feature level "
               + level
-              + ", this build knows "
+              + ", but this build supports only up to "
               + FeatureLevel.NEWEST
-              + ": start a build as new as the other nodes'");
+              + ": start a build as new as the one on the other nodes");
     }
     return new Identity(
         fields.get("cluster"),

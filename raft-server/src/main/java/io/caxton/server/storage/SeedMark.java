@@ -34,7 +34,7 @@ public record SeedMark(Path snapshots) {
       throw new DataDirectoryException(
           "a restore into "
               + snapshots.getParent()
-              + " is not complete: give 'caxton backup restore' again, or empty it");
+              + " is not complete: run 'caxton backup restore' again, or empty the directory");
     }
     return marked ? Optional.of(Files.readString(file())) : Optional.empty();
   }
@@ -55,8 +55,8 @@ public record SeedMark(Path snapshots) {
       throw new DataDirectoryException(
           "node "
               + other.nodeId()
-              + " and this one do not begin with the same state: restore the backup once, and give"
-              + " each node a copy of that data directory");
+              + " and this node do not start from the same restored state: restore the backup"
+              + " once, and give each node a copy of that data directory");
     }
   }
 }

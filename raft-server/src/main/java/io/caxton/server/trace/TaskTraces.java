@@ -52,7 +52,8 @@ public interface TaskTraces extends AutoCloseable {
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
         causes.add(cause.getMessage());
       }
-      LoggerFactory.getLogger(TaskTraces.class).warn("no traces are exported: {}", causes);
+      LoggerFactory.getLogger(TaskTraces.class)
+          .warn("no traces are exported because OpenTelemetry could not be configured: {}", causes);
       return NONE;
     }
   }

@@ -148,7 +148,8 @@ public final class Training {
       }
       LockSupport.parkNanos(LOOK_NANOS);
     }
-    throw new IllegalStateException("the nodes of the training found no leader");
+    throw new IllegalStateException(
+        "the temporary cluster that builds the JVM start-up cache elected no leader");
   }
 
   private static List<Integer> freePorts(int count) throws IOException {

@@ -50,7 +50,7 @@ public final class ReplicaCheck {
     public String toString() {
       return member.getNodeId()
           + " "
-          + (digest.isPresent() ? Long.toHexString(digest.getAsLong()) : "does not answer");
+          + (digest.isPresent() ? Long.toHexString(digest.getAsLong()) : "did not respond");
     }
   }
 
@@ -97,7 +97,8 @@ public final class ReplicaCheck {
           .whenComplete(
               (outcome, failure) -> {
                 if (failure != null) {
-                  LOG.debug("the replicas were not compared: {}", failure.toString());
+                  LOG.debug(
+                      "could not compare the replicas' state digests: {}", failure.toString());
                 }
                 endedPosition = position.getAsLong();
                 endedNanos = System.nanoTime();
@@ -189,7 +190,7 @@ public final class ReplicaCheck {
             .apply(Command.newBuilder().setConfirmDigest(digest).build())
             .exceptionally(
                 notNow -> {
-                  LOG.debug("the digest was not confirmed: {}", notNow.toString());
+                  LOG.debug("could not commit the majority's state digest: {}", notNow.toString());
                   return null;
                 });
       }

@@ -50,7 +50,9 @@ public final class StateRebuild {
   public void begin() {
     if (engine.doubt()) {
       count.incrementAndGet();
-      LOG.error("this node serves nothing until it has the state of another one");
+      LOG.error(
+          "this node's state cannot be trusted: it rejects requests until it has copied"
+              + " the state from another node");
       blocking.execute(this::rebuild);
     }
   }
@@ -69,11 +71,13 @@ public final class StateRebuild {
         }
         source.bring(engine.awaitStill());
         if (engine.replace()) {
-          LOG.warn("this node has the state of another one, and serves again");
+          LOG.warn(
+              "this node has replaced its state with a copy from another node and is "
+                  + "serving requests again");
           return;
         }
       } catch (IOException | RuntimeException e) {
-        LOG.warn("the state of another node is not here yet, will try again: {}", e.toString());
+        LOG.warn("could not copy the state from another node yet, will retry: {}", e.toString());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;

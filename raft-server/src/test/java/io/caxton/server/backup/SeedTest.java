@@ -30,6 +30,6 @@ class SeedTest {
     SnapshotStore.open(folder).write(state, 1, 1, Pacer.UNLIMITED);
 
     assertThatThrownBy(() -> Seed.make(folder, 0, 0))
-        .hasMessageContainingAll("the backup is of feature level", "use a newer Caxton");
+        .hasMessageContainingAll("the backup needs feature level", "use a newer Caxton");
   }
 }

@@ -156,7 +156,7 @@ class ConfigTest {
         .hasToString("/data/a");
     assertThatThrownBy(() -> read(Map.of("CAXTON_DATA_DIR", "/data/a # fast"), Map.of()))
         .hasMessageContaining("CAXTON_DATA_DIR")
-        .hasMessageContaining("remark");
+        .hasMessageContaining("remove the comment");
   }
 
   @Test

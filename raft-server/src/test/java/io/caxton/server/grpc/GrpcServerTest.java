@@ -155,11 +155,11 @@ class GrpcServerTest {
       risesTo.set(FeatureLevel.FIRST);
       assertThatThrownBy(call::run)
           .hasMessageContaining("UNIMPLEMENTED")
-          .hasMessageEndingWith("the cluster is at 1");
+          .hasMessageEndingWith("the cluster is at level 1");
       risesTo.set(FeatureLevel.NEWEST);
       assertThatThrownBy(call::run)
           .hasMessageContaining("UNAVAILABLE")
-          .hasMessageEndingWith("about to rise");
+          .hasMessageEndingWith("about to be raised, so retry shortly");
     }
   }
 
@@ -185,7 +185,7 @@ class GrpcServerTest {
       for (SubmitTasksRequest tooLarge : List.of(empty.build(), large)) {
         assertThatThrownBy(() -> stub.submitTasks(tooLarge))
             .hasMessageContaining("INVALID_ARGUMENT")
-            .hasMessageContaining("at most 2097152");
+            .hasMessageContaining("the limit is 2097152");
       }
       stub.submitTasks(fits);
     }

@@ -62,7 +62,7 @@ class HttpInputTest {
       textBlock =
           """
           tasks/change?preview=true | {'change':'PURGE','preview':false} | preview: is given twice
-          tasks/change?dry_run=true | {'change':'PURGE'} | dry_run: is no field
+          tasks/change?dry_run=true | {'change':'PURGE'} | dry_run: is not a field
           tasks/list?fleet=a&fleet=b | {} | fleet: is given twice
           tasks/list?fleet | {} | fleet: has no value
           tasks/list?filter.states=DEAD | {'filter':{'states':['PENDING']}} | filter.states: is given twice

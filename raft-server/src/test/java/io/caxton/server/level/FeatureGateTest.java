@@ -51,7 +51,7 @@ class FeatureGateTest {
 
     // when, then
     assertThat(gate.find(request, 1).orElseThrow().describe(1))
-        .isEqualTo("tasks[1].retry.#5000 is a field that this cluster does not know");
+        .isEqualTo("tasks[1].retry.#5000 is a field that this cluster does not support");
   }
 
   @Test
@@ -69,9 +69,10 @@ class FeatureGateTest {
 
     // when, then
     assertThat(gate.find(field, 1).orElseThrow().describe(1))
-        .isEqualTo("later is a field of feature level 2, the cluster is at 1");
+        .isEqualTo("later is a field that requires feature level 2, but the cluster is at level 1");
     assertThat(gate.find(value, 1).orElseThrow().describe(1))
-        .isEqualTo("kind is the value LATER of feature level 2, the cluster is at 1");
+        .isEqualTo(
+            "kind is the value LATER that requires feature level 2, but the cluster is at level 1");
     assertThat(gate.find(field, 2)).isEmpty();
     assertThat(gate.find(value, 2)).isEmpty();
     assertThat(gate.find(DynamicMessage.getDefaultInstance(type), 1)).isEmpty();

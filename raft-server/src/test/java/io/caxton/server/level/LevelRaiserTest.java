@@ -56,9 +56,9 @@ class LevelRaiserTest {
   @Test
   void shouldRefuseWhileAMemberDoesNotKnowTheLevelOrDoesNotAnswer() {
     known.put("n2", OptionalInt.of(FeatureLevel.FIRST));
-    assertRefused("node n2 knows feature level 1, not " + FeatureLevel.NEWEST);
+    assertRefused("node n2 supports only feature level 1, not " + FeatureLevel.NEWEST);
     known.put("n2", OptionalInt.empty());
-    assertRefused("node n2 does not answer");
+    assertRefused("node n2 does not respond");
     assertThat(level).isEqualTo(FeatureLevel.FIRST);
   }
 
@@ -104,6 +104,6 @@ class LevelRaiserTest {
     level = FeatureLevel.NEWEST;
     known.put("n2", OptionalInt.of(FeatureLevel.FIRST));
     assertThatThrownBy(() -> raiser.requireKnown(FakeConsensus.leader(1, 1).members().get(1)))
-        .hasMessage("node n2 knows feature level 1, not " + FeatureLevel.NEWEST);
+        .hasMessage("node n2 supports only feature level 1, not " + FeatureLevel.NEWEST);
   }
 }

@@ -68,7 +68,7 @@ class FullDiskTest {
 
       // then it halts, and the others go on
       await().atMost(TestCluster.PATIENCE).until(() -> !full.halts.isEmpty());
-      assertThat(full.halts.getFirst()).contains("the log failed").contains("space");
+      assertThat(full.halts.getFirst()).contains("the Raft log failed").contains("space");
       assertThat(written).isGreaterThan(12);
       full.stop();
       cluster.write(3);

@@ -41,7 +41,7 @@ class MembershipTest {
           .containsExactly("n4");
       assertThatThrownBy(
               () -> cluster.leader().consensus.addListener(added.address).get(5, TimeUnit.SECONDS))
-          .hasMessageContaining("is a member already");
+          .hasMessageContaining("is already a member");
 
       // and it does so after a restart
       added.stop();

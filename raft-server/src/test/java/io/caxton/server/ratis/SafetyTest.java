@@ -215,8 +215,8 @@ class SafetyTest {
 
       // when, then
       assertThatThrownBy(node::start)
-          .hasMessageContaining("is damaged")
-          .hasMessageContaining("add it again as a listener under a new node id");
+          .hasMessageContaining("is corrupt")
+          .hasMessageContaining("start it with --join under a new node id");
     }
   }
 
@@ -288,7 +288,7 @@ class SafetyTest {
                 () ->
                     RaftServerProtocolServiceGrpc.newBlockingStub(channel)
                         .requestVote(vote.build()))
-            .hasMessageContaining("this is n1, not n2");
+            .hasMessageContaining("this is node n1, but the Raft message is addressed to n2");
       } finally {
         channel.shutdownNow();
       }

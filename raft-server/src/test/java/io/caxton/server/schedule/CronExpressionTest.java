@@ -69,13 +69,13 @@ class CronExpressionTest {
 
   @Test
   void shouldSayWhatIsWrong() {
-    refuse("0 0 9 * * *", "takes 5 fields", "has 6");
+    refuse("0 0 9 * * *", "needs 5 fields", "has 6");
     refuse("", "has 0");
     refuse("@reboot", "@daily");
     refuse("CRON_TZ=Asia/Tokyo 0 9 * * *", "time zone");
-    refuse("60 9 * * *", "minute \"60\" is not 0 to 59");
+    refuse("60 9 * * *", "minute \"60\" must be 0 to 59");
     refuse("0 9 * * MONDAY", "day of week \"MONDAY\"", "MON");
-    refuse("0 22-2 * * *", "hour \"22-2\" runs backwards", "22-23,0-2");
+    refuse("0 22-2 * * *", "hour \"22-2\" is a descending range", "22-23,0-2");
     refuse("0 9 * * FRI-MON", "5-7,0-1");
     refuse("*/0 9 * * *", "step");
     refuse("*/90 * * * *", "step");

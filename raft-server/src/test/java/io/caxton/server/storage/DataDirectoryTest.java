@@ -56,7 +56,7 @@ class DataDirectoryTest {
     // when, then
     assertThatThrownBy(() -> DataDirectory.open(directory))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("newer version of Caxton (format 3, this one knows 2)");
+        .hasMessageContaining("newer version of Caxton (format 3; this build supports up to 2)");
   }
 
   @Test
@@ -92,7 +92,7 @@ class DataDirectoryTest {
     assertThatThrownBy(() -> DataDirectory.open(directory))
         .isInstanceOf(DataDirectoryException.class)
         .hasMessageContaining("at feature level " + (FeatureLevel.NEWEST + 1))
-        .hasMessageContaining("start a build as new as the other nodes'");
+        .hasMessageContaining("start a build as new as the one on the other nodes");
   }
 
   @Test
@@ -119,7 +119,7 @@ class DataDirectoryTest {
               data,
               new FirstStart.Claim("c", "n1", List.of(), FirstStart.Wish.BOOTSTRAP),
               peer -> Optional.empty());
-      assertThatThrownBy(() -> start.admit(Duration.ZERO)).hasMessageContaining("broken off");
+      assertThatThrownBy(() -> start.admit(Duration.ZERO)).hasMessageContaining("was interrupted");
     }
 
     // when it is repeated

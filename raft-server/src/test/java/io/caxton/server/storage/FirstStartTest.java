@@ -74,7 +74,8 @@ class FirstStartTest {
             admitLater("n1", Wish.BOOTSTRAP),
             admitLater("n2", Wish.BOOTSTRAP),
             admitLater("n3", Wish.BOOTSTRAP))) {
-      assertThatThrownBy(start::join).hasMessageContaining("do not begin with the same state");
+      assertThatThrownBy(start::join)
+          .hasMessageContaining("do not start from the same restored state");
     }
   }
 
@@ -88,7 +89,7 @@ class FirstStartTest {
     // when, then
     assertThatThrownBy(() -> admit("n1", Wish.BOOTSTRAP))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("n2 is told to bootstrap with n1, n2, n3, n4")
+        .hasMessageContaining("n2 is bootstrapping with the members n1, n2, n3, n4")
         .hasMessageContaining("the same --peers");
     assertThat(nodes.get("n1").identity()).isEmpty();
   }
@@ -100,7 +101,7 @@ class FirstStartTest {
     open("n3");
     assertThatThrownBy(() -> start("n1", Wish.BOOTSTRAP).admit(Duration.ofMillis(200)))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("did not answer: n2, n3");
+        .hasMessageContaining("did not respond: n2, n3");
     reopen("n1");
 
     // when, then it needs no flag any more
@@ -121,7 +122,7 @@ class FirstStartTest {
     open("n2");
     open("n3");
     assertThatThrownBy(() -> start("n1", Wish.BOOTSTRAP).admit(Duration.ofMillis(200)))
-        .hasMessageContaining("did not answer: n2, n3");
+        .hasMessageContaining("did not respond: n2, n3");
     CompletableFuture<Identity> second = admitLater("n2", Wish.BOOTSTRAP);
     assertThat(admit("n3", Wish.BOOTSTRAP).bootstrapped()).isTrue();
     assertThat(second.get(10, TimeUnit.SECONDS).bootstrapped()).isTrue();
@@ -143,14 +144,14 @@ class FirstStartTest {
     // when, then nobody answers, and it has not begun anything
     assertThatThrownBy(() -> start("n1", Wish.BOOTSTRAP).admit(Duration.ofMillis(200)))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("did not answer: n2, n3");
+        .hasMessageContaining("did not respond: n2, n3");
     assertThat(nodes.get("n1").identity()).isEmpty();
 
     // when the others come while it waits, then it hears that the cluster exists
     CompletableFuture<Identity> first = admitLater("n1", Wish.BOOTSTRAP);
     open("n2");
     assertThatThrownBy(() -> first.get(10, TimeUnit.SECONDS))
-        .hasMessageContaining("exists already")
+        .hasMessageContaining("already exists")
         .hasMessageContaining("new node id and --join");
   }
 
@@ -164,8 +165,8 @@ class FirstStartTest {
     // when, then
     assertThatThrownBy(() -> admit("n4", Wish.JOIN))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("1 of the nodes n1, n2, n3 answer")
-        .hasMessageContaining("nothing to join");
+        .hasMessageContaining("1 of the nodes n1, n2, n3 responded")
+        .hasMessageContaining("cannot join");
     assertThat(nodes.get("n4").identity()).isEmpty();
   }
 
@@ -188,11 +189,11 @@ class FirstStartTest {
     // when, then
     assertThatThrownBy(() -> admit("n2", Wish.BOOTSTRAP))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("exists already")
+        .hasMessageContaining("already exists")
         .hasMessageContaining("new node id and --join");
     assertThatThrownBy(() -> admit("n2", Wish.JOIN))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("is a member already");
+        .hasMessageContaining("is already a member");
   }
 
   @Test
@@ -211,7 +212,7 @@ class FirstStartTest {
     for (Wish wish : Wish.values()) {
       assertThatThrownBy(() -> admit("n1", wish))
           .isInstanceOf(DataDirectoryException.class)
-          .hasMessageContaining("the log of node n1")
+          .hasMessageContaining("the Raft log of node n1")
           .hasMessageContaining("new node id and --join");
     }
   }
@@ -229,7 +230,7 @@ class FirstStartTest {
                         new Claim("c", "n2", List.of(), Wish.RESUME),
                         peer -> Optional.empty())
                     .admit(PATIENCE))
-        .hasMessageContaining("belongs to node n1 of cluster c, this is node n2");
+        .hasMessageContaining("belongs to node n1 of cluster c, but this is node n2");
     assertThatThrownBy(
             () ->
                 new FirstStart(
@@ -237,13 +238,13 @@ class FirstStartTest {
                         new Claim("other", "n1", List.of(), Wish.RESUME),
                         peer -> Optional.empty())
                     .admit(PATIENCE))
-        .hasMessageContaining("of cluster c, this is node n1 of cluster other");
+        .hasMessageContaining("of cluster c, but this is node n1 of cluster other");
   }
 
   @Test
   void shouldJoinAClusterThatExists() throws Exception {
     // given
-    assertThatThrownBy(() -> admit("n4", Wish.JOIN)).hasMessageContaining("nothing to join");
+    assertThatThrownBy(() -> admit("n4", Wish.JOIN)).hasMessageContaining("cannot join");
     bootstrapAll();
 
     // when

@@ -58,11 +58,11 @@ public final class CommitsService extends CommitsGrpc.CommitsImplBase {
     if (request.getSerializedSize() > BYTES_MAX) {
       throw RefusedException.invalid(
           "request",
-          "has "
+          "is "
               + request.getSerializedSize()
-              + " bytes, at most "
+              + " bytes, but the limit is "
               + Commands.REQUEST_BYTES_MAX
-              + " are allowed");
+              + ": split it into smaller requests");
     }
     RefusedException.throwIf(CommitChecks.check(request));
     MergeStepsRequest.Builder steps = request.toBuilder();

@@ -60,7 +60,9 @@ public final class Admission {
     if (priority == Priority.NEW_WORK && freeSpace.isNearlyLow() && low.getAsBoolean()) {
       throw RefusedException.retryLater(
           ErrorReason.DISK_LOW,
-          freeSpace.describe() + "; the rest is kept for more critical work",
+          freeSpace.describe()
+              + "; low-criticality work is rejected early to reserve the remaining space for "
+              + "more critical work",
           DISK_RETRY_MILLIS);
     }
   }

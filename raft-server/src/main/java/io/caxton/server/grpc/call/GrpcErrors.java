@@ -37,9 +37,10 @@ public final class GrpcErrors {
       case TimeoutException timeout ->
           toStatus(
               RefusedException.retryLater(
-                  ErrorReason.NO_QUORUM, "not answered in time by this cluster", 100));
+                  ErrorReason.NO_QUORUM, "the cluster did not respond in time", 100));
       case UncheckedIOException disk -> {
-        LOG.warn("a call failed at a file: {}", disk.getMessage());
+        LOG.warn(
+            "a request failed because a file could not be read or written: {}", disk.getMessage());
         yield toStatus(
             RefusedException.retryLater(
                 ErrorReason.NOT_READY,
@@ -47,10 +48,10 @@ public final class GrpcErrors {
                 100));
       }
       default -> {
-        LOG.error("a call failed by a fault of the server", cause);
+        LOG.error("a request failed with an internal server error", cause);
         yield toStatus(
             RefusedException.of(
-                ErrorReason.INTERNAL, "a fault in the server; its log has the details"));
+                ErrorReason.INTERNAL, "internal server error; the node's log has the details"));
       }
     };
   }

@@ -63,7 +63,8 @@ public final class Reads {
       case LINEARIZABLE -> current();
       case AT_LEAST_POSITION -> at(options.getMinPosition());
       case STALE -> CompletableFuture.completedFuture(views.newest());
-      case UNRECOGNIZED -> throw new IllegalArgumentException("was not checked: " + options);
+      case UNRECOGNIZED ->
+          throw new IllegalArgumentException("unrecognized read options: " + options);
     };
   }
 

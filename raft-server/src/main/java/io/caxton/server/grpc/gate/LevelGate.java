@@ -65,7 +65,8 @@ public final class LevelGate implements ServerInterceptor {
           call,
           RefusedException.retryLater(
               ErrorReason.NOT_READY,
-              "this node's state differed from the others': it is getting theirs",
+              "this node's state diverged from the majority's and is being replaced with a "
+                  + "copy from another node",
               RETRY_MILLIS));
     }
     if (!isForClients(call.getMethodDescriptor())) {
@@ -78,9 +79,9 @@ public final class LevelGate implements ServerInterceptor {
           aboveLevel(
               "",
               name
-                  + " is a call of feature level "
+                  + " requires feature level "
                   + since
-                  + ", the cluster is at "
+                  + ", but the cluster is at level "
                   + level.getAsInt(),
               since));
     }
@@ -107,7 +108,9 @@ public final class LevelGate implements ServerInterceptor {
   private RefusedException aboveLevel(String field, String message, int since) {
     if (since <= risesTo.getAsInt()) {
       return RefusedException.retryLater(
-          ErrorReason.NOT_READY, message + " and about to rise", RETRY_MILLIS);
+          ErrorReason.NOT_READY,
+          message + "; the level is about to be raised, so retry shortly",
+          RETRY_MILLIS);
     }
     return RefusedException.of(
         Refusal.newBuilder()

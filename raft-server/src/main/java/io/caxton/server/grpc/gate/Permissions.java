@@ -67,7 +67,8 @@ public final class Permissions implements ServerInterceptor {
 
   private static String refusal(
       MethodDescriptor<?, ?> method, SSLSession caller, String whom, String settings) {
-    return "%s is for %s: the caller's certificate bears the names %s, and none of them is in this server's %s"
+    return ("%s is restricted to %s: the caller's certificate has the names %s, and none "
+            + "of them is in this server's %s")
         .formatted(method.getBareMethodName(), whom, Callers.shownNames(caller), settings);
   }
 }

@@ -59,11 +59,11 @@ public final class RequestBound implements ServerInterceptor {
   private static RefusedException tooLarge(int bytes) {
     return RefusedException.invalid(
         "request",
-        "has "
+        "is at least "
             + bytes
-            + " bytes or more, at most "
+            + " bytes, but the limit is "
             + Commands.REQUEST_BYTES_MAX
-            + " are allowed: send it in parts");
+            + ": split it into smaller requests");
   }
 
   /** A compressed one does not say how long it is. */

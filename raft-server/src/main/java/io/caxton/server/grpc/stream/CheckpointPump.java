@@ -36,7 +36,8 @@ final class CheckpointPump extends ReadyPump<LoadCheckpointResponse> {
   void start(Checkpoint wanted, ReadInfo asOf, long offsetBytes) {
     if (offsetBytes > wanted.getSizeBytes()) {
       throw RefusedException.invalid(
-          "offset_bytes", offsetBytes + " is above the size of " + wanted.getSizeBytes());
+          "offset_bytes",
+          offsetBytes + " exceeds the checkpoint's size of " + wanted.getSizeBytes() + " bytes");
     }
     checkpoint = wanted;
     info = Optional.of(asOf);
@@ -87,7 +88,7 @@ final class CheckpointPump extends ReadyPump<LoadCheckpointResponse> {
         Refusal.newBuilder()
             .setReason(ErrorReason.CHECKPOINT_DAMAGED)
             .setMessage(
-                "the bytes of version " + version + " are damaged on every node that answers: " + e)
+                "checkpoint version " + version + " is corrupt on every reachable node: " + e)
             .addDetails(Detail.newBuilder().setKey("version").setValue(version))
             .build());
   }

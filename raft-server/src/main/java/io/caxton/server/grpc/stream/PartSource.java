@@ -37,7 +37,8 @@ public final class PartSource implements SequencePump.Source<ReadPartsResponse> 
     if (run == null) {
       throw RefusedException.of(
           ErrorReason.EVENTS_TRIMMED,
-          "the task has ended, and its parts are not kept any more: read its result");
+          "the task has finished and its streamed output is no longer retained: read "
+              + "the task's result instead");
     }
     if (TaskPhase.isFinished(task)) {
       endSeq = run.getParts();

@@ -20,7 +20,7 @@ abstract class PushRequests<Q> implements StreamObserver<Q> {
   abstract void take(Q message);
 
   static RefusedException neither() {
-    return RefusedException.invalid("message", "must be open or credit");
+    return RefusedException.invalid("message", "must set either 'open' or 'credit'");
   }
 
   @Override

@@ -99,7 +99,8 @@ public final class PushStream<R> {
   void open(Source<R> opened, int firstCredit) {
     synchronized (this) {
       if (source != null) {
-        throw RefusedException.invalid("open", "the stream is open already");
+        throw RefusedException.invalid(
+            "open", "the stream is already open: send 'open' only in the first message");
       }
       if (closed) {
         return;
@@ -115,12 +116,15 @@ public final class PushStream<R> {
   void addCredit(int more) {
     synchronized (this) {
       if (source == null) {
-        throw RefusedException.invalid("message", "the first message must be open");
+        throw RefusedException.invalid(
+            "message", "the first message on the stream must set 'open'");
       }
       if (more < 0 || more > CREDIT_MAX || credit + more > CREDIT_MAX) {
         throw RefusedException.invalid(
             "credit",
-            Integer.toUnsignedString(more) + " would raise the credit above " + CREDIT_MAX);
+            Integer.toUnsignedString(more)
+                + " would raise the stream's credit above the limit of "
+                + CREDIT_MAX);
       }
       credit += more;
     }
@@ -269,7 +273,8 @@ public final class PushStream<R> {
   void replace() {
     fail(
         RefusedException.of(
-            ErrorReason.STREAM_REPLACED, "the agent has opened another stream for the same"));
+            ErrorReason.STREAM_REPLACED,
+            "this agent opened a newer stream that replaces this one"));
   }
 
   /** The next take says why: a newer epoch, a lost lease or a deregistration. */

@@ -140,7 +140,11 @@ final class SequencePump<R> extends ReadyPump<R> implements WatchHub.Pumped {
         Refusal.newBuilder()
             .setReason(ErrorReason.EVENTS_TRIMMED)
             .setField("from_seq")
-            .setMessage("from_seq: the first " + source.item() + " that is kept is " + firstSeq)
+            .setMessage(
+                "from_seq: the oldest retained "
+                    + source.item()
+                    + " has sequence number "
+                    + firstSeq)
             .addDetails(Detail.newBuilder().setKey("first_seq").setValue(Long.toString(firstSeq)))
             .build());
   }

@@ -27,7 +27,7 @@ public final class StreamLimit {
   }
 
   private String describe() {
-    return "this node serves streams-max = " + streamsMax + " streams already";
+    return "this node has reached its limit of open streams (streams-max = " + streamsMax + ")";
   }
 
   public void leave() {

@@ -236,13 +236,17 @@ public final class WatchStream implements WatchHub.Pumped {
 
   private static RefusedException compacted(long firstPosition) {
     return changesGone(
-        "the changes there are not kept any more; the first kept position is " + firstPosition,
+        "the changes at this position have been compacted; the oldest retained "
+            + "position is "
+            + firstPosition,
         firstPosition);
   }
 
   private static RefusedException restored(long firstPosition) {
     return RefusedException.of(
-        changesGone("the cluster was restored from a backup since", firstPosition)
+        changesGone(
+                "this position is from before the cluster was restored from a backup",
+                firstPosition)
             .refusal()
             .toBuilder()
             .addDetails(Detail.newBuilder().setKey("restored").setValue("true"))

@@ -55,7 +55,7 @@ public final class Deliveries {
               .orElseThrow(
                   () ->
                       new IllegalStateException(
-                          "the content of a delivered message is not there: stream "
+                          "the content of a delivered message is missing: stream "
                               + streamId
                               + ", seq "
                               + stored.getSeq()));
@@ -74,7 +74,9 @@ public final class Deliveries {
   public static RefusedException damaged(DamagedBodyException e) {
     return RefusedException.retryLater(
         ErrorReason.NOT_READY,
-        "damaged on this node's disk, and no other one that has it answers: " + e,
+        "a message is corrupt on this node's disk, and no reachable node has an "
+            + "intact copy: "
+            + e,
         1_000);
   }
 }

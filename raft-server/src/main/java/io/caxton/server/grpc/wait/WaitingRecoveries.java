@@ -190,7 +190,8 @@ public final class WaitingRecoveries {
   private static RefusedException busy() {
     return RefusedException.retryLater(
         ErrorReason.RECOVERY_BUSY,
-        "as many agents recover as may at once, and others wait",
+        "the limit of concurrent agent recoveries has been reached, and other agents "
+            + "are waiting to recover",
         RETRY_MILLIS);
   }
 }

@@ -104,8 +104,8 @@ public final class Changes {
               caller
                   .warnings()
                   .accept(
-                      "Idempotency-Key was ignored: call or writer in the body identifies this"
-                          + " request"));
+                      "Idempotency-Key was ignored: the call or writer field in the body already "
+                          + "identifies this request"));
       return router.ask(endpoint, request, caller);
     }
     if (key.isEmpty()) {
@@ -351,7 +351,8 @@ public final class Changes {
     if (here == null) {
       throw RefusedException.of(
           ErrorReason.OUTCOME_UNKNOWN,
-          "this node lags behind the leader: send it again with the same Idempotency-Key");
+          "this node lags behind the leader: send the request again with the same "
+              + "Idempotency-Key");
     }
   }
 

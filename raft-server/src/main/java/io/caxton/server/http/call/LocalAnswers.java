@@ -63,7 +63,7 @@ final class LocalAnswers extends Answers {
         news.run();
       }
     } catch (RuntimeException e) {
-      LOG.error("a call failed by a fault of the server", e);
+      LOG.error("a request failed with an internal server error", e);
       over = true;
       end(Status.INTERNAL, new Metadata());
     } finally {

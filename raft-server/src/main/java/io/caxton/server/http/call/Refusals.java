@@ -69,7 +69,9 @@ final class Refusals {
   private static Refusal unanswered(Status status) {
     return Refusal.newBuilder()
         .setReason(ErrorReason.OUTCOME_UNKNOWN)
-        .setMessage("the leader did not answer this node: " + status.getCode())
+        .setMessage(
+            "this node forwarded the request to the leader but got no response: "
+                + status.getCode())
         .build();
   }
 }

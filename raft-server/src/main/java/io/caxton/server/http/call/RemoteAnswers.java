@@ -63,6 +63,6 @@ final class RemoteAnswers extends Answers {
 
   @Override
   public void close() {
-    call.cancel("not wanted any more", null);
+    call.cancel("the HTTP request has ended", null);
   }
 }

@@ -111,7 +111,8 @@ public final class Router {
         return answer.get();
       }
     } while (!answers.ended() && leader.get().equals(asked));
-    throw RefusedException.of(ErrorReason.OUTCOME_UNKNOWN, "the leader changed before it answered");
+    throw RefusedException.of(
+        ErrorReason.OUTCOME_UNKNOWN, "the leader changed before it responded");
   }
 
   private static Message only(Answers answers) throws InterruptedException {
@@ -119,7 +120,9 @@ public final class Router {
         answers
             .next(ANSWER_MILLIS_MAX)
             .orElseThrow(
-                () -> RefusedException.of(ErrorReason.OUTCOME_UNKNOWN, "not answered in time"));
+                () ->
+                    RefusedException.of(
+                        ErrorReason.OUTCOME_UNKNOWN, "the request timed out without a response"));
     // The service hears that it is over, and not that the caller went away.
     answers.next(ANSWER_MILLIS_MAX);
     return answer;
@@ -149,7 +152,7 @@ public final class Router {
     if (bytes > Commands.REQUEST_BYTES_MAX) {
       throw RefusedException.invalid(
           "request",
-          "has %d bytes, at most %d are allowed: send it in parts"
+          "is %d bytes, but the limit is %d: split it into smaller requests"
               .formatted(bytes, Commands.REQUEST_BYTES_MAX));
     }
     return whileConnected(

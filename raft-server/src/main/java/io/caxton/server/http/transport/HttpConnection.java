@@ -112,7 +112,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     } catch (IOException e) {
       LOG.debug("an HTTP connection ended", e);
     } catch (RuntimeException e) {
-      LOG.error("a request failed by a fault of the server", e);
+      LOG.error("a request failed with an internal server error", e);
     } finally {
       if (channel.isOpen()) {
         channel.close();

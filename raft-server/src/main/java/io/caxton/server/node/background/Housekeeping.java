@@ -123,7 +123,7 @@ public final class Housekeeping implements AutoCloseable {
       timer.schedule(
           this::lookAgainAndAgain, quiet ? QUIET_LOOK_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
-      LOG.debug("closed: no more looks");
+      LOG.debug("housekeeping stopped because the node is shutting down");
     }
   }
 
@@ -148,7 +148,9 @@ public final class Housekeeping implements AutoCloseable {
                 && (busy || leader.sweeper().isDueWithin(2 * QUIET_LOOK_MILLIS)));
     if (leader.leadership().leading()) {
       if (status.quorumSilenceMillis() > 2 * electionTimeoutMaxMillis) {
-        LOG.warn("no majority has answered for {} ms: stepping down", status.quorumSilenceMillis());
+        LOG.warn(
+            "this leader has not heard from a majority for {} ms: stepping down",
+            status.quorumSilenceMillis());
         consensus.stepDown();
       } else {
         leader.sweeper().look();

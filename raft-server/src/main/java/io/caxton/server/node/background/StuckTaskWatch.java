@@ -29,7 +29,7 @@ public final class StuckTaskWatch {
     this.gauge =
         Gauge.builder()
             .name("caxton_stuck_tasks")
-            .help("Unfinished tasks without a live lease, a timer or a place in an open queue")
+            .help("Unfinished tasks that cannot make progress without intervention, by cause")
             .labelNames("cause")
             .register(registry);
     for (StuckTasks.Cause cause : StuckTasks.Cause.values()) {
@@ -49,7 +49,7 @@ public final class StuckTaskWatch {
                 (done, failure) -> {
                   underWay = false;
                   if (failure != null) {
-                    LOG.warn("could not look for stuck tasks: {}", failure.toString());
+                    LOG.warn("could not check for stuck tasks: {}", failure.toString());
                   }
                 }));
   }
@@ -60,7 +60,10 @@ public final class StuckTaskWatch {
       gauge.labelValues(cause.label()).set(report.count(cause));
     }
     if (report.isFault()) {
-      LOG.error("tasks that nothing moves on: {}", report);
+      LOG.error(
+          "found stuck tasks that cannot make progress; inspect them with 'caxton task "
+              + "explain': {}",
+          report);
     }
   }
 }

@@ -80,7 +80,12 @@ public final class AdminPort {
       return server;
     } catch (IOException e) {
       throw new StartException(
-          "cannot listen on admin-address = " + address + " (" + e.getMessage() + ")", e);
+          "cannot listen on admin-address = "
+              + address
+              + " ("
+              + e.getMessage()
+              + "): check the host, or choose a free port",
+          e);
     }
   }
 
@@ -111,7 +116,7 @@ public final class AdminPort {
         throw new ConfigException(
             "admin-token-file = "
                 + file
-                + " must have "
+                + " must contain a token of "
                 + TOKEN_LENGTH_MIN
                 + " characters or more");
       }

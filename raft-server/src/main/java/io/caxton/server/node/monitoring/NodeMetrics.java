@@ -67,7 +67,7 @@ public final class NodeMetrics {
     ProcessMetrics.builder().register(counters);
     CounterWithCallback.builder()
         .name("caxton_refused_calls_total")
-        .help("Calls that were refused, by the reason that the caller was given")
+        .help("Requests that this node rejected, by error reason")
         .labelNames("reason")
         .callback(
             refused -> RefusedCalls.forEach((reason, count) -> refused.call(count, reason.name())))
@@ -100,7 +100,28 @@ public final class NodeMetrics {
   }
 
   public void consensus(Map<String, LongSupplier> gauges) {
-    gauges.forEach((name, value) -> gauge(name, "Of the log and its replication", value));
+    gauges.forEach((name, value) -> gauge(name, raftHelp(name), value));
+  }
+
+  private static String raftHelp(String name) {
+    return switch (name) {
+      case "raft_flush_count" -> "Times that this node synced the Raft log to disk";
+      case "raft_flush_micros_p50" -> "Median latency of syncing the Raft log to disk";
+      case "raft_flush_micros_p99" -> "99th percentile latency of syncing the Raft log to disk";
+      case "raft_log_queue_entries" -> "Raft log entries waiting to be written to disk";
+      case "raft_pending_records" ->
+          "Raft log records on the leader that are waiting for a majority";
+      case "raft_elections" -> "Elections that this node started";
+      case "raft_election_timeouts" -> "Times that the election timeout expired on this node";
+      case "raft_leaders_found_gone" ->
+          "Elections that this node started because the leader's connections closed";
+      case "raft_leaderships_given_up" ->
+          "Times that this node gave up leadership because it was stalled or slow";
+      case "raft_snapshots_installed" -> "Snapshots that this node installed from another node";
+      case "raft_follower_lag_entries_max" ->
+          "Raft log entries by which the slowest follower trails this leader";
+      default -> "A statistic of the Raft log and its replication";
+    };
   }
 
   /** What the state holds, and how old the newest copy of it on disk is. */
@@ -116,7 +137,7 @@ public final class NodeMetrics {
     }
     GaugeWithCallback.builder()
         .name("caxton_snapshot_age_seconds")
-        .help("Since the state was as the newest snapshot has it; 0 without one")
+        .help("Age of the state in this node's newest snapshot; 0 if there is no snapshot")
         .callback(age -> age.call(ageSeconds(snapshots.newestWallMillis(), wallClock)))
         .register(counters);
     CounterWithCallback.builder()
@@ -131,60 +152,99 @@ public final class NodeMetrics {
   }
 
   public void state(Engine engine, StateMemory memory, BodyMemory bodies) {
-    gauge("position", "Commands applied", engine::position);
+    gauge(
+        "position",
+        "Position (cluster-wide revision) of the last command that this node applied",
+        engine::position);
     gauge(
         "tick_millis",
-        "The time of the cluster, which leases count by",
+        "Monotonic cluster time, which is used to measure leases",
         engine.live()::appliedTick);
-    gauge("state_memory_bytes", "What the state takes of the heap", memory::bytes);
     gauge(
-        "state_memory_bytes_max", "What it may take before new work is refused", memory::bytesMax);
-    gauge("body_memory_bytes", "Events and messages that no snapshot has yet", bodies::bytes);
+        "state_memory_bytes", "Estimated heap memory used by the replicated state", memory::bytes);
+    gauge(
+        "state_memory_bytes_max",
+        "Heap memory that the replicated state may use on this node before new work "
+            + "is rejected",
+        memory::bytesMax);
+    gauge(
+        "body_memory_bytes",
+        "Heap memory used by tasks, events, messages and checkpoints that are not in "
+            + "a snapshot yet",
+        bodies::bytes);
     gauge(
         "conflicts_open",
-        "Conflicts that wait for a decision",
+        "Unresolved conflicts from writes made during a network partition",
         () -> engine.views().newest().openConflicts());
     gauge(
         "compensations_stuck",
-        "Compensations that wait for somebody to resolve them",
+        "Saga compensations that are waiting for an operator to resolve them",
         () -> engine.views().newest().heldCompensations());
   }
 
   public void leadership(LeaderWork leader) {
-    gauge("leading", "1 on the leader", () -> leader.leadership().leading() ? 1 : 0);
-    gauge("leadership_changes", "How often this node began to lead", leader.leadership()::changes);
-    gauge("pending_bytes", "Commands that wait or are under way", leader.proposer()::pendingBytes);
+    gauge(
+        "leading",
+        "1 if this node is the Raft leader",
+        () -> leader.leadership().leading() ? 1 : 0);
+    gauge(
+        "leadership_changes",
+        "Times that this node became the leader",
+        leader.leadership()::changes);
+    gauge(
+        "pending_bytes",
+        "Size of the commands that are queued or being replicated",
+        leader.proposer()::pendingBytes);
   }
 
   public void readiness(Housekeeping housekeeping, Apart apart) {
-    gauge("apart", "1 while this node reaches no majority", () -> apart.isApart() ? 1 : 0);
-    gauge("apart_bytes", "What it has kept apart and is not merged yet", apart::keptBytes);
-    gauge("ready", "1 if this node serves", () -> housekeeping.ready() ? 1 : 0);
+    gauge(
+        "apart",
+        "1 while this node is partitioned from the majority",
+        () -> apart.isApart() ? 1 : 0);
+    gauge(
+        "apart_bytes",
+        "Size of the writes buffered during a network partition that are not merged yet",
+        apart::keptBytes);
+    gauge(
+        "ready",
+        "1 if this node has caught up and is ready to serve requests",
+        () -> housekeeping.ready() ? 1 : 0);
     gauge(
         "apply_lag_entries",
-        "Entries of the log that are committed and not applied yet",
+        "Raft log entries that are committed but not yet applied on this node",
         housekeeping::applyLagEntries);
   }
 
   public void checks(TakenDigests digests, StateRebuild rebuild, ReplicaCheck replicas) {
     gauge(
         "verified_position",
-        "The last position with the state of a majority",
+        "Last position at which this node's state digest matched the majority's",
         digests::verifiedPosition);
-    gauge("state_rebuilds", "Times that the state differed from a majority's", rebuild::count);
+    gauge(
+        "state_rebuilds",
+        "Times that this node's state diverged from the majority's and had to be replaced",
+        rebuild::count);
     gauge(
         "replicas_undecided",
-        "1 while replicas differ and no majority agrees",
+        "1 while the replicas' states differ and no majority agrees on one",
         () -> replicas.undecided() ? 1 : 0);
   }
 
   public void surroundings(FreeSpace disk, ClockKeeper clocks, Api api, LastBackup backup) {
-    gauge("backup_age_seconds", "Of the newest whole backup; -1 without one", backup::ageSeconds);
-    gauge("disk_free_bytes", "Free space for data", disk::freeBytes);
+    gauge(
+        "backup_age_seconds",
+        "Age of the newest complete backup known to this node; -1 if there is none",
+        backup::ageSeconds);
+    gauge(
+        "disk_free_bytes", "Free space on the disk that holds the data directory", disk::freeBytes);
     gauge(
         "clock_disagreement_millis",
-        "This clock against the majority's",
+        "Offset of this node's wall clock from the majority's; 0 while it is within tolerance",
         clocks::disagreementMillis);
-    gauge("open_streams", "Streams of grants, messages and watches", api::openStreams);
+    gauge(
+        "open_streams",
+        "Open streams (such as task, message and watch streams) on this node",
+        api::openStreams);
   }
 }

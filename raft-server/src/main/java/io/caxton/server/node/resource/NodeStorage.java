@@ -143,7 +143,7 @@ public final class NodeStorage implements AutoCloseable {
       throw new StartException("cannot use the data directory " + data + ": " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StartException("interrupted while waiting for the other founders", e);
+      throw new StartException("interrupted while waiting for the other initial members", e);
     }
   }
 
@@ -156,7 +156,8 @@ public final class NodeStorage implements AutoCloseable {
           .filter(member -> member.getNodeId().equals(config.get(Settings.NODE_ID)))
           .findFirst();
     } catch (IOException e) {
-      throw new StartException("cannot read the members in " + data.raft() + ": " + e, e);
+      throw new StartException(
+          "cannot read the cluster membership in " + data.raft() + ": " + e, e);
     }
   }
 

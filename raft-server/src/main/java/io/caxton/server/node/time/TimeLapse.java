@@ -137,10 +137,11 @@ public final class TimeLapse {
       }
       if (due && waited > Math.max(DUE_NANOS_MAX, patience.toNanos())) {
         throw new IllegalStateException(
-            "time stands still: what is due is not done, as if the node had failed");
+            "cannot advance simulated time: the node is not processing timers that are "
+                + "due and may have failed");
       }
       if (Thread.currentThread().isInterrupted()) {
-        throw new IllegalStateException("interrupted while time passed");
+        throw new IllegalStateException("interrupted while advancing simulated time");
       }
       LockSupport.parkNanos(LOOK_NANOS);
     }

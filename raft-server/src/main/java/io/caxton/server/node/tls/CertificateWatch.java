@@ -42,7 +42,7 @@ public final class CertificateWatch implements AutoCloseable {
       live.refresh();
       warn(Instant.now());
     } catch (RuntimeException e) {
-      LOG.error("could not look at the TLS files", e);
+      LOG.error("could not check the TLS files for changes", e);
     }
   }
 
@@ -51,8 +51,8 @@ public final class CertificateWatch implements AutoCloseable {
         && remindedAt.isBefore(now.minus(REMINDER))) {
       remindedAt = now;
       LOG.warn(
-          "this node's certificate or its authority ends at {}: replace the files, a restart is not"
-              + " needed",
+          "this node's certificate or its CA certificate expires at {}: replace the TLS"
+              + " files; no restart is needed",
           end());
     }
   }

@@ -51,15 +51,17 @@ public record TlsCredentials(Optional<LiveCredentials> live, Callers callers) {
             });
     if (!callers.areToldApart()) {
       LOG.warn(
-          "tls-node-names is not set: whoever holds a certificate of tls-ca can act as a node and"
-              + " as an operator. Set it to a name that the certificates of all nodes bear and no"
-              + " client's does; this node's bears {}",
+          "tls-node-names is not set, so any client with a certificate signed by tls-ca"
+              + " can act as a node and as an operator. Set it to a name that is in every "
+              + "node's certificate and in no client's. This node's certificate has the names"
+              + " {}",
           CertificateNames.of(own.chain().getFirst()));
     }
     if (!own.believesItself()) {
       LOG.warn(
-          "tls-ca does not lead to this node's own certificate, or that is not for servers and"
-              + " clients alike: other nodes with the same tls-ca will refuse it");
+          "this node's certificate is not signed by a CA in tls-ca, or is not valid for"
+              + " both server and client authentication: other nodes with the same tls-ca "
+              + "will reject it");
     }
     return new TlsCredentials(Optional.of(live), callers);
   }
@@ -81,9 +83,9 @@ public record TlsCredentials(Optional<LiveCredentials> live, Callers callers) {
   private static Optional<String> objection(Credentials now, Credentials next, Callers callers) {
     if (now.believesItself() && !next.believesItself()) {
       return Optional.of(
-          "tls-ca would not lead to this node's own certificate: put the new authority into tls-ca"
-              + " of every node first, beside the old one, then replace the certificates, and take"
-              + " the old authority out last");
+          "tls-ca would no longer trust this node's own certificate. To change the CA, "
+              + "first add the new CA to tls-ca on every node, then replace the certificates,"
+              + " and remove the old CA last");
     }
     return notANode(next, callers);
   }
@@ -92,9 +94,10 @@ public record TlsCredentials(Optional<LiveCredentials> live, Callers callers) {
     return callers.isNode(own.chain().getFirst())
         ? Optional.empty()
         : Optional.of(
-            "tls-certificate bears the names "
+            "tls-certificate has the names "
                 + CertificateNames.of(own.chain().getFirst())
-                + ", and none of them is in tls-node-names: the other nodes would refuse this one");
+                + ", and none of them is in tls-node-names, so the other nodes would reject "
+                + "this node: add one of the names to tls-node-names");
   }
 
   public ServerCredentials server() {

@@ -75,7 +75,7 @@ public final class Appender extends LogAppenderBase {
         } catch (RaftLogIOException ownLog) {
           throw ownLog;
         } catch (IOException e) {
-          LOG.debug("{} gets no entries: {}", getFollowerId(), e.toString());
+          LOG.debug("cannot replicate log entries to {}: {}", getFollowerId(), e.toString());
           Thread.sleep(retries.failed());
         }
       }
@@ -223,7 +223,10 @@ public final class Appender extends LogAppenderBase {
 
   void hangUpIfOverdue() {
     line.filter(open -> open.window.isOverdue())
-        .ifPresent(open -> hangUp(open, new IOException("entries were not answered")));
+        .ifPresent(
+            open ->
+                hangUp(
+                    open, new IOException("the follower did not acknowledge log entries in time")));
   }
 
   void hangUp(IOException why) {

@@ -93,7 +93,8 @@ final class Pulse implements Runnable {
       }
       if (appender.isRunning() && System.nanoTime() - complainedNanos >= COMPLAINT_NANOS) {
         complainedNanos = System.nanoTime();
-        LOG.warn("{} does not answer on its Raft port: {}", follower.getId(), why.getMessage());
+        LOG.warn(
+            "node {} does not respond on its Raft port: {}", follower.getId(), why.getMessage());
       }
     }
     Thread.sleep(retries.failed());

@@ -33,7 +33,7 @@ final class SnapshotOffer {
         }
         if (result != InstallSnapshotResult.SUCCESS
             && result != InstallSnapshotResult.ALREADY_INSTALLED) {
-          throw new IOException("the snapshot was answered with " + result);
+          throw new IOException("the follower responded to the snapshot with " + result);
         }
       }
     } catch (IllegalStateException replacedMeanwhile) {

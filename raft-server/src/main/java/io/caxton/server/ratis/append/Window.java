@@ -75,7 +75,8 @@ final class Window {
         return underWay.remove(i);
       }
     }
-    throw new ProtocolException("the follower answered call " + callId + ", which is not open");
+    throw new ProtocolException(
+        "the follower responded to call " + callId + ", which is not in flight");
   }
 
   /** Where to go on after a refusal, once all is answered; told once. */

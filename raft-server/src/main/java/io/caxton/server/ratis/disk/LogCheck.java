@@ -33,6 +33,10 @@ public final class LogCheck {
   private static Optional<String> damage(SegmentScan scan, long end) {
     return scan.nextIndex() > end
         ? Optional.empty()
-        : Optional.of("entry " + scan.nextIndex() + " is damaged, of those up to " + end);
+        : Optional.of(
+            "log entry "
+                + scan.nextIndex()
+                + " is corrupt; the log should be intact up to entry "
+                + end);
   }
 }

@@ -51,7 +51,7 @@ public record LogFiles(Path current) {
       throw new LostDiskException(
           "the log begins at entry "
               + segments.getFirst().start()
-              + " but the newest whole snapshot ends before entry "
+              + " but the newest intact snapshot ends before entry "
               + index);
     }
   }

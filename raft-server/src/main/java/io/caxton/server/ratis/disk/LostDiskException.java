@@ -9,8 +9,8 @@ public final class LostDiskException extends IOException {
   LostDiskException(String what) {
     super(
         what
-            + ". This node may have lost what it acknowledged and must not vote again under its id:"
-            + " remove it from the cluster, empty its data directory, and add it again as a"
-            + " listener under a new node id");
+            + ". This node may have lost writes that it acknowledged and must not vote "
+            + "again under its id: remove it from the cluster, empty its data directory, "
+            + "and start it with --join under a new node id");
   }
 }

@@ -21,7 +21,7 @@ public record MembershipFile(Path file) {
   /** Before a start. */
   public void requireWhole() throws IOException {
     if (Files.exists(file) && !hasMembers(entry())) {
-      throw new LostDiskException(file + ", the cluster's newest configuration, is damaged");
+      throw new LostDiskException(file + ", which stores the cluster membership, is corrupt");
     }
   }
 

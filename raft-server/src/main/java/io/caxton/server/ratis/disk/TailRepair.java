@@ -67,12 +67,13 @@ public final class TailRepair {
     long end = closed.end().getAsLong();
     if (scan.nextIndex() != end + 1 || scan.damage().isPresent()) {
       throw new LostDiskException(
-          closed.file()
-              + " was closed with the entries "
+          "the log segment "
+              + closed.file()
+              + " should contain entries "
               + closed.start()
               + " to "
               + end
-              + ", and is whole only up to before entry "
+              + ", but is intact only before entry "
               + scan.nextIndex());
     }
   }
@@ -96,15 +97,15 @@ public final class TailRepair {
     long committed = Math.max(damage.commitIndexShown(), snapshot.index());
     if (committed >= scan.nextIndex()) {
       throw new LostDiskException(
-          where + " is damaged, and everything up to entry " + committed + " was committed");
+          where + " is corrupt, and everything up to entry " + committed + " was committed");
     }
     if (!damage.torn()) {
       inDoubt.run();
     }
     LOG.warn(
-        "{} is {}: the log is cut there",
+        "{} is {}: truncating the Raft log there",
         where,
-        damage.torn() ? "a torn write" : "damaged, and this node may have acknowledged it");
+        damage.torn() ? "a torn write" : "corrupt, and this node may have acknowledged it");
     cut(segment.file(), bytes, scan.goodBytes());
     return damage.torn() ? Outcome.CUT_TORN : Outcome.CUT_IN_DOUBT;
   }

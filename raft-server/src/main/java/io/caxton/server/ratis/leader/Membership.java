@@ -59,7 +59,7 @@ public final class Membership {
     RaftConfiguration now = division.getRaftConf();
     if (now.getPeer(Peers.peer(node).getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
         != null) {
-      return refused(node.getNodeId() + " is a member already");
+      return refused(node.getNodeId() + " is already a member of the cluster");
     }
     List<RaftPeer> listeners = new ArrayList<>(now.getAllPeers(RaftPeerRole.LISTENER));
     listeners.add(Peers.peer(node.toBuilder().setListener(true).build()));
@@ -72,7 +72,7 @@ public final class Membership {
     List<RaftPeer> promoted =
         listeners.stream().filter(peer -> peer.getId().toString().equals(nodeId)).toList();
     if (promoted.isEmpty()) {
-      return refused(nodeId + " is not a listener");
+      return refused(nodeId + " is not a listener (non-voting member), so it cannot be promoted");
     }
     long behind = entriesBehind(nodeId);
     if (behind > CAUGHT_UP_GAP_MAX) {
@@ -93,10 +93,10 @@ public final class Membership {
         voters.removeIf(peer -> peer.getId().toString().equals(nodeId))
             | listeners.removeIf(peer -> peer.getId().toString().equals(nodeId));
     if (!member) {
-      return refused(nodeId + " is not a member");
+      return refused(nodeId + " is not a member of the cluster");
     }
     if (voters.isEmpty()) {
-      return refused(nodeId + " is the last voter");
+      return refused(nodeId + " is the last voter and cannot be removed");
     }
     return change(now, voters, listeners);
   }
@@ -190,7 +190,9 @@ public final class Membership {
       case ReconfigurationInProgressException refused ->
           new IllegalStateException(refused.getMessage());
       case SetConfigurationException refused -> new IllegalStateException(refused.getMessage());
-      default -> new OutcomeUnknownException("the change may still happen: " + cause, cause);
+      default ->
+          new OutcomeUnknownException(
+              "the membership change was not confirmed but may still take effect: " + cause, cause);
     };
   }
 

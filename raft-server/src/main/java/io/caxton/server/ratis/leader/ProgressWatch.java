@@ -78,7 +78,7 @@ public final class ProgressWatch implements AutoCloseable {
   private void look() {
     try {
       if (logThread.hasDied(division.getRaftLog().getFlushIndex())) {
-        halt.halt("the thread that writes the log has died of an error", null);
+        halt.halt("the thread that writes the Raft log has died", null);
       }
       long now = System.nanoTime();
       long elapsedMillis = Math.min(ELAPSED_MILLIS_MAX, (now - lookedNanos) / 1_000_000);
@@ -87,7 +87,7 @@ public final class ProgressWatch implements AutoCloseable {
         lookAtLeader(division.getInfo(), elapsedMillis);
       }
     } catch (RuntimeException betweenTwoRoles) {
-      LOG.debug("no look at the log's progress: {}", betweenTwoRoles.toString());
+      LOG.debug("could not check the Raft log's progress: {}", betweenTwoRoles.toString());
     }
   }
 
@@ -96,12 +96,13 @@ public final class ProgressWatch implements AutoCloseable {
     long term = info.getCurrentTerm();
     if (lacksState.getAsBoolean() && term != unfitTerm && haveAll(info)) {
       unfitTerm = term;
-      giveUp("this leader has yet to fetch its state, and others have all of the log");
+      giveUp(
+          "this leader still has to fetch a snapshot, and other nodes have the complete" + " log");
     }
     long flushed = division.getRaftLog().getFlushIndex();
     if (diskLag.look(
         flushed, isAheadOf(flushed, info) && flushed == division.getRaftLog().getFlushIndex())) {
-      giveUp("this leader's disk is slower than those of the others");
+      giveUp("this leader's disk is slower than its followers' disks");
     }
     Stall.Look look =
         new Stall.Look(
@@ -111,11 +112,12 @@ public final class ProgressWatch implements AutoCloseable {
             hasMajority(info) && (isAheadOf(committed, info) || refusesAll()));
     switch (stall.look(look, elapsedMillis)) {
       case GO_ON -> {}
-      case HAND_OVER -> giveUp("this leader commits nothing, though a majority answers");
+      case HAND_OVER ->
+          giveUp("this leader cannot commit entries although a majority is responding");
       case HALT ->
           halt.halt(
-              "this leader commits nothing, though a majority answers, and giving leadership up did"
-                  + " not help",
+              "this leader cannot commit entries although a majority is responding, and "
+                  + "giving up leadership did not help",
               null);
     }
   }

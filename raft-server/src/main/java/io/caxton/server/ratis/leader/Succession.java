@@ -78,7 +78,7 @@ public final class Succession implements AutoCloseable {
     try {
       worker.execute(this::look);
     } catch (RejectedExecutionException closed) {
-      LOG.debug("closed: the leader is not looked for");
+      LOG.debug("stopped checking the leader because the node is shutting down");
     }
   }
 
@@ -91,7 +91,8 @@ public final class Succession implements AutoCloseable {
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      LOG.debug("the time-outs decide who leads: {}", e.toString());
+      LOG.debug(
+          "could not start an early election; waiting for the election timeout: {}", e.toString());
     }
   }
 
@@ -119,7 +120,7 @@ public final class Succession implements AutoCloseable {
     Standing own = own();
     if (isFirst(own, others, voters.size()) && isOrphan()) {
       stood.incrementAndGet();
-      LOG.info("the leader {} is gone: standing for election", leader);
+      LOG.info("the leader {} is gone: starting an election", leader);
       // In the leader's name, as if it had handed over: Ratis refuses it once another one leads.
       server.startLeaderElection(
           StartLeaderElectionRequestProto.newBuilder()

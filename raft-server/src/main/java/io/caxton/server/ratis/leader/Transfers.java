@@ -63,10 +63,10 @@ public final class Transfers {
               try {
                 letStand(anyOther());
               } catch (IOException | RuntimeException e) {
-                LOG.debug("nobody else stands for election: {}", e.toString());
+                LOG.debug("could not ask another node to start an election: {}", e.toString());
               }
               stepDown();
-              LOG.warn("gave leadership up: {}", why);
+              LOG.warn("gave up leadership: {}", why);
             });
   }
 
@@ -102,7 +102,7 @@ public final class Transfers {
     RaftPeerId target = nodeId.map(RaftPeerId::valueOf).orElseGet(this::anyOther);
     if (target == null) {
       return CompletableFuture.failedFuture(
-          new IllegalStateException("there is no other voter to lead"));
+          new IllegalStateException("there is no other voter to transfer leadership to"));
     }
     underWay.incrementAndGet();
     return request(target)

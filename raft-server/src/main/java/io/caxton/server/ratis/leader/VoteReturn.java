@@ -58,7 +58,9 @@ public final class VoteReturn implements AutoCloseable {
    */
   public VoteReturn start() throws IOException {
     if (!gate.isOpen()) {
-      LOG.warn("this node neither votes nor stands for election until it has caught up");
+      LOG.warn(
+          "this node's log was truncated, so it will not vote or start elections until "
+              + "it has caught up");
       server.leaderElectionManagementAsync(
           LeaderElectionManagementRequest.newPause(
               submitter.client(), division.getId(), group(), submitter.nextCall()));
@@ -73,7 +75,7 @@ public final class VoteReturn implements AutoCloseable {
       if (hasCaughtUp()) {
         gate.open();
         standAgain();
-        LOG.info("caught up: this node votes again");
+        LOG.info("this node has caught up with the leader and votes again");
         worker.shutdown();
       }
     } catch (IOException | RuntimeException e) {
@@ -95,7 +97,10 @@ public final class VoteReturn implements AutoCloseable {
     RoleInfoProto role = division.getInfo().getRoleInfoProto();
     long resumedMillis = (System.nanoTime() - before) / 1_000_000;
     if (role.hasCandidateInfo() && role.getRoleElapsedTimeMs() > resumedMillis) {
-      halt.halt("caught up, but the leader went just then: this node must be started again", null);
+      halt.halt(
+          "the leader was lost just as this node caught up and resumed voting: restart "
+              + "this node",
+          null);
     }
   }
 

@@ -108,7 +108,7 @@ public final class Dialer {
       return calls.submit(() -> call(peer, request, reply)).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the call to " + peer + " was given up");
+      throw new InterruptedIOException("the call to " + peer + " was interrupted");
     } catch (ExecutionException e) {
       Fatal.raise(e);
       throw new IOException(e.getCause().getMessage(), e.getCause());

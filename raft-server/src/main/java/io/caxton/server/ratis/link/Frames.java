@@ -70,12 +70,13 @@ final class Frames {
     int length = in.readInt();
     int checksum = in.readInt();
     if (kind >= KINDS.size() || length < 0 || length > BYTES_MAX) {
-      throw new ProtocolException("no message is of kind " + kind + " and " + length + " bytes");
+      throw new ProtocolException(
+          "invalid Raft message header: kind " + kind + ", length " + length + " bytes");
     }
     byte[] bytes = new byte[length];
     in.readFully(bytes);
     if (checksum(kind, bytes, 0) != checksum) {
-      throw new ProtocolException("a message was damaged on its way");
+      throw new ProtocolException("a Raft message was corrupted in transit");
     }
     // Entries stay slices of these bytes.
     CodedInputStream coded = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();

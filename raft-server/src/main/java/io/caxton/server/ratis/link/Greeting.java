@@ -36,8 +36,8 @@ final class Greeting {
     if (TLS.equals(new String(greeting, StandardCharsets.US_ASCII)) != tls) {
       throw new ProtocolException(
           tls
-              ? "this node has TLS, and that one has none"
-              : "that node has TLS, and this one none");
+              ? "this node uses TLS but the peer does not"
+              : "the peer uses TLS but this node does not");
     }
   }
 }

@@ -59,7 +59,7 @@ final class GrpcLink implements Link {
           stub.startLeaderElection(stand, new Replies<>());
       // Such a leader always hurries.
       case ReadIndexRequestProto hurry -> arrived.add(ReadIndexReplyProto.getDefaultInstance());
-      default -> throw new IllegalArgumentException("no request: " + request.getClass());
+      default -> throw new IllegalArgumentException("not a Raft request: " + request.getClass());
     }
   }
 
@@ -71,7 +71,8 @@ final class GrpcLink implements Link {
               ? arrived.take()
               : arrived.poll(timeoutMillis, TimeUnit.MILLISECONDS);
       return switch (next) {
-        case null -> throw new SocketTimeoutException("no answer in " + timeoutMillis + " ms");
+        case null ->
+            throw new SocketTimeoutException("no response within " + timeoutMillis + " ms");
         case Throwable failure -> throw new IOException(failure.getMessage(), failure);
         default -> (MessageLite) next;
       };

@@ -48,7 +48,7 @@ public final class Hurry {
           ReadIndexRequestProto.newBuilder().setServerRequest(envelope).build(),
           ReadIndexReplyProto.class);
     } catch (IOException e) {
-      LOG.debug("the leader was not asked to hurry: {}", e.toString());
+      LOG.debug("could not ask the leader for an immediate update: {}", e.toString());
     }
   }
 }

@@ -31,7 +31,8 @@ public interface Link extends AutoCloseable {
 
   static <R> R as(Class<R> kind, MessageLite reply) throws ProtocolException {
     if (!kind.isInstance(reply)) {
-      throw new ProtocolException("the peer answered with a " + reply.getClass().getSimpleName());
+      throw new ProtocolException(
+          "the peer sent an unexpected response of type " + reply.getClass().getSimpleName());
     }
     return kind.cast(reply);
   }

@@ -66,7 +66,7 @@ final class RaftPort implements AutoCloseable {
         }
       } catch (IOException e) {
         // Also for want of file descriptors.
-        LOG.debug("no connection was taken: {}", e.toString());
+        LOG.debug("could not accept a Raft connection: {}", e.toString());
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
@@ -94,7 +94,7 @@ final class RaftPort implements AutoCloseable {
         serve(link);
       }
     } catch (IOException e) {
-      LOG.debug("a connection ended: {}", e.toString());
+      LOG.debug("a Raft connection ended: {}", e.toString());
     }
     end(channel);
   }
@@ -121,7 +121,7 @@ final class RaftPort implements AutoCloseable {
 
   private synchronized void toGrpc(SocketChannel channel, byte[] first) throws IOException {
     if (!listener.isOpen()) {
-      throw new IOException("the port is closed");
+      throw new IOException("the Raft port is closed");
     }
     if (grpc == null) {
       grpc = new GrpcDoor(inbox, tls);

@@ -69,7 +69,7 @@ final class SocketLink implements Link {
     try {
       channel.close();
     } catch (IOException e) {
-      LOG.debug("closed with an error: {}", e.toString());
+      LOG.debug("could not close a Raft connection: {}", e.toString());
     }
   }
 }

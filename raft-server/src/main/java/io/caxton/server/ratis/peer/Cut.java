@@ -15,7 +15,7 @@ public final class Cut {
   public synchronized void begin(Set<String> from, long millis) {
     untilNanos = System.nanoTime() + millis * 1_000_000;
     nodeIds = from;
-    LOG.warn("a drill cuts this node off from {} for {} ms", from, millis);
+    LOG.warn("a failure drill partitions this node from {} for {} ms", from, millis);
   }
 
   boolean stops(RaftRpcRequestProto mail) {

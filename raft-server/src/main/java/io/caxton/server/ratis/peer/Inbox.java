@@ -97,13 +97,13 @@ public final class Inbox {
       return Optional.empty();
     }
     String message =
-        "only nodes speak Raft: the caller's certificate bears the names "
+        "only nodes may use the Raft port: the caller's certificate has the names "
             + Callers.shownNames(caller)
             + ", and none of them is in this server's tls-node-names";
     long now = System.nanoTime();
     long last = complainedNanos.get();
     if (now - last >= COMPLAINT_NANOS && complainedNanos.compareAndSet(last, now)) {
-      LOG.warn("a caller was refused: {}", message);
+      LOG.warn("rejected a Raft connection: {}", message);
     }
     return Optional.of(message);
   }
@@ -127,7 +127,7 @@ public final class Inbox {
           hurry.accept(RaftPeerId.valueOf(waits.getServerRequest().getRequestorId()));
           answer.accept(ReadIndexReplyProto.getDefaultInstance());
         }
-        default -> throw new IOException("this is no request");
+        default -> throw new IOException("the message is not a Raft request");
       }
     } catch (IOException | RuntimeException e) {
       answer.accept(refusal(e));
@@ -181,7 +181,7 @@ public final class Inbox {
 
   private void requireVoter(RaftRpcRequestProto envelope) throws IOException {
     if (!gate.isOpen()) {
-      throw new IOException("this node has not caught up: it has no vote");
+      throw new IOException("this node cannot vote until it has caught up");
     }
     requireOwn(envelope);
   }
@@ -189,10 +189,14 @@ public final class Inbox {
   private void requireOwn(RaftRpcRequestProto envelope) throws IOException {
     ByteString receiver = envelope.getReplyId();
     if (!receiver.isEmpty() && !receiver.equals(self)) {
-      throw new IOException("this is " + self.toStringUtf8() + ", not " + receiver.toStringUtf8());
+      throw new IOException(
+          "this is node "
+              + self.toStringUtf8()
+              + ", but the Raft message is addressed to "
+              + receiver.toStringUtf8());
     }
     if (cut.stops(envelope)) {
-      throw new IOException("cut off by a drill");
+      throw new IOException("this node is partitioned by a failure drill");
     }
   }
 

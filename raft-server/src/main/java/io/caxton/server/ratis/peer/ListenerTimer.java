@@ -31,7 +31,7 @@ final class ListenerTimer {
         }
       } catch (InterruptedException closing) {
         Thread.currentThread().interrupt();
-        throw new InterruptedIOException("this node closes");
+        throw new InterruptedIOException("this node is shutting down");
       }
     }
   }

@@ -20,7 +20,8 @@ public final class Peers {
   public static HostPort hostPort(String address) {
     int colon = address.lastIndexOf(':');
     if (colon <= 0) {
-      throw new IllegalArgumentException("not host:port: '" + address + "'");
+      throw new IllegalArgumentException(
+          "the address '" + address + "' must have the form host:port");
     }
     return new HostPort(
         address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));

@@ -72,7 +72,10 @@ public final class SnapshotInstaller {
     List<ShelvedManifest> manifests = shelf.manifests();
     if (!manifests.isEmpty() && manifests.getFirst().at().compareTo(restored) > 0) {
       ShelvedManifest above = manifests.getFirst();
-      LOG.warn("the state is at {}, but there was a snapshot at {}", restored, above.at());
+      LOG.warn(
+          "this node restored its state at {}, but it previously had a newer snapshot at {}",
+          restored,
+          above.at());
       if (!log.fallsBackTo(restored, above)) {
         log.requireReachesBackTo(above.at().index() + 1);
         owed = above;
@@ -162,7 +165,7 @@ public final class SnapshotInstaller {
       }
       pause();
     }
-    throw new IOException("closed while installing a snapshot");
+    throw new IOException("the node shut down while installing a snapshot");
   }
 
   /** Copies the engine's newest snapshot to Ratis's directory; empty if it is there already. */
@@ -182,7 +185,7 @@ public final class SnapshotInstaller {
     try {
       List<ShelvedManifest> manifests = shelf.manifests();
       if (manifests.isEmpty()) {
-        throw new IOException("there is no manifest of it");
+        throw new IOException("the snapshot to install has no manifest");
       }
       ShelvedManifest wanted = manifests.getFirst();
       LOG.info("installing the snapshot at {}", wanted.at());
@@ -214,9 +217,15 @@ public final class SnapshotInstaller {
             .newestSnapshot()
             .filter(snapshot -> snapshot.at().equals(loaded))
             .orElseThrow(
-                () -> new IOException("restored to " + loaded + ", which no snapshot has"));
+                () ->
+                    new IOException(
+                        "the state was restored to "
+                            + loaded
+                            + ", but no snapshot exists at that log position"));
     return Optional.of(
-        shelf.publish(newest).orElseThrow(() -> new IOException("an install is under way")));
+        shelf
+            .publish(newest)
+            .orElseThrow(() -> new IOException("another snapshot is being installed")));
   }
 
   private static void pause() throws IOException {

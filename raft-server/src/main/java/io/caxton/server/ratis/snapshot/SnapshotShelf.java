@@ -84,7 +84,10 @@ public final class SnapshotShelf implements StateMachineStorage {
         if (stored != null && stored.equals(MD5FileUtil.computeMd5ForFile(file.toFile()))) {
           found.add(new ShelvedManifest(at.get(), file, stored));
         } else {
-          LOG.warn("{} has no digest or another one; it is not used", file);
+          LOG.warn(
+              "ignoring the snapshot manifest {} because its digest is missing or does not "
+                  + "match",
+              file);
         }
       }
     }
@@ -169,7 +172,7 @@ public final class SnapshotShelf implements StateMachineStorage {
   synchronized void dropAbove(LogPosition at) throws IOException {
     for (ShelvedManifest manifest : manifests()) {
       if (manifest.at().compareTo(at) > 0) {
-        LOG.warn("the snapshot at {} cannot be had, its manifest is dropped", manifest.at());
+        LOG.warn("the snapshot at {} is unavailable: deleting its manifest", manifest.at());
         delete(manifest.file());
       }
     }

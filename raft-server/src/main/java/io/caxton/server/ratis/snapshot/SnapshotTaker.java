@@ -103,7 +103,7 @@ public final class SnapshotTaker {
     try {
       worker.execute(step);
     } catch (RejectedExecutionException e) {
-      LOG.debug("closed: no more snapshots");
+      LOG.debug("skipping a snapshot because the node is shutting down");
     }
   }
 
@@ -119,9 +119,9 @@ public final class SnapshotTaker {
         worker.schedule(this::again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (RejectedExecutionException e) {
-      LOG.debug("closed: no more snapshots");
+      LOG.debug("skipping a snapshot because the node is shutting down");
     } catch (IOException | RuntimeException e) {
-      LOG.warn("a snapshot is not offered to Ratis yet: {}", e.toString());
+      LOG.warn("could not register a snapshot with the Raft library (Ratis) yet: {}", e.toString());
     }
   }
 

@@ -24,7 +24,10 @@ public final class Failures {
     Throwable cause = unwrap(thrown);
     if (submission.appendReached()) {
       return new OutcomeUnknownException(
-          "appended, and then this node lost the outcome: " + cause, cause);
+          "the write was appended to the Raft log, but this node does not know whether "
+              + "it committed: "
+              + cause,
+          cause);
     }
     return new NotAppendedException(reason(cause), String.valueOf(cause.getMessage()));
   }

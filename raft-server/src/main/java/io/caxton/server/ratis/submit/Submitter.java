@@ -71,18 +71,18 @@ public final class Submitter {
       return CompletableFuture.failedFuture(
           new NotAppendedException(
               NotAppendedException.Reason.NOT_READY,
-              "proposed in term " + proposal.term() + ", which is over"));
+              "the write was proposed in term " + proposal.term() + ", which has ended"));
     }
     Submission submission = new Submission(proposal);
     if (submission.size() > Submission.BYTES_MAX) {
       return CompletableFuture.failedFuture(
           new NotAppendedException(
               NotAppendedException.Reason.TOO_LARGE,
-              "a record of "
+              "a log record of "
                   + submission.size()
-                  + " bytes is above the "
+                  + " bytes exceeds the limit of "
                   + Submission.BYTES_MAX
-                  + " the log takes"));
+                  + " bytes"));
     }
     RaftClientRequest request =
         RaftClientRequest.newBuilder()

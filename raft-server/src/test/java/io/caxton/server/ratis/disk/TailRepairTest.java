@@ -174,8 +174,8 @@ class TailRepairTest {
       // when, then
       assertThatThrownBy(() -> repairClosed(damaged))
           .isInstanceOf(LostDiskException.class)
-          .hasMessageContaining("log_0-9 was closed with the entries 0 to 9")
-          .hasMessageContaining("add it again as a listener under a new node id");
+          .hasMessageContaining("log_0-9 should contain entries 0 to 9")
+          .hasMessageContaining("start it with --join under a new node id");
     }
   }
 
@@ -230,7 +230,7 @@ class TailRepairTest {
         .isInstanceOf(LostDiskException.class)
         .hasMessageContaining("entry 1 at byte " + segment.start(1))
         .hasMessageContaining("everything up to entry 1 was committed")
-        .hasMessageContaining("listener under a new node id");
+        .hasMessageContaining("--join under a new node id");
     assertThat(Files.readAllBytes(current.resolve("log_inprogress_0"))).isEqualTo(bytes);
   }
 

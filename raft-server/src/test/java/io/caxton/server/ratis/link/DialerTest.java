@@ -84,7 +84,8 @@ class DialerTest {
 
     accept(true).close();
 
-    assertThatThrownBy(voting::get).hasMessageContaining("that node has TLS, and this one none");
+    assertThatThrownBy(voting::get)
+        .hasMessageContaining("the peer uses TLS but this node does not");
   }
 
   private FutureTask<RequestVoteReplyProto> voteAside() {
