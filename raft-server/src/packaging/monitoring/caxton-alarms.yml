@@ -1,5 +1,5 @@
-# Alarms on a Caxton cluster, for Prometheus. 'page' wants somebody now, 'ticket' on a working day.
-# What each node tells of the one state is the same: max takes any of them, sum would triple it.
+# Prometheus alerting rules for Caxton. Severity 'page' needs immediate action; 'ticket' can wait for a working day.
+# Every node reports the same replicated state, so the rules aggregate those metrics with max instead of sum.
 groups:
   - name: caxton-cluster
     rules:
@@ -10,62 +10,64 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: Nobody leads {{ $labels.job }}, so nothing can be changed
+          summary: "Cluster {{ $labels.job }} has no leader and cannot commit writes"
           action: >-
-            Start the nodes that are down; a majority must run and reach each other. If their disks are
-            gone for good, one node's data is enough to go on.
-          manual: docs/operating.md#when-most-nodes-are-gone-for-good
+            Start the nodes that are down. A majority must be running and able to reach each other. If most
+            disks are permanently lost, rebuild the cluster from one surviving node.
+          manual: docs/how-to/quorum-loss.md
 
       - alert: CaxtonNodeDown
         expr: up{job=~"caxton.*"} == 0
         for: 1m
         labels: {severity: ticket}
         annotations:
-          summary: Node {{ $labels.instance }} does not answer; one more may cost the majority
+          summary: "Node {{ $labels.instance }} is not responding"
           action: >-
-            Look at the last lines of its log and at its exit status, and start it again.
-          manual: docs/operating.md#when-a-node-stops
+            Check the node's exit status and the end of its log, then restart it. Another node failure may
+            cost the cluster its quorum.
+          manual: docs/how-to/node-failures.md
 
       - alert: CaxtonNodeNotReady
         expr: caxton_ready == 0
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: Node {{ $labels.instance }} runs but does not serve
+          summary: "Node {{ $labels.instance }} is running but is not ready for requests"
           action: >-
-            It is behind, or hears no leader. If caxton_apply_lag_entries falls, wait. Else look at its
-            log and at the network between the nodes.
-          manual: docs/operating.md#when-a-node-stops
+            The node is catching up or cannot reach a leader. If caxton_apply_lag_entries is falling, wait.
+            Otherwise check its log and the network between the nodes.
+          manual: docs/how-to/node-failures.md
 
       - alert: CaxtonLeaderChangesOften
         expr: sum by (job) (increase(caxton_leader_terms_total[30m])) > 5
         labels: {severity: ticket}
         annotations:
-          summary: The leader of {{ $labels.job }} changed {{ $value | humanize }} times in half an hour
+          summary: "The leader of {{ $labels.job }} changed {{ $value | humanize }} times in 30 minutes"
           action: >-
-            Each change stops work for half a second. Compare the times with syncs of the log, with
-            collections of the heap and with the network; the logs say who stepped down and why.
-          manual: docs/performance.md#what-bounds-it
+            Each election briefly pauses writes. The node logs say why a leader stepped down. Look for slow
+            fsyncs, garbage collection pauses or network faults at those times.
+          manual: docs/how-to/node-failures.md
 
       - alert: CaxtonReplicasDiffer
         expr: max by (job) (caxton_replicas_undecided) > 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: The replicas of {{ $labels.job }} differ, and no majority agrees
+          summary: "The replicas of {{ $labels.job }} have diverged, and no majority agrees on the state"
           action: >-
-            Stop writing. Copy the data and the logs of all nodes before you restart any of them.
-          manual: docs/operating.md#stopping-and-upgrading
+            Stop all clients from writing. Copy the data directory and logs of every node before you restart
+            any node.
+          manual: docs/recovery/troubleshooting.md
 
       - alert: CaxtonStateRebuilt
         expr: increase(caxton_state_replacements_total[1h]) > 0
         labels: {severity: ticket}
         annotations:
-          summary: Node {{ $labels.instance }} had another state than the majority, and took theirs
+          summary: "Node {{ $labels.instance }} diverged and replaced its state with the majority's"
           action: >-
-            It serves again. That never happens to a correct node: keep its log, and check its memory
-            and its disk.
-          manual: docs/operating.md#stopping-and-upgrading
+            The node has repaired itself, but divergence indicates a hardware fault or a bug. Keep its log,
+            and check its memory and disk.
+          manual: docs/recovery/troubleshooting.md
 
       - alert: CaxtonCallsRefused
         expr: >-
@@ -74,19 +76,21 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.job }} has refused calls for minutes: {{ $labels.reason }}"
+          summary: "Cluster {{ $labels.job }} has been rejecting requests with {{ $labels.reason }} for 5 minutes"
           action: >-
-            The table of errors says what the reason means. Purge or finish work, add memory or disk, or
-            slow the clients down.
-          manual: docs/api.md#errors
+            Look up the reason in the error reference. Depending on the reason, restore the quorum, add
+            memory or disk space, purge tasks or reduce the request rate.
+          manual: docs/reference/errors.md
 
       - alert: CaxtonServerFault
         expr: sum by (job) (increase(caxton_refused_calls_total{reason="INTERNAL"}[1h])) > 0
         labels: {severity: ticket}
         annotations:
-          summary: A call to {{ $labels.job }} failed by a fault of the server
-          action: Look for "a fault of the server" in the logs of the nodes; the lines behind it name it.
-          manual: docs/api.md#errors
+          summary: "A request to {{ $labels.job }} failed with an internal server error"
+          action: >-
+            This indicates a bug in Caxton. Find the stack trace in the node logs and include it in a bug
+            report.
+          manual: docs/reference/errors.md
 
   - name: caxton-node
     rules:
@@ -95,40 +99,41 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: Node {{ $labels.instance }} has {{ $value | humanize1024 }}B left on its disk
+          summary: "Node {{ $labels.instance }} has {{ $value | humanize1024 }}B of free disk space"
           action: >-
-            Below disk-free-bytes-min the leader refuses new work. Free space or enlarge the disk; what
-            is in the data directory is needed.
-          manual: docs/reference.md#settings
+            Free some space or enlarge the disk, but do not delete files from the data directory. The leader
+            rejects new work below disk-free-bytes-min.
+          manual: docs/how-to/overload.md
 
       - alert: CaxtonDiskSlow
         expr: caxton_raft_flush_micros_p99 > 250000
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: Node {{ $labels.instance }} takes {{ $value }} µs to sync its log
+          summary: "The p99 fsync latency of the Raft log on {{ $labels.instance }} is {{ $value }} µs"
           action: >-
-            Every write waits for a majority of the disks. See what else uses this one.
-          manual: docs/performance.md#what-bounds-it
+            Check whether another process is using this node's disk. Every write waits for an fsync on a
+            majority of nodes.
+          manual: docs/how-to/node-failures.md
 
       - alert: CaxtonDiskHangs
         expr: increase(caxton_raft_leader_handovers_total[15m]) > 0
         labels: {severity: ticket}
         annotations:
-          summary: Node {{ $labels.instance }} led, could not commit, and gave up
+          summary: "Node {{ $labels.instance }} gave up leadership because it could not commit writes"
           action: >-
-            Look at its disk first (dmesg, smartctl), then at its network. Others lead meanwhile.
-          manual: docs/operating.md#when-a-node-stops
+            Check the node's disk (dmesg, smartctl), then its network. Another node takes over as leader.
+          manual: docs/how-to/node-failures.md
 
       - alert: CaxtonSnapshotFailed
         expr: increase(caxton_snapshots_failed_total[30m]) > 0
         labels: {severity: ticket}
         annotations:
-          summary: Node {{ $labels.instance }} could not write a snapshot
+          summary: "Node {{ $labels.instance }} could not write a snapshot"
           action: >-
-            Nothing is lost, but its log and its next start get longer. Its log names the failure:
-            mostly a full disk or missing rights.
-          manual: docs/storage.md#snapshots
+            Check the node's log for the cause, usually a full disk or missing permissions. No data is lost,
+            but the Raft log grows and restarts take longer until a snapshot succeeds.
+          manual: docs/internals/storage.md
 
       - alert: CaxtonMemoryLow
         expr: >-
@@ -137,29 +142,32 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: The state of {{ $labels.job }} nearly fills the smallest heap
+          summary: "The state of {{ $labels.job }} uses more than 85 percent of its memory limit"
           action: >-
-            New work is refused soon. Let workers finish tasks, purge a queue, or restart one node after
-            the other with a larger heap.
-          manual: docs/operating.md#memory
+            New work is rejected at the limit. Let agents finish tasks, purge a queue, or restart the nodes
+            one at a time with a larger heap.
+          manual: docs/how-to/size-memory.md
 
       - alert: CaxtonClockOff
-        # Only the leader compares clocks: one that led keeps its last number.
+        # Only the leader compares clocks. A former leader keeps reporting its last value.
         expr: abs(caxton_clock_disagreement_millis) > 1000 and caxton_leading == 1
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: The clock of {{ $labels.instance }} is {{ $value }} ms away from the others'
-          action: Leases do not mind, schedules and deadlines do. Mend its time service.
-          manual: docs/architecture.md#time
+          summary: "The clock of {{ $labels.instance }} differs from the other nodes by {{ $value }} ms"
+          action: >-
+            Fix time synchronization (NTP) on this node. Clock skew affects schedules and deadlines, but not
+            leases.
+          manual: docs/concepts/time-and-consistency.md
 
       - alert: CaxtonBackupOld
         expr: min by (job) (caxton_backup_age_seconds >= 0) > 26 * 3600
         labels: {severity: ticket}
         annotations:
-          summary: The newest backup is {{ $value | humanizeDuration }} old
-          action: Run 'caxton backup create' by hand, and see what it says.
-          manual: docs/operating.md#backups
+          summary: "The newest backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old"
+          action: >-
+            Run 'caxton backup create' manually and check its output for errors.
+          manual: docs/how-to/backup-and-restore.md
 
       - alert: CaxtonBackupMissing
         # The age is -1 until the first backup. The range bridges a restart at this time yesterday.
@@ -168,19 +176,20 @@ groups:
           and max by (job) (last_over_time(caxton_backup_age_seconds[1h] offset 24h)) < 0
         labels: {severity: ticket}
         annotations:
-          summary: The cluster {{ $labels.job }} has run for a day without any backup
+          summary: "Cluster {{ $labels.job }} has run for a day without any backup"
           action: >-
-            Run 'caxton backup create' by hand and read its output. A restored cluster needs a new
-            place for its backups.
-          manual: docs/operating.md#backups
+            Run 'caxton backup create' manually and check its output for errors. A restored cluster needs a
+            new backup location.
+          manual: docs/how-to/backup-and-restore.md
 
       - alert: CaxtonCertificateEnds
         expr: caxton_certificate_expiry_seconds < 14 * 86400
         labels: {severity: ticket}
         annotations:
-          summary: The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}
-          action: Replace the files; the node reads them again by itself.
-          manual: docs/operating.md#certificates
+          summary: "The TLS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          action: >-
+            Replace the certificate and key files. The node reloads them without a restart.
+          manual: docs/how-to/tls.md
 
   - name: caxton-work
     rules:
@@ -191,11 +200,11 @@ groups:
         for: 10m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} tasks wait in queue {{ $labels.queue }}, and nobody takes any"
+          summary: "{{ $value }} tasks are ready in queue {{ $labels.queue }}, but no agent is taking them"
           action: >-
-            'caxton task explain ID' says why one waits: no agent for the queue or the capability, a
-            pause, a limit.
-          manual: docs/api.md#tasks-and-queues
+            Run 'caxton task explain ID' on a waiting task. Common causes are a paused queue, a concurrency
+            or rate limit, or no agent for the queue or capability.
+          manual: docs/how-to/stuck-tasks.md
 
       - alert: CaxtonDeadLetters
         # The series of a new queue may begin with its dead letters, and then never rises.
@@ -205,85 +214,90 @@ groups:
           unless max by (job, fleet, queue) (caxton_tasks_dead_total offset 1h))
         labels: {severity: ticket}
         annotations:
-          summary: Tasks of queue {{ $labels.queue }} have failed for good
+          summary: "Tasks in queue {{ $labels.queue }} failed permanently and were dead-lettered"
           action: >-
-            'caxton dead list --queue {{ $labels.queue }}' has the causes. Mend them, then 'caxton dead
-            redrive'.
-          manual: docs/api.md#tasks-and-queues
+            Run 'caxton dead list --queue {{ $labels.queue }}' to see the failures. Fix the cause, then
+            resubmit the tasks with 'caxton dead redrive'.
+          manual: docs/how-to/retries-and-timeouts.md
 
       - alert: CaxtonTasksForgotten
         expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused|never_fits_budget"}) > 0
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "Nothing will ever move {{ $value }} tasks of {{ $labels.job }} on: {{ $labels.cause }}"
+          summary: "{{ $value }} tasks in {{ $labels.job }} can never make progress ({{ $labels.cause }})"
           action: >-
-            This is a fault of Caxton. Keep the logs and a copy of the data; the leader's log names the
-            tasks. Cancel and submit them again.
-          manual: docs/reference.md#metrics
+            This is a bug in Caxton. Keep the logs and a copy of the data directory. Cancel and resubmit the
+            tasks that the leader's log names.
+          manual: docs/how-to/stuck-tasks.md
 
       - alert: CaxtonChargeNeverFits
         expr: max by (job) (caxton_stuck_tasks{cause="never_fits_budget"}) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: In {{ $labels.job }}, {{ $value }} tasks need more than their budget can ever provide
-          action: Run 'caxton task explain' to find the budget, and raise it with 'caxton budget put'.
-          manual: docs/timing.md#find-a-charge-that-can-never-fit
+          summary: "{{ $value }} tasks in {{ $labels.job }} need more than their budget can ever provide"
+          action: >-
+            Run 'caxton task explain ID' to find the budget, and raise it with 'caxton budget put'.
+          manual: docs/how-to/budgets.md
 
       - alert: CaxtonCompensationHeld
         expr: max by (job) (caxton_compensations_stuck) > 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} compensations wait for somebody to resolve them"
-          action: What was done is not undone yet. 'caxton saga list' has them and their last failure.
-          manual: docs/sagas.md
+          summary: "{{ $value }} compensations have failed and need an operator"
+          action: >-
+            The work that they should undo is still in effect. Find them with 'caxton saga list', then retry
+            each compensation or undo the work manually.
+          manual: docs/how-to/sagas.md
 
       - alert: CaxtonAnswerOverdue
         expr: max by (job, fleet) (caxton_answer_owed_seconds_max) > 86400
         labels: {severity: ticket}
         annotations:
-          summary: Somebody has waited {{ $value | humanizeDuration }} for an answer
-          action: The console's page of conversations shows who owes it.
-          manual: docs/api.md#messages
+          summary: "A question in fleet {{ $labels.fleet }} has been unanswered for {{ $value | humanizeDuration }}"
+          action: >-
+            In the console, the Conversations page shows which agent owes a reply, and the Overview page
+            lists open questions to people.
+          manual: docs/how-to/console.md
 
   - name: caxton-agents
     rules:
       - alert: CaxtonAgentLost
-        # Silent an hour after the loss: by then the agent is given up, or somebody knows.
+        # Resolves an hour after the loss, so that a retired agent does not keep the alert firing.
         expr: >-
           max by (job, fleet) (caxton_agents{state="lost"} - min_over_time(caxton_agents{state="lost"}[1h]))
           > 0
         for: 2m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $value }} agents of fleet {{ $labels.fleet }} were lost and have not come back"
+          summary: "{{ $value }} agents in fleet {{ $labels.fleet }} lost their lease and have not recovered"
           action: >-
-            Their tasks went to others. 'caxton agent list --state lost' names them; start their programs
-            again, or delete the agents.
-          manual: docs/agents.md#when-an-agent-is-lost-or-replaced
+            Their tasks were released for other agents. Find the agents with 'caxton agent list --state
+            lost', then restart their processes or delete them.
+          manual: docs/recovery/scenarios.md
 
       - alert: CaxtonAgentQuarantined
         expr: max by (job, fleet) (caxton_agents{state="quarantined"}) > 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} agents of fleet {{ $labels.fleet }} die at one event again and again"
+          summary: "{{ $value }} agents in fleet {{ $labels.fleet }} are quarantined after crashing repeatedly on the same event"
           action: >-
-            'caxton agent list --state quarantined' names them, 'caxton agent explain ID' the event. Mend
-            the code, then 'caxton agent release ID'.
-          manual: docs/agents.md#what-to-rely-on
+            Find the agents with 'caxton agent list --state quarantined' and the event with 'caxton agent
+            explain ID'. Fix the agent's code, then run 'caxton agent release ID'.
+          manual: docs/recovery/troubleshooting.md
 
       - alert: CaxtonDataLost
         expr: sum by (job, cause) (increase(caxton_data_loss_events_total[1h])) > 0
         labels: {severity: page}
         annotations:
-          summary: "An agent of {{ $labels.job }} came back without all that was acknowledged: {{ $labels.cause }}"
+          summary: "An agent in {{ $labels.job }} recovered without some acknowledged data ({{ $labels.cause }})"
           action: >-
-            It went on from an older checkpoint, or from fewer events. 'caxton agent explain ID' says what
-            it had. Check the disks, and keep the logs.
-          manual: docs/agents.md#checkpoints
+            The agent used an older checkpoint or an incomplete event journal. Run 'caxton agent explain ID'
+            to see what it restored. Check the disks and keep the logs.
+          manual: docs/recovery/troubleshooting.md
 
       - alert: CaxtonRecoveriesFail
         expr: >-
@@ -292,51 +306,52 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: More than a tenth of the recoveries in {{ $labels.job }} are given up
+          summary: "More than 10 percent of agent recoveries in {{ $labels.job }} are failing"
           action: >-
-            The agents die while they come back. Their logs have the reason, 'caxton agent explain ID'
-            what they have to load.
-          manual: docs/agents.md#when-an-agent-is-lost-or-replaced
+            Agents are crashing while they rebuild their state. Check their logs for the cause. 'caxton
+            agent explain ID' shows the checkpoint and events that an agent must load.
+          manual: docs/recovery/troubleshooting.md
 
       - alert: CaxtonRecoveriesSlow
-        # The objective: 95 of 100 agents are back within 10 s. Both numbers may be others of yours; the
-        # seconds must be a bound of the histogram.
+        # The objective is that 95% of recoveries finish within 10 s. You can change both numbers, but the
+        # seconds must be a bucket boundary of the histogram.
         expr: >-
           sum by (job) (increase(caxton_recovery_time_seconds_bucket{le="10.0"}[30m]))
           < 0.95 * sum by (job) (increase(caxton_recovery_time_seconds_count[30m]))
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: More than 5 of 100 agents need over 10 s to come back
+          summary: "More than 5 percent of agent recoveries in {{ $labels.job }} take over 10 s"
           action: >-
-            'caxton agent explain ID' says what is slow: many events since the last checkpoint, or a
-            large one. Let them save checkpoints more often.
-          manual: docs/agents.md#checkpoints
+            Run 'caxton agent explain ID' to see whether the checkpoint is large or many events follow it.
+            If replay is the slow part, save checkpoints more often.
+          manual: docs/recovery/troubleshooting.md
 
       - alert: CaxtonAgentMissedObjective
         expr: max by (job, fleet) (caxton_agents_slow) > 0
         labels: {severity: ticket}
         annotations:
-          summary: Agents of {{ $labels.fleet }} came back later than their own objective
+          summary: "Agents in fleet {{ $labels.fleet }} missed their recovery time objective"
           action: >-
-            'caxton agent list --slow' names them, 'caxton agent explain ID' what took long.
-          manual: docs/agents.md#checkpoints
+            Find the agents with 'caxton agent list --slow'. 'caxton agent explain ID' shows which part of
+            the recovery was slow.
+          manual: docs/recovery/troubleshooting.md
 
       - alert: CaxtonIncidentMissedObjective
         expr: max by (job, kind) (increase(caxton_incidents_missed_total[1h])) > 0
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.job }} was slow to come back: {{ $labels.kind }}"
+          summary: "Cluster {{ $labels.job }} missed its recovery time objective after an incident ({{ $labels.kind }})"
           action: >-
-            'caxton cluster recoveries' shows which phase took long.
-          manual: docs/operating.md#incidents-and-drills
+            Run 'caxton cluster recoveries' to see which phase of the recovery was slow.
+          manual: docs/how-to/drills.md
 
       - alert: CaxtonDegraded
         expr: max by (job) (max_over_time(caxton_degraded[1m])) > 0
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: Work of low criticality has been waiting in {{ $labels.job }} for ten minutes
+          summary: "Cluster {{ $labels.job }} has been throttling low-criticality work for 10 minutes"
           action: >-
-            'caxton cluster recoveries' names the cause. Send less, or free the disks.
-          manual: docs/operating.md#overload
+            Run 'caxton cluster recoveries' to see the cause, then reduce the load or free disk space.
+          manual: docs/how-to/overload.md

@@ -1,5 +1,5 @@
-# For Prometheus: replace the addresses by the admin-address of each node. A cluster is a job; alarms
-# know it by a name that begins with "caxton".
+# Replace the targets with the admin-address of each node. Use one job per cluster. The alerting rules
+# expect a job name that begins with "caxton".
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -14,7 +14,8 @@ import java.util.Optional;
 public record TlsFiles(Optional<Path> trusted, Optional<Path> own, Optional<Path> ownKey) {
   public TlsFiles {
     if (own.isPresent() != ownKey.isPresent()) {
-      throw new IllegalArgumentException("own certificate and own key come together or not at all");
+      throw new IllegalArgumentException(
+          "the client certificate and its private key must both be set, or both be omitted");
     }
   }
 

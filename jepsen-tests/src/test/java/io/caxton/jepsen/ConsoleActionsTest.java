@@ -58,13 +58,13 @@ class ConsoleActionsTest extends ConsoleTestBase {
   private void queues() {
     ask.submit("q1", "steered");
     go("queue?id=steered");
-    act("Pause", "steered is paused since position");
-    act("Drain", "steered drains");
+    act("Pause", "steered is paused as of position");
+    act("Drain", "steered is draining");
     assertThat(ask.queue("steered")).matches(queue -> queue.getPaused() && queue.getDraining());
-    act("Resume", "steered is resumed since position");
-    act("Take tasks", "steered takes tasks again");
+    act("Resume", "steered is resumed as of position");
+    act("Stop draining", "steered accepts tasks again");
     assertThat(ask.queue("steered")).matches(queue -> !queue.getPaused() && !queue.getDraining());
-    act("Purge", "1 task of steered removed");
+    act("Purge", "1 task deleted from steered");
     assertGone(() -> ask.task("q1"));
   }
 
@@ -76,25 +76,25 @@ class ConsoleActionsTest extends ConsoleTestBase {
     act("Cancel all", "2 tasks cancelled");
     assertThat(ask.queue("many").getCancelledTotal()).isEqualTo(3);
     go("tasks?queue=many&state=CANCELLED", "t3");
-    act("Purge all", "3 tasks removed");
+    act("Purge all", "3 tasks deleted");
     assertGone(() -> ask.task("t3"));
   }
 
   private void deadLetters() {
     deadLetter("d1", "task?id=");
-    act("Try again", "Submitted again as");
+    act("Redrive", "Submitted again as");
     deadLetter("d2", "dead?queue=");
-    act("Try again", "Submitted again as");
+    act("Redrive", "Submitted again as");
     deadLetter("d3", "dead?queue=");
-    act("Try all again", "1 task submitted again");
+    act("Redrive all", "1 task submitted again");
     assertThat(List.of("d1", "d2", "d3")).allMatch(id -> ask.queue(id).getPendingTasks() == 1);
 
     deadLetter("d4", "task?id=");
-    act("Purge", "d4 is removed");
+    act("Purge", "d4 is deleted");
     deadLetter("d5", "dead?queue=");
-    act("Purge", "d5 is removed");
+    act("Purge", "d5 is deleted");
     deadLetter("d6", "dead?queue=");
-    act("Purge all", "1 task removed");
+    act("Purge all", "1 task deleted");
     List.of("d4", "d5", "d6").forEach(id -> assertGone(() -> ask.task(id)));
   }
 
@@ -141,11 +141,11 @@ class ConsoleActionsTest extends ConsoleTestBase {
     go("saga?id=trip", "trip/2");
     act("Cancel", "trip is");
     failNext("undo");
-    act("Undo again", "Step 1 is tried again");
+    act("Retry compensation", "Step 1: the compensation will be retried");
     Grant again = next("undo");
     CaxtonException.join(worker.fail(again, SCRIPT, true));
     go("task?id=" + again.getTaskId());
-    act("It is undone", "counts as undone");
+    act("Mark as compensated", "is marked as compensated");
     assertThat(ask.queue("undo").getHeldTasks()).isZero();
   }
 
@@ -161,10 +161,10 @@ class ConsoleActionsTest extends ConsoleTestBase {
             .build();
     CaxtonException.join(mail.send(note));
     putAside(mail, "first failure");
-    act("Deliver again", "talk#1 is delivered again");
+    act("Redeliver", "talk#1 is queued for redelivery");
     putAside(mail, "second failure");
     act("Drop", "talk#1 is dropped");
-    go("dead", "No message failed for good.");
+    go("dead", "No dead-lettered messages found.");
     go("conversation?id=talk");
     act("Close", "talk is closed");
     assertThatThrownBy(() -> CaxtonException.join(mail.send(note)))
@@ -178,15 +178,15 @@ class ConsoleActionsTest extends ConsoleTestBase {
   }
 
   private void agents() {
-    RecoveryPlan retried = released("a1", "Try again");
+    RecoveryPlan retried = released("a1", "Retry recovery");
     assertThat(retried.getSkippedSeqsList()).isEmpty();
     assertThat(retried.hasCheckpoint()).isTrue();
-    assertThat(released("a2", "Leave the event out").getSkippedSeqsList()).containsExactly(2L);
-    assertThat(released("a3", "Restore an older state").hasCheckpoint()).isFalse();
+    assertThat(released("a2", "Skip the event").getSkippedSeqsList()).containsExactly(2L);
+    assertThat(released("a3", "Use an older checkpoint").hasCheckpoint()).isFalse();
 
     CaxtonException.join(client.agents().deregister(register("gone")));
     go("agent?id=gone");
-    act("Forget", "gone is forgotten");
+    act("Delete", "gone is deleted");
     assertGone(() -> ask.agent("gone"));
   }
 
@@ -221,7 +221,7 @@ class ConsoleActionsTest extends ConsoleTestBase {
     }
 
     go("agent?id=" + id);
-    act(action, id + " may recover again");
+    act(action, id + " is released from quarantine");
     return CaxtonException.join(client.recoveries().begin(begin)).getPlan();
   }
 

@@ -108,7 +108,7 @@ class ConsoleTest extends ConsoleTestBase {
     start(3);
     fill();
 
-    go("overview", "japanese", "1 task failed for good");
+    go("overview", "japanese", "1 task is in the dead-letter queue");
     killLeader();
     CaxtonException.join(
         client
@@ -123,25 +123,25 @@ class ConsoleTest extends ConsoleTestBase {
                             .addChoices("yes")
                             .addChoices("no"))
                     .build()));
-    go("overview", "finance is asked: " + SCRIPT);
+    go("overview", "Question for finance: " + SCRIPT);
     act("yes", "refund is answered");
     go("queues", "idle", "work");
     go("tasks", "waits", "No agent with capability", SCRIPT);
-    go("task?id=dies", SCRIPT, "attempt 1 at worker ended");
+    go("task?id=dies", SCRIPT, "attempt 1 on worker ended");
     go("agents", "worker", SCRIPT);
-    go("agent?id=worker", SCRIPT, "How it came back");
-    go("conversations", "silent owes asker an answer", SCRIPT);
-    go("conversation?id=talk", "silent owes asker an answer", SCRIPT);
+    go("agent?id=worker", SCRIPT, "Last recovery");
+    go("conversations", "silent owes asker a reply", SCRIPT);
+    go("conversation?id=talk", "silent owes asker a reply", SCRIPT);
     go("schedules", "daily", SCRIPT);
     go("sagas", "trip", SCRIPT);
     go("saga?id=trip", SCRIPT, "trip/1");
-    go("recoveries", "No agent had to come back yet.");
+    go("recoveries", "No agent recoveries found.");
     go("dead", "dies", SCRIPT);
 
     TestNode other =
         cluster.nodes().stream().filter(node -> node != home).findFirst().orElseThrow();
     other.kill();
-    go("overview", "The node does not answer: start it again", "snapshots");
+    go("overview", "The node is not responding. Restart", "snapshots");
     go("queue?id=idle", "Length");
     go("schedule?id=daily", SCRIPT);
     go("task?id=waits", SCRIPT);
@@ -219,7 +219,7 @@ class ConsoleTest extends ConsoleTestBase {
           .until(() -> recoveries("bookkeeper") > 2);
       go("queue?id=covers", "Length");
       browser.picture(folder.resolve("queue.png"));
-      go("agent?id=bookkeeper", "was back");
+      go("agent?id=bookkeeper", "recovered, with");
       browser.picture(folder.resolve("recovery.png"));
       String talk = conversation("How business goes");
       go("conversation?id=" + talk, "sold so far");

@@ -42,7 +42,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("operations")
 @Tag("slow")
 class MonitoringTest {
-  private static final Pattern PAGE = Pattern.compile("manual: (docs/[a-z]+\\.md)(?:#([a-z-]+))?");
+  private static final Pattern PAGE =
+      Pattern.compile("manual: (docs/[a-z/-]+\\.md)(?:#([a-z-]+))?");
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final int TASKS = 60;
   private static final int LEFT = 10;
@@ -155,20 +156,20 @@ class MonitoringTest {
                 "process_cpu_seconds_total and process_open_fds and process_start_time_seconds"))
         .isNotEmpty();
     assertThat(shown("Success rate")).containsExactly(1.0);
-    assertThat(shown("Back within the objective")).containsExactly(1.0);
+    assertThat(shown("Recoveries within the objective")).containsExactly(1.0);
     assertThat(shown("Data loss")).containsExactlyInAnyOrder(1.0, 0.0, 0.0);
     assertThat(shown("Replay speed")).containsExactly(EVENTS * 100.0);
     assertThat(shown("Checkpoint size"))
         .allSatisfy(size -> assertThat(size).isBetween(1024.0, 4096.0));
-    assertThat(shown("Tasks that wait for an agent")).containsExactly((double) LEFT);
+    assertThat(shown("Ready tasks")).containsExactly((double) LEFT);
     assertThat(shown("Age of the queue's head"))
         .singleElement(InstanceOfAssertFactories.DOUBLE)
         .isBetween(3.0, 300.0);
-    assertThat(prometheus.ask(panels.get("Refused calls").getFirst()))
+    assertThat(prometheus.ask(panels.get("Rejected requests").getFirst()))
         .extracting(refused -> refused.label("reason"))
         .contains("NOT_FOUND");
     assertThat(shown("Leader").stream().mapToDouble(leads -> leads).sum()).isEqualTo(1);
-    assertThat(shown("Nodes that serve")).containsExactly(2.0, 3.0);
+    assertThat(shown("Ready nodes")).containsExactly(2.0, 3.0);
     assertThat(prometheus.ask("max by (state) (caxton_tasks)"))
         .filteredOn(tasks -> tasks.value() != 0)
         .extracting(tasks -> tasks.label("state") + " " + (int) tasks.value())

@@ -1,4 +1,4 @@
-/** A call was refused; the names are those of the table of errors in docs/api.md. */
+/** A call was refused; the names are those of the table of errors in docs/reference/errors.md. */
 export class Refused extends Error {
   /** @param {{reason: string, message: string, advice: string, definite: boolean}} error */
   constructor(error) {

@@ -40,7 +40,7 @@ function mark(name, query) {
   menu.forEach((entry, i) => {
     const page = /** @type {string} */ (entry.getAttribute('href')).slice(2).split('?')[0];
     entry.href = address(page, {fleet: query.fleet});
-    entry.title = 'Key ' + (i + 1);
+    entry.title = 'Keyboard shortcut: ' + (i + 1);
     if (page === (BELONGS[name] ?? name)) entry.setAttribute('aria-current', 'page');
     else entry.removeAttribute('aria-current');
   });
@@ -77,7 +77,7 @@ async function follow(mine, page, query, first) {
     if (mine !== visit) return;
     if (first || e.reason === 'NOT_FOUND') main.replaceChildren(refusal(e));
     status.className = 'bad';
-    status.replaceChildren(e instanceof Refused ? e.message : 'The node does not answer: what is shown may be old.');
+    status.replaceChildren(e instanceof Refused ? e.message : 'The node is not responding. This page may be out of date.');
     if (e.reason === 'PAGE_EXPIRED') location.hash = address(place().name, {...query, token: ''});
   }
   again = () => mine === visit && follow(mine, page, query, first);
@@ -93,8 +93,8 @@ function tell(info, still) {
   const old = Number(info.lag_millis) > 1000;
   status.className = old ? 'wait' : 'good';
   status.dataset.position = info.position;
-  status.replaceChildren(h('b', {}, 'Position ' + count(info.position)), ' at ' + info.node_id
-    + (old ? ', ' + duration(info.lag_millis) + ' old' : still ? ', stands still' : ', live'));
+  status.replaceChildren(h('b', {}, 'Position ' + count(info.position)), ' on ' + info.node_id
+    + (old ? ', ' + duration(info.lag_millis) + ' old' : still ? ', not refreshing' : ', live'));
 }
 
 function whenVisible() {

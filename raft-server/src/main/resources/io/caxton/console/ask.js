@@ -27,13 +27,13 @@ export const change = (name, preview, address, request, outcome) =>
 
 async function open(name, preview, run) {
   const key = crypto.randomUUID();
-  const text = h('div', {}, typeof preview === 'string' ? preview : 'Looks what it would do …');
+  const text = h('div', {}, typeof preview === 'string' ? preview : 'Loading the preview …');
   const yes = /** @type {HTMLButtonElement} */ (h('button.main', {type: 'submit', disabled: typeof preview !== 'string'}, name));
-  const no = h('button', {type: 'button', click: () => dialog.close()}, 'Leave it');
+  const no = h('button', {type: 'button', click: () => dialog.close()}, 'Go back');
   const go = async event => {
     event.preventDefault();
     yes.disabled = true;
-    text.replaceChildren('Works …');
+    text.replaceChildren('Applying the change …');
     try {
       const outcome = await run(key);
       dialog.close();

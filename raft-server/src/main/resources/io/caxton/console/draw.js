@@ -11,7 +11,7 @@ const HEIGHT = 96;
  * @param {Array<{at: number, value: number}>} points the oldest first
  */
 export function area(name, points) {
-  if (points.length < 2) return h('p.none', {}, 'A picture comes with the next look.');
+  if (points.length < 2) return h('p.none', {}, 'The chart appears after the next refresh.');
   const from = points[0].at;
   const span = points.at(-1).at - from;
   const most = Math.max(1, ...points.map(point => point.value));
@@ -19,7 +19,7 @@ export function area(name, points) {
   const y = point => (HEIGHT - point.value / most * (HEIGHT - 4)).toFixed(1);
   const line = points.map(point => x(point) + ',' + y(point)).join(' L');
   return h('figure.area', {},
-    h('figcaption', {}, h('span', {}, name), h('b', {}, count(points.at(-1).value)), h('span.soft', {}, 'at most ' + count(most))),
+    h('figcaption', {}, h('span', {}, name), h('b', {}, count(points.at(-1).value)), h('span.soft', {}, 'scale 0 to ' + count(most))),
     svg('svg', {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': name + ', now ' + points.at(-1).value},
       svg('path.fill', {d: `M0,${HEIGHT} L${line} L${WIDTH},${HEIGHT} Z`}),
       svg('path.line', {d: 'M' + line})),

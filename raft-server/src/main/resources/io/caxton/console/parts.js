@@ -13,7 +13,7 @@ export function pages(page, query, next) {
   if (!query.token && !next) return null;
   return h('p.pages', {},
     query.token ? h('a.button', {href: address(page, {...query, token: ''})}, 'First page') : null,
-    next ? h('a.button', {href: address(page, {...query, token: next}), rel: 'next'}, 'Next page') : h('span.soft', {}, 'The last page'));
+    next ? h('a.button', {href: address(page, {...query, token: next}), rel: 'next'}, 'Next page') : h('span.soft', {}, 'Last page'));
 }
 
 /**
@@ -40,7 +40,7 @@ export function filter(page, query, fields) {
 
 /** Why something is as it is: the first reason is the one that counts. @param {Array<any>} reasons */
 export const why = reasons => reasons.length === 0 ? null
-  : h('ul.why', {'aria-label': 'Why'}, reasons.map(reason => h('li', {}, reason)));
+  : h('ul.why', {'aria-label': 'Explanation'}, reasons.map(reason => h('li', {}, reason)));
 
 /** What happened, the oldest first. @param {Array<[Node | string, any, string?]>} events when, what, and a kind */
 export const story = events => h('ol.story', {}, events.map(([when, what, kind]) =>
@@ -49,5 +49,5 @@ export const story = events => h('ol.story', {}, events.map(([when, what, kind])
 /** @param {unknown} e */
 export function refusal(e) {
   return h('div.why.refusal', {role: 'alert'}, h('b', {}, e instanceof Error ? e.message : String(e)),
-    h('div.soft', {}, e instanceof Refused ? e.advice : 'The node does not answer. This page goes on when it does.'));
+    h('div.soft', {}, e instanceof Refused ? e.advice : 'The node is not responding. This page refreshes when the node is reachable again.'));
 }

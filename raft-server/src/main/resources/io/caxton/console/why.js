@@ -54,14 +54,14 @@ const QUOTING = /LAST_FAILURE|PROGRESS/;
 
 /** @param {any} remark */
 function words({kind, text}) {
-  if (kind.endsWith('HELD')) return 'It failed too often, or for good: somebody has to decide.';
+  if (kind.endsWith('HELD')) return 'This compensation failed permanently or used all its attempts. Retry it, or mark it as compensated.';
   return QUOTING.test(kind) ? text : text.replace(/\b([0-9]+) ms\b/g, (_, millis) => duration(millis));
 }
 
 /** @param {string} fleet @param {any} remark */
 export const told = (fleet, remark) => [words(remark),
   remark.agent_id && !remark.text.includes(remark.agent_id) ? [' ', link('agent', {fleet, id: remark.agent_id}, remark.agent_id)] : null,
-  remark.task_id ? [' ', link('task', {fleet, id: remark.task_id}, 'See it')] : null];
+  remark.task_id ? [' ', link('task', {fleet, id: remark.task_id}, 'View task')] : null];
 
 /**
  * Why the task is where it is, in a line.
@@ -73,18 +73,18 @@ export function why(fleet, info, task, known) {
   const last = task.failures.at(-1);
   const failed = last ? (last.message || last.cause.replaceAll('_', ' ')) : '';
   if (Number(task.lease_until_tick) > 0) {
-    return [link('agent', {fleet, id: task.agent_id}, task.agent_id), ' has it for ' + duration(tick - Number(task.granted_tick)),
+    return [link('agent', {fleet, id: task.agent_id}, task.agent_id), ' has been running this task for ' + duration(tick - Number(task.granted_tick)),
       task.attempt > 1 ? ', attempt ' + task.attempt : '', task.progress ? ': ' + task.progress : ''];
   }
   if (task.state.endsWith('DEAD')) return failed;
   if (Number(task.finished_tick) > 0) {
-    return Number(task.granted_tick) > 0 ? 'took ' + duration(Number(task.finished_tick) - Number(task.granted_tick)) : '';
+    return Number(task.granted_tick) > 0 ? 'Took ' + duration(Number(task.finished_tick) - Number(task.granted_tick)) : '';
   }
   const remark = known[kind(task)];
-  if (task.waits_for) return isStuck(remark) ? h('span.bad', {}, told(fleet, remark)) : 'waits for ' + task.waits_for;
-  if (Number(task.due_wall_millis) > 0 && task.attempt === 0 && Number(task.not_before_tick) > tick) return 'due at ' + time(task.due_wall_millis);
+  if (task.waits_for) return isStuck(remark) ? h('span.bad', {}, told(fleet, remark)) : 'Waiting for ' + task.waits_for;
+  if (Number(task.due_wall_millis) > 0 && task.attempt === 0 && Number(task.not_before_tick) > tick) return 'Due at ' + time(task.due_wall_millis);
   if (Number(task.not_before_tick) > tick) {
-    return (failed ? 'tried again in ' : 'begins in ') + duration(Number(task.not_before_tick) - tick) + (failed ? ': ' + failed : '');
+    return (failed ? 'Next retry in ' : 'Ready in ') + duration(Number(task.not_before_tick) - tick) + (failed ? ': ' + failed : '');
   }
-  return remark ? h('span' + (isStuck(remark) ? '.bad' : ''), {}, told(fleet, remark)) : link('task', {fleet, id: task.id}, 'why?');
+  return remark ? h('span' + (isStuck(remark) ? '.bad' : ''), {}, told(fleet, remark)) : link('task', {fleet, id: task.id}, 'View details');
 }

@@ -28,7 +28,8 @@ public final class AgentBuilder extends AgentOptions<AgentBuilder> {
    */
   public Agent start() {
     if (handler == null) {
-      throw new IllegalArgumentException("agent " + id() + " needs a handler");
+      throw new IllegalArgumentException(
+          "agent " + id() + " needs a handler; call handler(...) before start()");
     }
     return new Agent(config(true), TaskWork.handling(handler));
   }

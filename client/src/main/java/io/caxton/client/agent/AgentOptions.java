@@ -169,10 +169,11 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
 
   private void check() {
     if (id().isEmpty()) {
-      throw new IllegalArgumentException("an agent needs an id");
+      throw new IllegalArgumentException("an agent needs an id; call id(...) before start()");
     }
     if (concurrency < 1 || concurrency > 10_000) {
-      throw new IllegalArgumentException("concurrency is " + concurrency + ", 1 to 10000");
+      throw new IllegalArgumentException(
+          "concurrency is " + concurrency + ", but must be from 1 to 10000");
     }
   }
 

@@ -44,7 +44,7 @@ public final class EffectPolicy {
   /** It may fail so often, in all attempts together. The pause doubles, up to a minute. */
   public EffectPolicy tries(int count, Duration firstPause) {
     if (count < 1) {
-      throw new IllegalArgumentException("tries is " + count + ", at least 1");
+      throw new IllegalArgumentException("tries is " + count + ", but must be at least 1");
     }
     return with(
         copy -> {
@@ -63,7 +63,7 @@ public final class EffectPolicy {
    */
   public EffectPolicy timeout(Duration time) {
     if (!time.isPositive()) {
-      throw new IllegalArgumentException("timeout is " + time + ", must be above zero");
+      throw new IllegalArgumentException("timeout is " + time + ", but must be above zero");
     }
     return with(copy -> copy.timeout = Optional.of(time));
   }

@@ -107,7 +107,7 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
    */
   public StatefulAgentBuilder<S> apart(Path folder, long bytesMax) {
     if (bytesMax < 1) {
-      throw new IllegalArgumentException("bytesMax is " + bytesMax + ", at least 1");
+      throw new IllegalArgumentException("bytesMax is " + bytesMax + ", but must be at least 1");
     }
     journalFolder = Optional.of(folder);
     journalBytesMax = bytesMax;
@@ -141,7 +141,7 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
   public StatefulAgentBuilder<S> store(StateStore where, long aboveBytes) {
     if (aboveBytes < 0 || aboveBytes > INLINE_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "aboveBytes is " + aboveBytes + ", 0 to " + INLINE_BYTES_MAX);
+          "aboveBytes is " + aboveBytes + ", but must be from 0 to " + INLINE_BYTES_MAX);
     }
     store = Optional.of(where);
     inlineBytesMax = aboveBytes;
@@ -170,7 +170,11 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
   public StatefulAgentBuilder<S> replay(ReplayMode mode) {
     if (mode != ReplayMode.SEQUENTIAL && !(type instanceof PartitionedState)) {
       throw new IllegalArgumentException(
-          "replay " + mode + " needs a PartitionedState, and " + type.schemaId() + " is none");
+          "replay "
+              + mode
+              + " needs a PartitionedState, and "
+              + type.schemaId()
+              + " does not implement it");
     }
     replayMode = mode;
     return this;
@@ -199,7 +203,7 @@ public final class StatefulAgentBuilder<S> extends AgentOptions<StatefulAgentBui
 
   private static int inRange(String name, int value, int max) {
     if (value < 1 || value > max) {
-      throw new IllegalArgumentException(name + " is " + value + ", 1 to " + max);
+      throw new IllegalArgumentException(name + " is " + value + ", but must be from 1 to " + max);
     }
     return value;
   }

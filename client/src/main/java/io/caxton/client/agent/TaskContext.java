@@ -72,6 +72,7 @@ public interface TaskContext {
 
   /** For recorded effects, questions, sub-tasks and progress. */
   default Run recorded() {
-    throw new UnsupportedOperationException("only an agent's own tasks have a run");
+    throw new UnsupportedOperationException(
+        "run() is available only on a TaskContext that an Agent passed to its handler");
   }
 }

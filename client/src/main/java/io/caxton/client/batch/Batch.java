@@ -47,7 +47,10 @@ final class Batch<I, Q, R, V> implements Answer<R> {
         BatchItem<I, V> item = items.get(i);
         results.settle(response, i, item).ifPresent(refusal -> fail(item, CallFailure.of(refusal)));
       } catch (IndexOutOfBoundsException missing) {
-        fail(items.get(i), CallFailure.refused(ErrorReason.INTERNAL, "the answer lacks this item"));
+        fail(
+            items.get(i),
+            CallFailure.refused(
+                ErrorReason.INTERNAL, "the server's response has no result for this item"));
       }
     }
   }
@@ -114,7 +117,9 @@ final class Batch<I, Q, R, V> implements Answer<R> {
       fail(
           item,
           CallFailure.of(
-              CallFailure.Cause.TIMEOUT, false, "no answer in time; the call is still under way"));
+              CallFailure.Cause.TIMEOUT,
+              false,
+              "no response before the timeout; the request is still in flight"));
     }
   }
 }

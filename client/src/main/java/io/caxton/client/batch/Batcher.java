@@ -104,7 +104,7 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
           CallFailure.refused(
               ErrorReason.INVALID_ARGUMENT,
               kind.itemsField() + "[0]",
-              "has " + bytes + " bytes, at most " + ClientConfig.CALL_BYTES_MAX));
+              "has " + bytes + " bytes, but the limit is " + ClientConfig.CALL_BYTES_MAX));
     }
     Optional<CallFailure> full = calls.backlog().enter();
     if (full.isPresent()) {
@@ -292,7 +292,9 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
       refused(
           item,
           CallFailure.of(
-              CallFailure.Cause.TIMEOUT, true, "not sent: earlier calls are still unanswered"));
+              CallFailure.Cause.TIMEOUT,
+              true,
+              "not sent: timed out waiting for earlier requests to finish"));
     }
     drainAll();
   }

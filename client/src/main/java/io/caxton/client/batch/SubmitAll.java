@@ -117,7 +117,7 @@ public final class SubmitAll {
             + done
             + " of "
             + tasks.size()
-            + " tasks were answered; the call after them: "
+            + " tasks got a response, but the next request failed: "
             + last.message(),
         last.retryMillis(),
         violations,

@@ -32,7 +32,9 @@ public final class Backlog {
       return Optional.of(
           CallFailure.refused(
               ErrorReason.OVERLOADED,
-              "this client holds " + itemsMax + " items without an answer, its bound"));
+              "this client has reached its limit of "
+                  + itemsMax
+                  + " items awaiting a response; slow down or raise itemsWaitingMax"));
     }
     // The network thread brings the answers that make room: it must not wait for them.
     if (onNetworkThread.getAsBoolean()) {
@@ -49,7 +51,9 @@ public final class Backlog {
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
         return Optional.of(
-            CallFailure.refused(ErrorReason.OVERLOADED, "interrupted while this client was full"));
+            CallFailure.refused(
+                ErrorReason.OVERLOADED,
+                "interrupted while waiting for space in the client's request backlog"));
       } finally {
         blocked--;
       }

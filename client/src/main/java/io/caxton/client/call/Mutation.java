@@ -62,7 +62,7 @@ public final class Mutation<Q, R> implements Answer<R> {
     return CallFailure.refused(
         ErrorReason.INVALID_ARGUMENT,
         "request",
-        "the request has " + bytes + " bytes, at most " + ClientConfig.CALL_BYTES_MAX);
+        "the request has " + bytes + " bytes, but the limit is " + ClientConfig.CALL_BYTES_MAX);
   }
 
   void neverBegun(CallFailure failure) {

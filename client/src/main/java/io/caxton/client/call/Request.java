@@ -83,7 +83,7 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     }
     long leftNanos = deadlineNanos - calls.timer().nanoTime();
     if (leftNanos <= 0) {
-      giveUp("no answer in " + (calls.timer().nanoTime() - begunNanos) / 1_000_000 + " ms");
+      giveUp("no response in " + (calls.timer().nanoTime() - begunNanos) / 1_000_000 + " ms");
       return;
     }
     Optional<Node> node = choice.pick();
@@ -148,11 +148,11 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
 
   private void giveUp(String why) {
     CallFailure failure =
-        last.map(f -> f.withMessage(why + "; the last try: " + f.message()))
+        last.map(f -> f.withMessage(why + "; last attempt: " + f.message()))
             .orElseGet(
                 () ->
                     CallFailure.of(
-                        CallFailure.Cause.CONNECTION, true, why + "; no node is known to lead"));
+                        CallFailure.Cause.CONNECTION, true, why + "; no leader was found"));
     settle(
         calls
             .leader()

@@ -105,7 +105,7 @@ final class Sessions {
     @Override
     public void failed(CallFailure failure) {
       for (Mutation<?, ?> mutation : opened(Optional.empty())) {
-        mutation.neverBegun(failure.withMessage("no session: " + failure.message()));
+        mutation.neverBegun(failure.withMessage("could not open a session: " + failure.message()));
       }
     }
   }

@@ -102,7 +102,9 @@ public final class CheckpointReader
             CallFailure.Cause.REFUSED,
             ErrorReason.CHECKPOINT_DAMAGED,
             true,
-            "the bytes of version " + loaded.getVersion() + " are not what was saved",
+            "the contents of checkpoint version "
+                + loaded.getVersion()
+                + " do not match what was saved",
             0,
             List.of(),
             Map.of("version", Long.toUnsignedString(loaded.getVersion()))));

@@ -80,7 +80,7 @@ public final class StepMemory implements ChatMemoryStore {
           .getFieldsMap()
           .forEach((id, json) -> chats.put(id, json.getStringValue()));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalArgumentException("these are no chats", e);
+      throw new IllegalArgumentException("the stored bytes are not a valid chat memory", e);
     }
     return chats;
   }

@@ -55,10 +55,12 @@ public record ClientConfig(
     positive("silence", silence);
     positive("sessionTimeout", sessionTimeout);
     if (callsInFlight < 1) {
-      throw new IllegalArgumentException("callsInFlight is " + callsInFlight + ", at least 1");
+      throw new IllegalArgumentException(
+          "callsInFlight is " + callsInFlight + ", but must be at least 1");
     }
     if (itemsWaitingMax < 1) {
-      throw new IllegalArgumentException("itemsWaitingMax is " + itemsWaitingMax + ", at least 1");
+      throw new IllegalArgumentException(
+          "itemsWaitingMax is " + itemsWaitingMax + ", but must be at least 1");
     }
   }
 
@@ -73,7 +75,7 @@ public record ClientConfig(
 
   private static void positive(String name, Duration value) {
     if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(name + " is " + value + ", must be above zero");
+      throw new IllegalArgumentException(name + " is " + value + ", but must be above zero");
     }
   }
 

@@ -58,7 +58,8 @@ public final class References {
    */
   public static References in(ObjectStore store, int aboveBytes) {
     if (aboveBytes < ABOVE_BYTES_MIN || aboveBytes > 1 << 16) {
-      throw new IllegalArgumentException("aboveBytes is " + aboveBytes + ", 256 to 65536");
+      throw new IllegalArgumentException(
+          "aboveBytes is " + aboveBytes + ", but must be from 256 to 65536");
     }
     return new References(Optional.of(store), aboveBytes);
   }
@@ -77,7 +78,7 @@ public final class References {
     ByteString text = ByteString.copyFromUtf8(reference.toString());
     if (ReferenceText.in(text).isEmpty()) {
       throw new IllegalArgumentException(
-          "mediaType is '" + mediaType + "', at most 128 characters of ASCII");
+          "mediaType is '" + mediaType + "', but must have at most 128 ASCII characters");
     }
     // An interrupt is kept for later: this may be the result of a handler that was told to stop.
     boolean interrupted = Thread.interrupted();

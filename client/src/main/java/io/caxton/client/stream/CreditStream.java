@@ -52,8 +52,7 @@ public final class CreditStream<Q, R> implements AutoCloseable {
           .virtual()
           .execute(
               () ->
-                  onEnd.accept(
-                      CallFailure.refused(ErrorReason.NOT_LEADER, "no node is known to lead")));
+                  onEnd.accept(CallFailure.refused(ErrorReason.NOT_LEADER, "no leader was found")));
       return;
     }
     // Who ends it meanwhile, since another node leads, waits until there is a call to cancel.
@@ -80,8 +79,8 @@ public final class CreditStream<Q, R> implements AutoCloseable {
 
   private void leaderIs(Node leader) {
     if (leader != node.orElseThrow()
-        && end(CallFailure.refused(ErrorReason.NOT_LEADER, leader + " leads now"))) {
-      cancel("another node leads now");
+        && end(CallFailure.refused(ErrorReason.NOT_LEADER, leader + " is now the leader"))) {
+      cancel("another node is now the leader");
     }
   }
 

@@ -123,7 +123,10 @@ public final class CursorStream<Q, R> implements AutoCloseable {
     } else if (tooLong()) {
       end(
           Optional.of(
-              failure("nothing was read for " + patience.progressNanos / 1_000_000 + " ms")));
+              failure(
+                  "the stream made no progress for "
+                      + patience.progressNanos / 1_000_000
+                      + " ms")));
     } else {
       if (!delivering && System.nanoTime() - heardNanos > patience.silenceNanos) {
         current().ifPresent(silent -> failed(silent, noWord(silent)));
@@ -137,7 +140,7 @@ public final class CursorStream<Q, R> implements AutoCloseable {
   }
 
   private static CallFailure noWord(CursorStream<?, ?>.Stream silent) {
-    return CallFailure.of(CallFailure.Cause.CONNECTION, true, "no word from " + silent.node);
+    return CallFailure.of(CallFailure.Cause.CONNECTION, true, "no response from " + silent.node);
   }
 
   private RuntimeException failure(String why) {

@@ -68,7 +68,7 @@ class FailingHandlerTest extends TextAgentTestBase {
       assertThat(cluster.state().dead())
           .containsExactlyEntriesOf(
               java.util.Map.of(2L, "java.lang.IllegalStateException: cannot read this"));
-      await().until(() -> logged.stream().anyMatch(line -> line.contains("was put aside")));
+      await().until(() -> logged.stream().anyMatch(line -> line.contains("was dead-lettered")));
     }
   }
 
@@ -109,7 +109,7 @@ class FailingHandlerTest extends TextAgentTestBase {
       send("a");
 
       await().until(() -> cluster.state().dead().containsKey(1L));
-      assertThat(cluster.state().dead().get(1L)).contains("bytes, at most 2097152");
+      assertThat(cluster.state().dead().get(1L)).contains("bytes, but the limit is 2097152");
       assertThat(tries).hasValue(1);
     }
   }
@@ -178,7 +178,7 @@ class FailingHandlerTest extends TextAgentTestBase {
           .anyMatch(
               line ->
                   line.contains("could not save a checkpoint")
-                      && line.contains("67108865 bytes, at most 67108864")
+                      && line.contains("67108865 bytes, but the limit is 67108864")
                       && line.contains("StateStore"));
     }
   }

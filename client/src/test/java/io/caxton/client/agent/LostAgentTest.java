@@ -91,7 +91,7 @@ class LostAgentTest extends TextAgentTestBase {
     cluster.state().takeOver("worker");
 
     assertThat(agent.awaitStopped().kind()).isEqualTo(StopReason.Kind.STALE_EPOCH);
-    assertThat(agent.awaitStopped().message()).contains("need ids of their own");
+    assertThat(agent.awaitStopped().message()).contains("its own agent id");
     assertThat(agent.epoch()).isEqualTo(1);
     agent.close();
   }

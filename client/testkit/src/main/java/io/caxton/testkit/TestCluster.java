@@ -95,7 +95,8 @@ public final class TestCluster implements AutoCloseable {
    */
   public void advance(Duration time) {
     if (time.isNegative()) {
-      throw new IllegalArgumentException("time does not go back: " + time);
+      throw new IllegalArgumentException(
+          "the test clock cannot advance by a negative duration: " + time);
     }
     node.advance(time, patience);
   }
@@ -125,7 +126,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       return Files.createTempDirectory("caxton-test");
     } catch (IOException e) {
-      throw new UncheckedIOException("no folder for the cluster's files: " + e, e);
+      throw new UncheckedIOException("cannot create a directory for the test cluster: " + e, e);
     }
   }
 
@@ -136,7 +137,7 @@ public final class TestCluster implements AutoCloseable {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the cluster's files are still in " + directory, e);
+      throw new UncheckedIOException("cannot delete the test cluster's files in " + directory, e);
     }
   }
 

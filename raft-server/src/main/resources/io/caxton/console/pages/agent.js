@@ -19,7 +19,7 @@ async function load({fleet, id}) {
 export function recovered(last, brief) {
   const [took, replay] = [Number(last?.took_millis ?? 0), Number(last?.replay_millis ?? 0)];
   return took === 0 ? null : strip([
-    {name: brief ? 'begin' : Number(last.checkpoint_version) > 0 ? 'begin and restore checkpoint ' + last.checkpoint_version : 'begin', millis: took - replay},
+    {name: brief ? 'start' : Number(last.checkpoint_version) > 0 ? 'start and restore checkpoint ' + last.checkpoint_version : 'start', millis: took - replay},
     {name: brief ? 'replay' : 'replay ' + plural(last.events_applied, 'event'), millis: replay, kind: 'strong'},
   ]);
 }
@@ -28,45 +28,45 @@ function life(info, agent, last) {
   const at = tick => clock(wall(info, tick));
   const isThis = last && last.epoch === agent.epoch;
   return story([
-    ...(agent.predecessor ? [['before', ['another instance had its id: ', agent.predecessor.instance]]] : []),
+    ...(agent.predecessor ? [['earlier', ['another process used this agent ID: ', agent.predecessor.instance]]] : []),
     [clock(agent.registered_wall_millis), ['registered for epoch ' + agent.epoch + (agent.instance ? ' by ' + agent.instance : '')]],
     ...(isThis ? [[at(last.begun_tick), 'began to rebuild its state, up to event ' + count(last.begun_to_seq)]] : []),
-    ...(isThis && (last.lost_tasks ?? []).length > 0 ? [['', plural(last.lost_tasks.length, 'task') + ' of the instance before went back to the queues']] : []),
-    ...(isThis && Number(last.committed_tick) > 0 ? [[at(last.committed_tick), 'was back, with ' + plural(last.events_applied, 'event') + ' replayed', 'good']] : []),
+    ...(isThis && (last.lost_tasks ?? []).length > 0 ? [['', plural(last.lost_tasks.length, 'task') + ' of the previous process returned to the queue']] : []),
+    ...(isThis && Number(last.committed_tick) > 0 ? [[at(last.committed_tick), 'recovered, with ' + plural(last.events_applied, 'event') + ' replayed', 'good']] : []),
     ...(Number(agent.ended_wall_millis) > 0 ? [[clock(agent.ended_wall_millis), [state('AGENT_STATE', agent.state)], 'bad']] : []),
   ]);
 }
 
 /** What to do about an event that kills it. */
 const release = (fleet, id) => [
-  ['Try again', 'It may recover as it is: say this when its code was mended.', 'RETRY'],
-  ['Leave the event out', 'The event that kills it is never applied again, and kept for inspection.', 'PARK'],
-  ['Restore an older state', 'It passes over its newest checkpoint, and replays from the one before.', 'RESTORE_BEFORE'],
-].map(([name, preview, action]) => change(name, preview, 'recoveries/release-quarantine', {fleet, agent_id: id, action}, () => id + ' may recover again'));
+  ['Retry recovery', 'Release the agent from quarantine and replay the same events. Use this after fixing its code.', 'RETRY'],
+  ['Skip the event', 'Release the agent and skip the event that crashes it in all future replays. The event is kept for inspection.', 'PARK'],
+  ['Use an older checkpoint', 'Release the agent and ignore its newest checkpoint. Replay starts from the previous one.', 'RESTORE_BEFORE'],
+].map(([name, preview, action]) => change(name, preview, 'recoveries/release-quarantine', {fleet, agent_id: id, action}, () => id + ' is released from quarantine'));
 
 function view({info, agent, running, last, plan, remarks, owes, owed}, {fleet}) {
-  const debts = (list, other) => table(['conversation', '#message', other === 'creditor' ? 'to' : 'by', '#since'], list.map(o => [
+  const debts = (list, other) => table(['conversation', '#message', other === 'creditor' ? 'to' : 'by', '#age'], list.map(o => [
     link('conversation', {fleet, id: o.conversation_id}, o.conversation_id), o.seq,
-    o[other] ? link('agent', {fleet, id: o[other]}, o[other]) : 'nobody yet', duration(Number(info.tick_millis) - Number(o.since_tick))]), 'Nothing.');
+    o[other] ? link('agent', {fleet, id: o[other]}, o[other]) : 'not yet assigned', duration(Number(info.tick_millis) - Number(o.since_tick))]), 'None.');
   const events = plan ? Math.max(0, Number(plan.last_seq) - Number(plan.from_seq) + 1) : 0;
   return [
     heading([agent.id, ' ', state('AGENT_STATE', agent.state)], agent.state.endsWith('QUARANTINED') ? release(fleet, agent.id) : [],
-      /STOPPED|LOST/.test(agent.state) ? change('Forget', 'It is forgotten with its journal, checkpoints and inbox, for good.', 'agents/delete',
-        {fleet, agent_id: agent.id}, ({left}) => Number(left) > 0 ? plural(left, 'message') + ' of it are left: do it again' : agent.id + ' is forgotten') : []),
+      /STOPPED|LOST/.test(agent.state) ? change('Delete', 'Permanently delete this agent with its event journal, checkpoints and inbox.', 'agents/delete',
+        {fleet, agent_id: agent.id}, ({left}) => Number(left) > 0 ? plural(left, 'message') + ' left to delete. Choose Delete again to continue.' : agent.id + ' is deleted') : []),
     why([...(last?.quarantine ? [last.quarantine] : []), ...remarks]),
-    h('h2', {}, 'How it came back'),
-    recovered(last) ?? h('p.none', {}, 'It had no state to rebuild yet.'),
+    h('h2', {}, 'Last recovery'),
+    recovered(last) ?? h('p.none', {}, 'This agent has not completed a recovery.'),
     h('div.columns', {},
       h('section', {}, life(info, agent, last)),
       h('section', {}, facts([
-        ['Runs', link('tasks', {fleet, agent: agent.id, state: 'RUNNING'}, plural(running, 'task'))],
-        ['Recovered', last ? plural(last.recovered_total, 'time') + (Number(last.failed_total) > 0 ? ', failed ' + plural(last.failed_total, 'time') : '') : 'never had to'],
-        ['Next time', plan ? (plan.checkpoint ? 'checkpoint ' + plan.checkpoint.version + ', then ' : '') + plural(events, 'event') + ', about ' + duration(plan.estimated_millis) : ''],
-        ['Labels', agent.labels.length > 0 && labels(agent.labels)], ['Importance', agent.criticality.slice(12).toLowerCase()],
+        ['Running', link('tasks', {fleet, agent: agent.id, state: 'RUNNING'}, plural(running, 'task'))],
+        ['Recovered', last ? plural(last.recovered_total, 'time') + (Number(last.failed_total) > 0 ? ', failed ' + plural(last.failed_total, 'time') : '') : 'never'],
+        ['Next recovery', plan ? (plan.checkpoint ? 'checkpoint ' + plan.checkpoint.version + ', then ' : '') + plural(events, 'event') + ', about ' + duration(plan.estimated_millis) : ''],
+        ['Labels', agent.labels.length > 0 && labels(agent.labels)], ['Criticality', agent.criticality.slice(12).toLowerCase()],
         ['Lease', duration(agent.lease_millis)]]))),
     h('div.columns', {},
-      h('section', {}, h('h2', {}, 'Owes an answer'), debts(owes, 'creditor')),
-      h('section', {}, h('h2', {}, 'Is owed an answer'), debts(owed, 'debtor'))),
+      h('section', {}, h('h2', {}, 'Replies this agent owes'), debts(owes, 'creditor')),
+      h('section', {}, h('h2', {}, 'Replies this agent is waiting for'), debts(owed, 'debtor'))),
   ];
 }
 

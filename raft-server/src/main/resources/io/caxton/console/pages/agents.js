@@ -5,12 +5,12 @@ import {filter, heading, pages} from '../parts.js';
 
 const STATES = ['', 'RUNNING', 'RECOVERING', 'DRAINING', 'STOPPED', 'LOST', 'QUARANTINED'];
 const WHY = {
-  RUNNING: 'works, and renews its lease',
-  LOST: 'its lease ended: it died or cannot reach the cluster',
-  QUARANTINED: 'it died again and again at one event',
-  RECOVERING: 'rebuilds its state',
-  DRAINING: 'finishes what it has',
-  STOPPED: 'left in good order',
+  RUNNING: 'Renewing its lease',
+  LOST: 'Lease expired: the agent crashed or cannot reach the cluster',
+  QUARANTINED: 'Crashed repeatedly while replaying the same event',
+  RECOVERING: 'Rebuilding its state',
+  DRAINING: 'Finishing its current work before it stops',
+  STOPPED: 'Shut down cleanly',
 };
 
 const load = ({fleet, state, capability, token}) => call('agents/list',
@@ -21,10 +21,10 @@ function view({agents, next_page_token}, query) {
   return [
     heading('Agents'),
     filter('agents', query, [['state', 'State', STATES], ['capability', 'Capability']]),
-    table(['agent', 'state', 'why', 'can', 'labels', 'where', '#since'], agents.map(agent => [
+    table(['agent', 'state', 'details', 'capabilities', 'labels', 'process', '#age'], agents.map(agent => [
       link('agent', {fleet, id: agent.id}, agent.id), state('AGENT_STATE', agent.state), WHY[agent.state.slice(12)] ?? '',
       agent.capabilities.map(c => h('span.label', {}, c.name + (c.version && ':' + c.version))), labels(agent.labels), agent.instance,
-      ago(Number(agent.ended_wall_millis) || agent.registered_wall_millis)]), 'No such agent.'),
+      ago(Number(agent.ended_wall_millis) || agent.registered_wall_millis)]), 'No agents found.'),
     pages('agents', query, next_page_token),
   ];
 }

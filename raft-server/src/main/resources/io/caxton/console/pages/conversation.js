@@ -27,12 +27,12 @@ function view({conversation, messages}, {fleet}) {
   const name = id => conversation.participants.includes(id) ? link('agent', {fleet, id}, id) : h('span', {}, id);
   return [
     heading([conversation.topic || conversation.id, ' ', state('CONVERSATION_STATE', conversation.state)],
-      open ? change('Close', 'No further messages. What waits is still delivered; whoever waits for an answer is told that there is none.',
+      open ? change('Close', 'Reject new messages in this conversation. Queued messages are still delivered, and agents waiting for a reply are told that none will come.',
         'conversations/close', {fleet, conversation_id: conversation.id, as_operator: true}, () => conversation.id + ' is closed') : []),
-    why(owed.length === 0 ? ['Nobody owes an answer.']
-      : owed.map(message => [name(to(message)), ' owes ', name(from(message)), ' an answer to message ' + message.seq + ': “' + text(message.body).slice(0, 200) + '”'])),
+    why(owed.length === 0 ? ['None of the messages shown is waiting for a reply.']
+      : owed.map(message => [name(to(message)), ' owes ', name(from(message)), ' a reply to message ' + message.seq + ': “' + text(message.body).slice(0, 200) + '”'])),
     h('p.soft', {}, conversation.id + ', ' + plural(conversation.last_seq, 'message')
-      + (messages.length < Number(conversation.last_seq) ? ', the last ' + count(messages.length) + ' here' : '')),
+      + (messages.length < Number(conversation.last_seq) ? ', showing the last ' + count(messages.length) : '')),
     sequence(who, name, messages.map(message => ({
       from: from(message), to: to(message), title: time(message.wall_millis), kind: owed.includes(message) ? 'wait' : '',
       body: [h('small', {}, message.seq + ' ' + message.performative.replace('PERFORMATIVE_', '').toLowerCase()), h('span', {}, text(message.body))],

@@ -30,15 +30,15 @@ async function debts(fleet, agents) {
 function view({conversations, next_page_token, debts}, query) {
   const {fleet} = query;
   const agent = id => link('agent', {fleet, id}, id);
-  const owes = debt => debt && h('span.wait', {}, debt.debtor ? agent(debt.debtor) : 'Nobody yet', ' owes ', agent(debt.creditor), ' an answer, for ' + duration(debt.since));
+  const owes = debt => debt && h('span.wait', {}, debt.debtor ? agent(debt.debtor) : 'An agent not yet assigned', ' owes ', agent(debt.creditor), ' a reply, pending for ' + duration(debt.since));
   const owing = c => debts[c.id]?.since ?? 0;
   return [
     heading('Conversations'),
     filter('conversations', query, [['state', 'State', ['', 'OPEN', 'CLOSED']], ['agent', 'Agent']]),
-    table(['conversation', 'state', 'topic', 'who owes an answer', 'who', '#messages'], [...conversations].sort((a, b) => owing(b) - owing(a)).map(c => [
+    table(['conversation', 'state', 'topic', 'pending reply', 'participants', '#messages'], [...conversations].sort((a, b) => owing(b) - owing(a)).map(c => [
       link('conversation', {fleet, id: c.id}, c.id), state('CONVERSATION_STATE', c.state), c.topic,
-      owes(debts[c.id]) ?? h('span.soft', {}, 'nobody'), c.participants.map((id, i) => [i > 0 ? ', ' : '', agent(id)]), count(c.last_seq)]),
-    'No such conversation.'),
+      owes(debts[c.id]) ?? h('span.soft', {}, 'none'), c.participants.map((id, i) => [i > 0 ? ', ' : '', agent(id)]), count(c.last_seq)]),
+    'No conversations found.'),
     pages('conversations', query, next_page_token),
   ];
 }

@@ -18,7 +18,7 @@ function everyOne(name, done, kind, {fleet, queue, prefix}) {
   const request = {fleet, change: kind, filter: {queue, states: ['DEAD'], id_prefix: prefix}};
   const preview = async () => {
     const {matching} = await call('tasks/change', {...request, preview: true, page: {size: 1}});
-    return plural(matching, 'dead task') + ' would be ' + done + '.';
+    return plural(matching, 'dead task') + ' will be ' + done + '.';
   };
   return action(name, preview, async () => {
     let changed = 0;
@@ -36,9 +36,9 @@ function taskActions({id}, fleet) {
   const selection = {fleet, selection: {task_ids: [id]}};
   const outcome = (results, done) => results[0].refusal?.message ?? done;
   return [
-    change('Try again', id + ' is submitted again as a new task, with all attempts before it.', 'tasks/redrive', selection,
+    change('Redrive', 'Submit ' + id + ' again as a new task with a full set of attempts.', 'tasks/redrive', selection,
       ({results}) => outcome(results, 'Submitted again as ' + results[0].new_task_id)),
-    change('Purge', id + ' is removed for good.', 'tasks/purge-dead-tasks', selection, ({results}) => outcome(results, id + ' is removed')),
+    change('Purge', 'Permanently delete ' + id + '.', 'tasks/purge-dead-tasks', selection, ({results}) => outcome(results, id + ' is deleted')),
   ];
 }
 
@@ -46,9 +46,9 @@ function messageActions({conversation_id, seq}, fleet) {
   const name = conversation_id + '#' + seq;
   const settle = action => ({fleet, messages: [{conversation_id, seq}], action});
   return [
-    change('Deliver again', name + ' waits in its inbox again, in its old place.', 'dead-messages/settle', settle('REDELIVER'),
-      ({results}) => results[0].refusal?.message ?? name + ' is delivered again'),
-    change('Drop', name + ' is never delivered. It stays in the history.', 'dead-messages/settle', settle('DROP'),
+    change('Redeliver', 'Return message ' + name + ' to its original place in the inbox of its recipient.', 'dead-messages/settle', settle('REDELIVER'),
+      ({results}) => results[0].refusal?.message ?? name + ' is queued for redelivery'),
+    change('Drop', 'Stop trying to deliver message ' + name + '. It stays in the conversation history.', 'dead-messages/settle', settle('DROP'),
       ({results}) => results[0].refusal?.message ?? name + ' is dropped'),
   ];
 }
@@ -56,20 +56,20 @@ function messageActions({conversation_id, seq}, fleet) {
 function view({info, tasks, next_page_token, messages}, query) {
   const {fleet} = query;
   return [
-    heading('Dead letters', everyOne('Try all again', 'submitted again', 'REDRIVE', query), everyOne('Purge all', 'removed for good', 'PURGE', query)),
-    filter('dead', query, [['queue', 'Queue'], ['prefix', 'Id begins with']]),
-    table(['task', 'queue', 'why', '#attempts', 'labels', '#age', ''], tasks.map(task => {
+    heading('Dead letters', everyOne('Redrive all', 'submitted again', 'REDRIVE', query), everyOne('Purge all', 'deleted permanently', 'PURGE', query)),
+    filter('dead', query, [['queue', 'Queue'], ['prefix', 'ID prefix']]),
+    table(['task', 'queue', 'last failure', '#attempts', 'labels', '#age', ''], tasks.map(task => {
       const last = task.failures.at(-1);
       return [link('task', {fleet, id: task.id}, task.id), link('queue', {fleet, id: task.queue}, task.queue),
         last ? [last.cause.replaceAll('_', ' '), last.message ? ': ' + last.message : ''] : '', task.attempt, labels(task.labels),
         ago(task.submitted_wall_millis), taskActions(task, fleet)];
-    }), 'No task failed for good.'),
+    }), 'No dead-lettered tasks found.'),
     pages('dead', query, next_page_token),
-    h('h2', {}, 'Messages put aside'),
-    table(['message', 'to', 'why', '#failures', '#since', ''], messages.map(message => [
+    h('h2', {}, 'Dead-lettered messages'),
+    table(['message', 'to', 'last failure', '#failures', '#age', ''], messages.map(message => [
       link('conversation', {fleet, id: message.conversation_id}, message.conversation_id + '#' + message.seq),
       link('agent', {fleet, id: message.to_agent}, message.to_agent), message.failure, count(message.failures),
-      duration(Number(info.tick_millis) - Number(message.dead_tick)), messageActions(message, fleet)]), 'No message failed for good.'),
+      duration(Number(info.tick_millis) - Number(message.dead_tick)), messageActions(message, fleet)]), 'No dead-lettered messages found.'),
   ];
 }
 

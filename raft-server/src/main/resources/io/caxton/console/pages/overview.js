@@ -41,18 +41,18 @@ async function members() {
 /** Why services of a member do not work; each cause once. */
 const troubles = ({answers, health}) => answers
   ? [...new Set(health.filter(one => !one.serving).map(one => one.cause))]
-  : ['The node does not answer: start it again, or let another one take its place.'];
+  : ['The node is not responding. Restart or replace it.'];
 
 function role(member, {node, members}) {
-  if (members.some(({id, answers}) => id === member.node_id && !answers)) return h('span.state.bad', {}, 'does not answer');
-  return member.node_id === node.leader_id ? h('span.state.good', {}, 'leads') : h('span.state.soft', {}, member.listener ? 'listens' : 'follows');
+  if (members.some(({id, answers}) => id === member.node_id && !answers)) return h('span.state.bad', {}, 'Unreachable');
+  return member.node_id === node.leader_id ? h('span.state.good', {}, 'Leader') : h('span.state.soft', {}, member.listener ? 'Listener (non-voting)' : 'Follower');
 }
 
 /** The leader's services are the cluster's. */
 function services({node, members}) {
   const {health} = members.find(({id, health}) => id === node.leader_id && health.length > 0) ?? node;
   return health.flatMap(({service, serving, cause}) =>
-    [h(serving ? 'span.state.good' : 'span.state.bad', {title: cause}, serving ? service : 'no ' + service), ' ']);
+    [h(serving ? 'span.state.good' : 'span.state.bad', {title: cause}, serving ? service : service + ' unavailable'), ' ']);
 }
 
 /** One of each kind. */
@@ -73,9 +73,9 @@ async function stuck(fleet) {
 
 /** A choice is a button; a text or a form is given on the command line. */
 function answers({id, asked, permits_sha256: hash}, fleet) {
-  if (asked.choices.length === 0 || asked.form.length > 0) return h('span.soft', {}, 'See: caxton question answer --help');
+  if (asked.choices.length === 0 || asked.form.length > 0) return h('span.soft', {}, 'Answer with the command “caxton question answer”.');
   return asked.choices.flatMap(answer => [
-    change(answer, 'Answers “' + asked.text + '” with “' + answer + '”, for good.' + (asked.permits && ' It is about: ' + asked.permits),
+    change(answer, 'Answer “' + asked.text + '” with “' + answer + '”. The answer cannot be changed.' + (asked.permits && ' Action to approve: ' + asked.permits),
       'questions/answer', {fleet, question_id: id, answer, by: 'console', permits_sha256: hash}, () => id + ' is answered'), ' ']);
 }
 
@@ -83,12 +83,12 @@ function needs({agents, members, questions, queues, stuck}, fleet) {
   return [
     ...members.flatMap(member => troubles(member).map(cause => [h('b', {}, member.id), cause, ''])),
     ...questions.map(question => [h('b', {}, question.id),
-      [(question.debtor || 'Somebody') + ' is asked: ' + question.asked.text + ' ', answers(question, fleet)], ago(question.asked_wall_millis)]),
+      ['Question for ' + (question.debtor || 'anyone') + ': ' + question.asked.text + ' ', answers(question, fleet)], ago(question.asked_wall_millis)]),
     ...stuck.map(({id, since, remark}) => [link('task', {fleet, id}, id), told(fleet, remark), ago(since)]),
     ...agents.map(agent => [link('agent', {fleet, id: agent.id}, agent.id), ['The agent is ', state('AGENT_STATE', agent.state)],
       ago(Number(agent.ended_wall_millis) || agent.registered_wall_millis)]),
     ...queues.filter(q => Number(q.dead_tasks) > 0).map(q =>
-      [link('dead', {fleet, queue: q.name}, q.name), plural(q.dead_tasks, 'task') + ' failed for good: try again, or let go.', '']),
+      [link('dead', {fleet, queue: q.name}, q.name), plural(q.dead_tasks, 'task is', 'tasks are') + ' in the dead-letter queue, waiting to be redriven or purged.', '']),
   ];
 }
 
@@ -98,27 +98,27 @@ function view(data, {fleet}) {
     h('a.card', {href: address(page, {fleet, ...query})}, h('span', {}, shown), h('b', {}, value), h('small', {}, note));
   const leader = node.leader_id;
   return [
-    heading(!leader ? h('span.bad', {}, 'No leader: nothing can be changed now')
-      : node.members.length > 1 ? plural(node.members.length, 'node') + ', ' + leader + ' leads' : 'All is served by ' + node.node_id),
+    heading(!leader ? h('span.bad', {}, 'No leader: the cluster cannot commit writes')
+      : node.members.length > 1 ? plural(node.members.length, 'node') + ', leader ' + leader : 'Single node: ' + node.node_id),
     h('div.cards', {},
       card('Waiting', count(waiting), 'tasks', 'tasks', {}),
-      card('Running', count(running), 'tasks at agents', 'tasks', {state: 'RUNNING'}),
-      card('Completed', count(completed), perSecond === undefined ? ' ' : perSecond.toFixed(perSecond < 10 ? 1 : 0) + ' a second', 'tasks', {state: 'COMPLETED'}),
-      card('Dead letters', count(dead), dead > 0 ? 'wait for a decision' : 'none', 'dead', {}),
-      card('Held', count(held), held > 0 ? 'cannot be undone' : 'none', 'sagas', {held: 'yes'})),
-    more ? h('p.soft', {}, 'Of the first 1000 queues.') : null,
-    h('h2', {}, 'What needs somebody'),
-    table(['what', 'why', '#since'], needs(data, fleet), 'Nothing: all nodes serve, no task is stuck, no agent lost.'),
+      card('Running', count(running), 'tasks leased to agents', 'tasks', {state: 'RUNNING'}),
+      card('Completed', count(completed), perSecond === undefined ? ' ' : perSecond.toFixed(perSecond < 10 ? 1 : 0) + ' per second', 'tasks', {state: 'COMPLETED'}),
+      card('Dead letters', count(dead), dead > 0 ? 'failed permanently' : 'none', 'dead', {}),
+      card('Held', count(held), held > 0 ? 'failed compensations' : 'none', 'sagas', {held: 'yes'})),
+    more ? h('p.soft', {}, 'These totals cover only the first 1000 queues.') : null,
+    h('h2', {}, 'Needs attention'),
+    table(['item', 'problem', '#age'], needs(data, fleet), 'No unhealthy nodes, stuck tasks or lost agents found.'),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'Waiting tasks'), area('Waiting', past)),
       h('section', {}, h('h2', {}, 'Nodes'),
         table(['node', 'role', 'address'], node.members.map(member => [
-          [h('b', {}, member.node_id), member.node_id === node.node_id ? h('span.soft', {}, ' this one') : ''],
+          [h('b', {}, member.node_id), member.node_id === node.node_id ? h('span.soft', {}, ' (this node)') : ''],
           role(member, data),
           member.client_address]), ''),
         facts([
           ['Services', services(data)],
-          ['Changes of leader', node.leader_changes], ['Up for', duration(node.uptime_millis)],
+          ['Leader changes', node.leader_changes], ['Uptime', duration(node.uptime_millis)],
           ['Version', node.version + ', feature level ' + node.feature_level]]))),
   ];
 }

@@ -24,10 +24,10 @@ async function load({fleet, id}) {
 export function steer(queue, fleet) {
   const request = {fleet, queue: queue.name, paused: !queue.paused};
   return queue.paused
-    ? change('Resume', 'Agents are granted tasks of “' + queue.name + '” again: ' + count(queue.pending_tasks) + ' wait.', 'queues/steer', request,
-      ({applied}) => queue.name + ' is resumed since position ' + count(applied.position))
-    : change('Pause', 'Agents get no more tasks of “' + queue.name + '”. The ' + count(queue.running_tasks) + ' that run go on.', 'queues/steer', request,
-      ({applied}) => queue.name + ' is paused since position ' + count(applied.position));
+    ? change('Resume', 'Let agents take tasks from “' + queue.name + '” again. ' + plural(queue.pending_tasks, 'task is', 'tasks are') + ' waiting.', 'queues/steer', request,
+      ({applied}) => queue.name + ' is resumed as of position ' + count(applied.position))
+    : change('Pause', 'Stop agents from taking tasks from “' + queue.name + '”. ' + plural(queue.running_tasks, 'running task') + ' will continue.', 'queues/steer', request,
+      ({applied}) => queue.name + ' is paused as of position ' + count(applied.position));
 }
 
 /** In pages, until nothing is left. */
@@ -39,7 +39,7 @@ async function purge(fleet, name) {
     purged += answer.purged;
     left = answer.purged === 0 ? 0 : Number(answer.left);
   }
-  return plural(purged, 'task') + ' of ' + name + ' removed';
+  return plural(purged, 'task') + ' deleted from ' + name;
 }
 
 function view({queue, seen, stats}, {fleet}) {
@@ -47,28 +47,28 @@ function view({queue, seen, stats}, {fleet}) {
   const drain = {fleet, queue: name, draining: !queue.draining};
   return [
     heading(name, steer(queue, fleet),
-      change(queue.draining ? 'Take tasks' : 'Drain', queue.draining ? 'It takes new tasks again.' : 'It refuses new tasks. Those in it are done as before.',
-        'queues/steer', drain, () => name + (queue.draining ? ' takes tasks again' : ' drains')),
-      action('Purge', plural(queue.pending_tasks, 'waiting task is', 'waiting tasks are') + ' removed for good, without a trace.', () => purge(fleet, name))),
-    reasons([why(queue) || 'Nothing waits in it.']),
+      change(queue.draining ? 'Stop draining' : 'Drain', queue.draining ? 'Accept new tasks in this queue again.' : 'Reject new tasks in this queue. Tasks that are already queued still run.',
+        'queues/steer', drain, () => name + (queue.draining ? ' accepts tasks again' : ' is draining')),
+      action('Purge', plural(queue.pending_tasks, 'waiting task') + ' will be deleted permanently.', () => purge(fleet, name))),
+    reasons([why(queue) || 'No tasks are waiting in this queue.']),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'Length'), area('Waiting tasks', [...(stats?.before ?? []), ...seen])),
-      h('section', {}, h('h2', {}, 'In it'), facts([
+      h('section', {}, h('h2', {}, 'Current tasks'), facts([
         ['Ready', link('tasks', {fleet, queue: name, state: 'PENDING'}, count(queue.ready_tasks))],
-        ['Wait for their time', count(queue.delayed_tasks)], ['Wait for their ordering key', count(queue.blocked_tasks)],
+        ['Delayed', count(queue.delayed_tasks)], ['Blocked by ordering key', count(queue.blocked_tasks)],
         ['Running', link('tasks', {fleet, queue: name, state: 'RUNNING'}, count(queue.running_tasks))],
         ['Dead letters', link('dead', {fleet, queue: name}, count(queue.dead_tasks))],
-        ['The oldest waits for', stats && Number(stats.oldestMillis) > 0 && duration(stats.oldestMillis)],
+        ['Oldest waiting task', stats && Number(stats.oldestMillis) > 0 && duration(stats.oldestMillis)],
       ]))),
     h('div.columns', {},
-      h('section', {}, h('h2', {}, 'Since it exists'), facts([
-        ['Submitted', count(queue.submitted_total)], ['Granted', count(queue.granted_total)], ['Completed', count(queue.completed_total)],
-        ['Tried again', count(queue.retried_total)], ['Cancelled', count(queue.cancelled_total)], ['Died', count(queue.dead_total)]])),
-      h('section', {}, h('h2', {}, 'Rules'), facts([
+      h('section', {}, h('h2', {}, 'Totals since creation'), facts([
+        ['Submitted', count(queue.submitted_total)], ['Leased to agents', count(queue.granted_total)], ['Completed', count(queue.completed_total)],
+        ['Retried', count(queue.retried_total)], ['Cancelled', count(queue.cancelled_total)], ['Dead-lettered', count(queue.dead_total)]])),
+      h('section', {}, h('h2', {}, 'Settings'), facts([
         ['State', queue.paused ? state('', 'PAUSED') : queue.draining ? state('', 'DRAINING') : state('', 'OPEN')],
-        ['Attempts', retry?.attempts_max || '5'], ['Lease', duration(queue.lease_millis || 30000)],
-        ['Run at once', queue.running_max || 'no bound'],
-        ['Rate', queue.rate_tasks ? count(queue.rate_tasks) + ' in ' + duration(queue.rate_period_millis) : 'no bound']]))),
+        ['Attempt limit', retry?.attempts_max || '5'], ['Lease', duration(queue.lease_millis || 30000)],
+        ['Concurrency limit', queue.running_max || 'none'],
+        ['Rate limit', queue.rate_tasks ? count(queue.rate_tasks) + ' per ' + duration(queue.rate_period_millis) : 'none']]))),
   ];
 }
 

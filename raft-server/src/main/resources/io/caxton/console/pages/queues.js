@@ -13,12 +13,12 @@ async function load({fleet, token}) {
 
 /** What keeps its tasks from being granted. */
 export function why(queue) {
-  if (queue.paused) return h('span.bad', {}, 'Paused: nobody gets its tasks');
-  if (queue.running_max > 0 && Number(queue.running_tasks) >= queue.running_max) return 'As many run as may at once: ' + queue.running_max;
-  if (queue.draining) return 'Drains: it takes no new tasks';
-  if (Number(queue.ready_tasks) > 0) return 'Its tasks wait for a free agent';
-  if (Number(queue.blocked_tasks) > 0) return 'Its tasks wait for others with their key';
-  if (Number(queue.delayed_tasks) > 0) return 'Its tasks wait for their time';
+  if (queue.paused) return h('span.bad', {}, 'Paused: agents cannot take tasks');
+  if (queue.running_max > 0 && Number(queue.running_tasks) >= queue.running_max) return 'At the concurrency limit of ' + queue.running_max;
+  if (queue.draining) return 'Draining: new tasks are rejected';
+  if (Number(queue.ready_tasks) > 0) return 'Tasks are waiting for a free agent';
+  if (Number(queue.blocked_tasks) > 0) return 'Tasks are waiting for earlier tasks with the same ordering key';
+  if (Number(queue.delayed_tasks) > 0) return 'Tasks are delayed until a later time';
   return '';
 }
 
@@ -28,12 +28,12 @@ function view({queues, rates, next_page_token}, query) {
   const most = Math.max(1, ...queues.map(waiting));
   return [
     heading('Queues'),
-    table(['queue', '#waiting', 'why', '#running', '#completed', '#a second', '#dead', ''], queues.map((queue, i) => [
+    table(['queue', '#waiting', 'details', '#running', '#completed', '#per second', '#dead', ''], queues.map((queue, i) => [
       link('queue', {fleet, id: queue.name}, queue.name),
       [styled(h('span.bar', {}), {'--share': String(waiting(queue) / most)}), count(waiting(queue))],
       why(queue), count(queue.running_tasks), count(queue.completed_total), rates[i]?.toFixed(1) ?? '',
       Number(queue.dead_tasks) > 0 ? link('dead', {fleet, queue: queue.name}, count(queue.dead_tasks)) : '0', steer(queue, fleet)]),
-    'No queue yet: one comes with its first task.'),
+    'No queues yet. Submitting a task creates its queue.'),
     pages('queues', query, next_page_token),
   ];
 }

@@ -21,7 +21,7 @@ async function load({fleet, token}) {
 }
 
 function verdict(row) {
-  return row.open ? 'under way' : [(row.missed ? 'missed ' : 'within ') + duration(row.objective_millis), row.drill && 'a drill', row.remark]
+  return row.open ? 'in progress' : [(row.missed ? 'missed ' : 'within ') + duration(row.objective_millis), row.drill && 'drill', row.remark]
     .filter(Boolean).join('; ');
 }
 
@@ -29,15 +29,15 @@ function view({info, incidents, rows, next}, query) {
   const {fleet} = query;
   return [
     heading('Recoveries'),
-    table(['agent', 'state', 'why', 'last recovery', 'when', '#recovered'], rows.map(({id, state: is, last, remark}) => [
+    table(['agent', 'state', 'details', 'last recovery', 'when', '#recovered'], rows.map(({id, state: is, last, remark}) => [
       link('agent', {fleet, id}, id), state('AGENT_STATE', is), remark,
-      recovered(last, true) ?? h('span.soft', {}, 'never had to'), last && Number(last.committed_tick) > 0 ? clock(wall(info, last.committed_tick)) : '',
-      count(last?.recovered_total)]), 'No agent had to come back yet.'),
+      recovered(last, true) ?? h('span.soft', {}, 'never'), last && Number(last.committed_tick) > 0 ? clock(wall(info, last.committed_tick)) : '',
+      count(last?.recovered_total)]), 'No agent recoveries found.'),
     pages('recoveries', query, next),
-    h('h2', {}, 'Of the cluster'),
-    table(['when', 'what', ...PHASES.map(phase => '#' + phase), 'objective'], incidents.map(row => [
+    h('h2', {}, 'Cluster incidents'),
+    table(['when', 'incident', ...PHASES.map(phase => '#' + phase), 'objective'], incidents.map(row => [
       clock(row.began_wall_millis), row.kind.replace('INCIDENT_KIND_', '').replace('_', ' ').toLowerCase() + ' ' + row.subject,
-      ...PHASES.map(phase => duration(row.phases?.[phase + '_millis'] ?? 0)), verdict(row)]), 'Nothing has befallen it yet.'),
+      ...PHASES.map(phase => duration(row.phases?.[phase + '_millis'] ?? 0)), verdict(row)]), 'No incidents recorded.'),
   ];
 }
 

@@ -13,14 +13,14 @@ function view({saga}, {fleet}) {
   const task = name => name && link('task', {fleet, id: name}, name);
   return [
     heading([id, ' ', state('SAGA_STATE', saga.state)], saga.state.endsWith('RUNNING')
-      ? change('Cancel', 'The step that is at work is cancelled, and those before it are undone in reverse.', 'sagas/cancel', {fleet, saga_id: id},
-        answer => id + ' is ' + answer.state.replace('SAGA_STATE_', '').toLowerCase() + ' since position ' + count(answer.applied.position)) : []),
-    reasons([why(saga) || 'All its steps are done.']),
+      ? change('Cancel', 'Cancel the running step and compensate the completed steps in reverse order.', 'sagas/cancel', {fleet, saga_id: id},
+        answer => id + ' is ' + answer.state.replace('SAGA_STATE_', '').toLowerCase() + ' as of position ' + count(answer.applied.position)) : []),
+    reasons([why(saga) || 'All steps have completed.']),
     saga.labels.length > 0 ? h('p', {}, labels(saga.labels)) : null,
     h('h2', {}, 'Steps'),
-    table(['#step', 'state', 'queue', 'task', 'undone by', 'payload', ''], steps.map((step, i) => [
+    table(['#step', 'state', 'queue', 'task', 'compensation', 'payload', ''], steps.map((step, i) => [
       i + 1, state('SAGA_STEP_STATE', step.state), link('queue', {fleet, id: step.task.queue || 'default'}, step.task.queue || 'default'),
-      task(step.task_id) || h('span.soft', {}, 'not submitted'), task(step.compensation_task_id) || (step.compensation ? 'can be' : 'nothing to undo'),
+      task(step.task_id) || h('span.soft', {}, 'not submitted'), task(step.compensation_task_id) || (step.compensation ? 'not started' : 'none defined'),
       text(step.task.payload).slice(0, 200), step.state.endsWith('HELD') ? resolutions(fleet, {saga_id: id, step: i + 1}, 'Step ' + (i + 1)) : '']), ''),
   ];
 }

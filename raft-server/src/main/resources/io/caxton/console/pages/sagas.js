@@ -19,19 +19,19 @@ export function why(saga) {
   const at = saga.steps.findIndex(step => /RUNNING|COMPENSATING|HELD/.test(step.state));
   const step = saga.steps[at];
   if (!step) return saga.cause;
-  if (step.state.endsWith('HELD')) return h('span.bad', {}, 'Step ' + (at + 1) + ' cannot be undone: somebody has to decide');
-  return step.state.endsWith('RUNNING') ? 'Step ' + (at + 1) + ' of ' + saga.steps.length + ' is at work'
-    : 'Step ' + (at + 1) + ' is undone now: ' + saga.cause;
+  if (step.state.endsWith('HELD')) return h('span.bad', {}, 'Step ' + (at + 1) + ' could not be compensated and needs an operator');
+  return step.state.endsWith('RUNNING') ? 'Step ' + (at + 1) + ' of ' + saga.steps.length + ' is running'
+    : 'Step ' + (at + 1) + ' is being compensated: ' + saga.cause;
 }
 
 function view({sagas, next_page_token}, query) {
   const {fleet} = query;
   return [
     heading('Sagas'),
-    filter('sagas', query, [['state', 'State', STATES], ['held', 'Held', ['', 'yes']], ['prefix', 'Id begins with']]),
-    table(['saga', 'state', 'steps', 'why', '#age'], sagas.map(saga => [
+    filter('sagas', query, [['state', 'State', STATES], ['held', 'Held', ['', 'yes']], ['prefix', 'ID prefix']]),
+    table(['saga', 'state', 'steps', 'details', '#age'], sagas.map(saga => [
       link('saga', {fleet, id: saga.id}, saga.id), state('SAGA_STATE', saga.state), chain(saga), why(saga), ago(saga.submitted_wall_millis)]),
-    'No such saga.'),
+    'No sagas found.'),
     pages('sagas', query, next_page_token),
   ];
 }

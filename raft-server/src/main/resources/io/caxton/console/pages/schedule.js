@@ -17,19 +17,19 @@ function view({schedule, tasks}, {fleet}) {
   const {id, spec, task} = schedule;
   return [
     heading([id, ' ', state('SCHEDULE_STATE', schedule.state)], actions(schedule, fleet),
-      change('Delete', 'It submits no further tasks. Those that it submitted stay.', 'schedules/delete', {fleet, schedule_id: id}, () => id + ' is deleted')),
-    reasons([why(schedule) || 'Its next time is being computed.']),
+      change('Delete', 'Delete this schedule. Tasks that it has already submitted are kept.', 'schedules/delete', {fleet, schedule_id: id}, () => id + ' is deleted')),
+    reasons([why(schedule) || 'The next scheduled time is being computed.']),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'When'), facts([
         ['Rule', rule(spec)], ['Next', Number(schedule.next_instant) > 0 && clock(schedule.next_instant)], ['Until', time(schedule.until_wall_millis)],
-        ['If it was missed', schedule.catch_up.replace('CATCH_UP_', '').replace('UNSPECIFIED', 'SKIP').toLowerCase()],
-        ['While the last one runs', schedule.overlap.replace('OVERLAP_', '').replace('UNSPECIFIED', 'SKIP').replace('_', ' ').toLowerCase()]])),
-      h('section', {}, h('h2', {}, 'So far'), facts([
-        ['Submitted', count(schedule.submitted_total)], ['By hand', count(schedule.triggered_total)], ['Missed', count(schedule.missed_total)],
-        ['Left out, as the last one ran', count(schedule.overlapped_total)], ['Refused', count(schedule.refused_total)]]))),
-    h('h2', {}, 'Last tasks'),
+        ['Catch-up policy', schedule.catch_up.replace('CATCH_UP_', '').replace('UNSPECIFIED', 'SKIP').toLowerCase()],
+        ['Overlap policy', schedule.overlap.replace('OVERLAP_', '').replace('UNSPECIFIED', 'SKIP').replace('_', ' ').toLowerCase()]])),
+      h('section', {}, h('h2', {}, 'Totals'), facts([
+        ['Submitted', count(schedule.submitted_total)], ['Triggered manually', count(schedule.triggered_total)], ['Missed', count(schedule.missed_total)],
+        ['Skipped due to overlap', count(schedule.overlapped_total)], ['Rejected', count(schedule.refused_total)]]))),
+    h('h2', {}, 'Recent tasks'),
     table(['task', 'state', '#age'], tasks.map(t => [link('task', {fleet, id: t.id}, t.id), state('TASK_STATE', t.state), ago(t.submitted_wall_millis)]), 'None yet.'),
-    h('h2', {}, 'What it submits'), h('p', {}, 'To queue ', link('queue', {fleet, id: task.queue || 'default'}, task.queue || 'default')), h('pre', {}, text(task.payload)),
+    h('h2', {}, 'Task template'), h('p', {}, 'Submitted to queue ', link('queue', {fleet, id: task.queue || 'default'}, task.queue || 'default')), h('pre', {}, text(task.payload)),
   ];
 }
 

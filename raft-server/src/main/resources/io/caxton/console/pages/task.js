@@ -20,37 +20,37 @@ function actions(task, fleet) {
   const selection = {fleet, selection: {task_ids: [id]}};
   if (isDeadLetter(task)) {
     return [
-      change('Try again', 'It is submitted again as a new task, with all attempts before it.', 'tasks/redrive', selection,
+      change('Redrive', 'Submit this task again as a new task with a full set of attempts.', 'tasks/redrive', selection,
         answer => one(answer, 'Submitted again as ' + answer.results[0].new_task_id)),
-      change('Purge', 'It is removed for good.', 'tasks/purge-dead-tasks', selection, answer => one(answer, id + ' is removed')),
+      change('Purge', 'Permanently delete this task.', 'tasks/purge-dead-tasks', selection, answer => one(answer, id + ' is deleted')),
     ];
   }
   if (Number(task.held_tick) > 0) return resolutions(fleet, {task_id: id}, id);
   return /PENDING|RUNNING/.test(task.state)
-    ? [change('Cancel', 'It ends without a result' + (task.compensation ? ', and what it did is undone.' : '.'), 'tasks/cancel',
+    ? [change('Cancel', 'Cancel this task' + (task.compensation ? '. If it has already started, its compensation runs.' : '.'), 'tasks/cancel',
       {fleet, task_ids: [id]}, answer => one(answer, id + ' is cancelled'))]
     : [];
 }
 
 /** For what could not be undone. @param {string} fleet @param {object} which @param {string} name */
 export const resolutions = (fleet, which, name) => [
-  change('Undo again', 'An agent tries once more to undo it, with fresh attempts.', 'sagas/resolve-compensation',
-    {fleet, ...which, resolution: 'RETRY'}, () => name + ' is tried again'),
-  change('It is undone', 'Say this when you have undone it by hand: nobody tries any more.', 'sagas/resolve-compensation',
-    {fleet, ...which, resolution: 'DONE'}, () => name + ' counts as undone'),
+  change('Retry compensation', 'Run the compensation again with a full set of attempts.', 'sagas/resolve-compensation',
+    {fleet, ...which, resolution: 'RETRY'}, () => name + ': the compensation will be retried'),
+  change('Mark as compensated', 'Record that you have undone the work manually. The compensation will not run again.', 'sagas/resolve-compensation',
+    {fleet, ...which, resolution: 'DONE'}, () => name + ' is marked as compensated'),
 ];
 
 function life(info, task, fleet) {
   const at = tick => clock(wall(info, tick));
-  const agent = id => id ? link('agent', {fleet, id}, id) : 'nobody';
+  const agent = id => id ? link('agent', {fleet, id}, id) : 'no agent';
   const runs = Number(task.lease_until_tick) > 0;
   const ended = Number(task.finished_tick) > 0;
   return story([
     [clock(task.submitted_wall_millis), 'submitted'],
-    ...task.failures.map(f => [at(f.tick), ['attempt ' + f.attempt + ' at ', agent(f.agent_id), ' ended: ' + f.cause.replaceAll('_', ' '),
+    ...task.failures.map(f => [at(f.tick), ['attempt ' + f.attempt + ' on ', agent(f.agent_id), ' ended: ' + f.cause.replaceAll('_', ' '),
       f.message ? h('div.soft', {}, f.message) : ''], 'bad']),
     ...(runs || (ended && Number(task.granted_tick) > 0 && !task.state.endsWith('DEAD'))
-      ? [[at(task.granted_tick), ['attempt ' + task.attempt + ' began at ', agent(task.agent_id)], runs ? 'now' : '']] : []),
+      ? [[at(task.granted_tick), ['attempt ' + task.attempt + ' started on ', agent(task.agent_id)], runs ? 'now' : '']] : []),
     ...(ended ? [[at(task.finished_tick), [state('TASK_STATE', task.state), !task.state.endsWith('DEAD') && Number(task.granted_tick) > 0
       ? ' after ' + duration(Number(task.finished_tick) - Number(task.granted_tick)) : ''], 'good']] : []),
   ]);
@@ -64,14 +64,14 @@ function view({info, remarks, able_agents, attempts_left, task}, {fleet}) {
     heading([task.id, ' ', state('TASK_STATE', task.state)], actions(task, fleet)),
     why([...remarks].sort((a, b) => Number(b === first) - Number(a === first)).map(remark => told(fleet, remark))),
     h('div.columns', {},
-      h('section', {}, h('h2', {}, 'What happened'), life(info, task, fleet)),
+      h('section', {}, h('h2', {}, 'History'), life(info, task, fleet)),
       h('section', {}, h('h2', {}, 'Task'), facts([
         ['Queue', link('queue', {fleet, id: task.queue}, task.queue)],
-        ['Attempts left', attempts_left], ['Could be done by', able_agents.join(', ') || (Number(task.finished_tick) > 0 ? '' : h('span.bad', {}, 'nobody who runs now'))],
-        ['Needs', task.capability], ['Progress', task.progress], ['Priority', task.priority], ['Labels', task.labels.length > 0 && labels(task.labels)],
-        ['Ordering key', task.ordering_key], ['Due at', time(task.due_wall_millis ?? 0)], ['Dies at', time(task.deadline_wall_millis)],
-        ['Saga', task.saga_id && link('saga', {fleet, id: task.saga_id}, task.saga_id)], ['Undoes', other(task.compensates_task_id)],
-        ['Undone by', other(task.compensation_task_id)], ['Trace', (task.traceparent ?? '').split('-')[1]], ['Submitted again as', other(task.redriven_to)], ['In place of', other(task.redriven_from)],
+        ['Attempts left', attempts_left], ['Eligible agents', able_agents.join(', ') || (Number(task.finished_tick) > 0 ? '' : h('span.bad', {}, 'none running'))],
+        ['Required capability', task.capability], ['Progress', task.progress], ['Priority', task.priority], ['Labels', task.labels.length > 0 && labels(task.labels)],
+        ['Ordering key', task.ordering_key], ['Due at', time(task.due_wall_millis ?? 0)], ['Deadline', time(task.deadline_wall_millis)],
+        ['Saga', task.saga_id && link('saga', {fleet, id: task.saga_id}, task.saga_id)], ['Compensates', other(task.compensates_task_id)],
+        ['Compensated by', other(task.compensation_task_id)], ['Trace', (task.traceparent ?? '').split('-')[1]], ['Redriven as', other(task.redriven_to)], ['Redriven from', other(task.redriven_from)],
       ]))),
     ...bytes('Payload', task.payload), ...bytes('Result', task.result),
   ];

@@ -22,7 +22,7 @@ function changeAll(name, done, kind, query) {
   const request = {fleet: query.fleet, filter: chosen(query), change: kind, page: {size: 1000}};
   const preview = async () => {
     const {matching, tasks} = await call('tasks/change', {...request, preview: true, page: {size: 5}});
-    return h('div', {}, h('p', {}, plural(matching, 'task') + ' would be ' + done + (tasks.length > 0 ? ', the first:' : '.')),
+    return h('div', {}, h('p', {}, plural(matching, 'task') + ' will be ' + done + (tasks.length > 0 ? ', starting with:' : '.')),
       h('ul', {}, tasks.map(task => h('li', {}, task.id))));
   };
   return action(name, preview, async () => {
@@ -35,19 +35,19 @@ function changeAll(name, done, kind, query) {
       refused += answer.refused.length;
       token = answer.next_page_token;
     } while (token);
-    return plural(changed, 'task') + ' ' + done + (refused > 0 ? ', ' + count(refused) + ' refused' : '');
+    return plural(changed, 'task') + ' ' + done + (refused > 0 ? ', ' + count(refused) + ' rejected' : '');
   });
 }
 
 function view({info, tasks, next_page_token, known}, query) {
   const {fleet} = query;
   return [
-    heading('Tasks', changeAll('Cancel all', 'cancelled', 'CANCEL', query), changeAll('Purge all', 'removed for good', 'PURGE', query)),
-    filter('tasks', query, [['queue', 'Queue'], ['state', 'State', STATES, 'unfinished'], ['agent', 'Agent'], ['prefix', 'Id begins with']]),
-    table(['task', 'state', 'queue', 'why', 'labels', '#age'], tasks.map(task => [
+    heading('Tasks', changeAll('Cancel all', 'cancelled', 'CANCEL', query), changeAll('Purge all', 'deleted permanently', 'PURGE', query)),
+    filter('tasks', query, [['queue', 'Queue'], ['state', 'State', STATES, 'unfinished'], ['agent', 'Agent'], ['prefix', 'ID prefix']]),
+    table(['task', 'state', 'queue', 'details', 'labels', '#age'], tasks.map(task => [
       link('task', {fleet, id: task.id}, task.id), state('TASK_STATE', task.state), link('queue', {fleet, id: task.queue}, task.queue),
       why(fleet, info, task, known), labels(task.labels), ago(task.submitted_wall_millis)]),
-    'No such task.'),
+    'No tasks found.'),
     pages('tasks', query, next_page_token),
   ];
 }

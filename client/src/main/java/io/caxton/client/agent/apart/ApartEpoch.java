@@ -123,7 +123,11 @@ public final class ApartEpoch {
     if (file.isEmpty()) {
       file = Optional.of(journal.open(agent.epoch()));
       AgentLife.LOG.log(
-          Level.WARNING, "agent " + agent.id() + " reaches no majority, and keeps its steps");
+          Level.WARNING,
+          "agent "
+              + agent.id()
+              + " cannot reach a majority of nodes and is buffering its steps in its local"
+              + " journal");
       Thread.ofVirtual().name("caxton-apart-" + agent.id()).start(this::follow);
     }
     file.get().append(frame);
@@ -139,11 +143,11 @@ public final class ApartEpoch {
   private void requireRoom(int bytes) {
     if (bytes > ClientConfig.CALL_BYTES_MAX) {
       throw new IllegalStateException(
-          "the step has " + bytes + " bytes, at most " + ClientConfig.CALL_BYTES_MAX);
+          "the step has " + bytes + " bytes, but the limit is " + ClientConfig.CALL_BYTES_MAX);
     }
     if (file.map(FrameFile::size).orElse(0L) + bytes > journal.bytesMax()) {
       throw new IllegalStateException(
-          "agent %s is apart and its local journal is full, at most %s bytes: this step does not count, those before it are kept"
+          "agent %s is partitioned from the majority and its local journal is full (limit: %s bytes). This step was not recorded; earlier steps are kept"
               .formatted(agent.id(), journal.bytesMax()));
     }
   }
@@ -159,7 +163,10 @@ public final class ApartEpoch {
     }
     end();
     agent.stop(
-        new StopReason(StopReason.Kind.AGENT_LOST, "it was apart, and its steps are merged"));
+        new StopReason(
+            StopReason.Kind.AGENT_LOST,
+            "the agent must recover to merge the steps that it buffered during a network"
+                + " partition"));
     // Also if no epoch follows this one.
     while (!agent.config().client().isClosed()) {
       try {
@@ -213,7 +220,7 @@ public final class ApartEpoch {
     if (kept().isEmpty()) {
       return;
     }
-    String why = "no leader is found";
+    String why = "no leader was found";
     try {
       if (leaderless().isZero()) {
         journal.bringIn();
@@ -226,7 +233,8 @@ public final class ApartEpoch {
         Level.WARNING,
         "agent "
             + agent.id()
-            + " stops with steps in its local journal, which its next start brings in: "
+            + " is stopping with unmerged steps in its local journal. They will be merged at its"
+            + " next start. Cause: "
             + why);
   }
 

@@ -63,7 +63,7 @@ public final class ConflictDesk {
         } catch (CaxtonException notNow) {
           AgentLife.LOG.log(
               notNow.definite() && !Lives.isForNow(notNow.reason()) ? Level.WARNING : Level.DEBUG,
-              "agent " + agent.id() + " cannot look at conflicts: " + notNow.getMessage());
+              "agent " + agent.id() + " cannot check for merge conflicts: " + notNow.getMessage());
         }
         Thread.sleep(RETRY_MILLIS);
       }
@@ -143,7 +143,11 @@ public final class ConflictDesk {
   private void leave(Conflict conflict, Throwable why) {
     AgentLife.LOG.log(
         Level.WARNING,
-        "agent " + agent.id() + " leaves conflict " + conflict.getId() + " to a person",
+        "agent "
+            + agent.id()
+            + " could not resolve conflict "
+            + conflict.getId()
+            + ", which stays open for an operator",
         why);
   }
 

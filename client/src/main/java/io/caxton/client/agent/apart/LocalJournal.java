@@ -108,9 +108,9 @@ public final class LocalJournal {
       throw new IllegalStateException(
           "agent "
               + agentId
-              + " cannot read the steps that it took apart: "
+              + " cannot read its local journal of steps recorded during a network partition: "
               + e.getMessage()
-              + ". To go on without them, move the file away",
+              + ". To start without those steps, move the file to another directory",
           e);
     } finally {
       bringing.unlock();

@@ -159,7 +159,7 @@ final class EffectTries {
     }
     if (timeouts >= policy.tries()) {
       throw new EffectUnknown(
-          "effect '" + key + "' got no answer: its outcome is unknown", lastDoubt);
+          "effect '" + key + "' got no response, so its outcome is unknown", lastDoubt);
     }
     return attempt(
         number + 1,
@@ -171,7 +171,7 @@ final class EffectTries {
       return inTime(() -> lookUp.call(one(number)), () -> {});
     } catch (Exception e) {
       throw new EffectUnknown(
-          "the other side cannot say what became of effect '" + key + "': " + e, e);
+          "the external system could not report the outcome of effect '" + key + "': " + e, e);
     }
   }
 

@@ -273,7 +273,7 @@ public final class LiveRun implements Run {
   @Override
   public void percent(int percent) {
     if (percent < 0 || percent > 100) {
-      throw new IllegalArgumentException("percent is " + percent + ", 0 to 100");
+      throw new IllegalArgumentException("percent is " + percent + ", but must be from 0 to 100");
     }
     parts().percent(percent);
   }
@@ -290,19 +290,26 @@ public final class LiveRun implements Run {
     requireActive(scope);
     if (!KEY.matcher(key).matches()) {
       throw abort(
-          scope, new FinalFailure("key is '" + key + "', 1 to 100 characters of [A-Za-z0-9._:/-]"));
+          scope,
+          new FinalFailure(
+              "key is '" + key + "', but must have 1 to 100 characters of [A-Za-z0-9._:/-]"));
     }
     if (!scope.keys.add(key)) {
       throw abort(
           scope,
-          new FinalFailure("key '" + key + "' is used twice in one run: in a loop, add the round"));
+          new FinalFailure(
+              "key '"
+                  + key
+                  + "' is used twice in one run. Keys must be unique; in a loop, add the iteration"
+                  + " number"));
     }
     return key;
   }
 
   private PartWriter parts() {
     if (subject.getTaskId().isEmpty()) {
-      throw new IllegalStateException("only the run of a task has parts, not that of a message");
+      throw new IllegalStateException(
+          "only a task handler can stream output parts; this run belongs to a message handler");
     }
     return parts;
   }

@@ -217,7 +217,7 @@ public final class AgentLife implements Life {
 
   @Override
   public void abandon() {
-    stop(new StopReason(StopReason.Kind.CLOSED, "begun again"));
+    stop(new StopReason(StopReason.Kind.CLOSED, "the agent is starting a new recovery"));
   }
 
   /** What it worked on when its epoch ended. */
@@ -247,7 +247,8 @@ public final class AgentLife implements Life {
     try {
       part.run();
     } catch (RuntimeException | Error bug) {
-      stop(new StopReason(StopReason.Kind.FAILED, "a part of the agent failed: " + bug));
+      stop(
+          new StopReason(StopReason.Kind.FAILED, "an internal thread of the agent failed: " + bug));
     }
   }
 

@@ -143,7 +143,9 @@ public final class Lives<L extends Life> {
   }
 
   private void comeBack(L life, StopReason reason) {
-    log(Level.WARNING, "was lost and begins a new epoch: " + reason.message());
+    log(
+        Level.WARNING,
+        "lost its registration and is registering again with a new epoch: " + reason.message());
     comingBack = Optional.of(Thread.currentThread());
     long pauseMillis = PAUSE_MIN_MILLIS;
     boolean mayHaveBegun = false;
@@ -161,13 +163,13 @@ public final class Lives<L extends Life> {
         if (!passes(failed) && !ending()) {
           StopReason.Kind kind =
               failed instanceof CaxtonException ? StopReason.Kind.REFUSED : StopReason.Kind.FAILED;
-          stop(new StopReason(kind, "could not come back: " + failed));
+          stop(new StopReason(kind, "could not recover: " + failed));
           return;
         }
         mayHaveBegun |=
             failed instanceof CaxtonException refusal
                 && (!refusal.definite() || refusal.reason() == ErrorReason.AGENT_LOST);
-        log(Level.WARNING, "could not come back yet, and tries again: " + failed.getMessage());
+        log(Level.WARNING, "could not recover yet and will retry: " + failed.getMessage());
       }
       pause(pauseMillis);
       pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
@@ -182,7 +184,7 @@ public final class Lives<L extends Life> {
   private void begun(L next) {
     now = next;
     follow(next);
-    log(Level.INFO, "is back, in epoch " + next.agent().epoch());
+    log(Level.INFO, "has recovered, in epoch " + next.agent().epoch());
     if (closing) {
       next.close();
     } else if (draining) {
@@ -264,7 +266,7 @@ public final class Lives<L extends Life> {
                 + found.getAgent().getEpoch()
                 + " after "
                 + mine.epoch()
-                + ": programs that run side by side need ids of their own"));
+                + ". Give each concurrently running process its own agent id"));
   }
 
   /**

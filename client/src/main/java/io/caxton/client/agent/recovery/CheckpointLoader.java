@@ -61,7 +61,9 @@ final class CheckpointLoader {
         store.orElseThrow(
             () ->
                 new IllegalStateException(
-                    "the state is at " + reference.getUri() + ", and the agent has no store"));
+                    "the state is at "
+                        + reference.getUri()
+                        + ", but the agent has no store; set one with StatefulAgentBuilder.store"));
     ByteString bytes;
     try {
       bytes = where.load(reference.getUri());
@@ -76,7 +78,7 @@ final class CheckpointLoader {
           reference.getUri() + " has " + bytes.size() + " bytes, not " + reference.getSizeBytes());
     }
     if (!Sha256.of(bytes).equals(reference.getSha256())) {
-      throw new Damaged(reference.getUri() + " has another hash than what was saved");
+      throw new Damaged(reference.getUri() + " does not match the hash saved in the checkpoint");
     }
     return bytes;
   }

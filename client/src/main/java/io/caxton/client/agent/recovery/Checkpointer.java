@@ -137,7 +137,10 @@ public final class Checkpointer<S> {
       if (memory.isTentative()) {
         return CompletableFuture.failedFuture(
             new IllegalStateException(
-                "agent " + agent.id() + " is apart: no checkpoint until its steps are merged"));
+                "agent "
+                    + agent.id()
+                    + " is partitioned from the majority and cannot save a checkpoint until its"
+                    + " buffered steps are merged"));
       }
       synchronized (this) {
         if (saving.isPresent()) {
@@ -190,9 +193,9 @@ public final class Checkpointer<S> {
       throw new IllegalStateException(
           "the state has "
               + bytes.size()
-              + " bytes, at most "
+              + " bytes, but the limit is "
               + config.inlineBytesMax()
-              + " fit into a checkpoint: larger ones need a StateStore"
+              + " for a checkpoint stored in the cluster. Larger states need a StateStore"
               + " (StatefulAgentBuilder.store)");
     }
     var checkpoints = fleet.checkpoints().of(agent.identity());
@@ -258,9 +261,9 @@ public final class Checkpointer<S> {
           Level.WARNING,
           "agent "
               + agent.id()
-              + " could not save a checkpoint, "
+              + " could not save a checkpoint "
               + failures
-              + " times in a row by now; until it can, its journal grows and each recovery takes"
+              + " times in a row. Until it succeeds, its journal grows and each recovery takes"
               + " longer: "
               + TaskReport.message(cause));
     }

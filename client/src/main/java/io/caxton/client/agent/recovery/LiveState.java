@@ -57,7 +57,8 @@ public final class LiveState<S> {
     long began = System.nanoTime();
     for (AgentEvent event : events) {
       if (event.seq() != seq + 1) {
-        throw new IllegalStateException("event " + event.seq() + " comes after " + seq);
+        throw new IllegalStateException(
+            "event " + event.seq() + " is out of sequence; the last applied event is " + seq);
       }
       state = ApplyFailure.applying(type, state, event);
       seq = event.seq();

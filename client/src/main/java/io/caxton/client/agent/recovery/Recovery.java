@@ -85,7 +85,7 @@ public final class Recovery<S> {
         agent.abandon();
         if (begins == BEGINS_MAX) {
           throw new IllegalStateException(
-              "agent " + config.id() + ": too many checkpoints are damaged: " + damaged,
+              "agent " + config.id() + ": too many checkpoints are corrupt: " + damaged,
               checkpoint);
         }
         damaged.add(
@@ -132,7 +132,7 @@ public final class Recovery<S> {
               Level.WARNING,
               "agent "
                   + config.id()
-                  + " cannot begin yet and tries again: "
+                  + " cannot start its recovery yet and will retry: "
                   + refusal.getMessage());
         }
         pause(refusal.retryDelay().orElse(PAUSE));
@@ -228,7 +228,7 @@ public final class Recovery<S> {
               + checkpoint.getSchemaId()
               + " by build '"
               + checkpoint.getBuildId()
-              + "', though its bytes are whole: the agent's code has to be mended",
+              + "'. The checkpoint is not corrupt, so fix the agent's decoding code",
           cause);
     }
     state.at(Milestone.CHECKPOINT_LOADED);

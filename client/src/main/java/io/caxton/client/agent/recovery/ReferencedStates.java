@@ -17,7 +17,9 @@ public record ReferencedStates(References references) implements StateStore {
   @Override
   public ByteString load(String uri) throws IOException {
     if (!uri.startsWith(ReferenceText.PREFIX)) {
-      throw new IOException("it is in a StateStore, which this agent was not given");
+      throw new IOException(
+          "the checkpoint is in a StateStore, but this agent has none; set one with"
+              + " StatefulAgentBuilder.store");
     }
     try {
       return references.load(ByteString.copyFromUtf8(uri));

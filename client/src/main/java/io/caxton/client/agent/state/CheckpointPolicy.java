@@ -30,7 +30,7 @@ public interface CheckpointPolicy {
   /** After so many events. Too few: the agent saves more than it works. */
   static CheckpointPolicy everyEvents(long events) {
     if (events < 1) {
-      throw new IllegalArgumentException("events is " + events + ", at least 1");
+      throw new IllegalArgumentException("events is " + events + ", but must be at least 1");
     }
     return since -> since.events() >= events;
   }
@@ -38,7 +38,7 @@ public interface CheckpointPolicy {
   /** After so much time, if there was an event. */
   static CheckpointPolicy every(Duration time) {
     if (time.isNegative() || time.isZero()) {
-      throw new IllegalArgumentException("time is " + time + ", must be above zero");
+      throw new IllegalArgumentException("time is " + time + ", but must be above zero");
     }
     return since -> since.age().compareTo(time) >= 0;
   }

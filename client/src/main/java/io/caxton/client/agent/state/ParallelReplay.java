@@ -15,7 +15,8 @@ final class ParallelReplay<S> implements Replay<S> {
 
   ParallelReplay(PartitionedState<S> type, S base, int threads) {
     if (threads < 1 || threads > THREADS_MAX) {
-      throw new IllegalArgumentException("threads is " + threads + ", 1 to " + THREADS_MAX);
+      throw new IllegalArgumentException(
+          "threads is " + threads + ", but must be from 1 to " + THREADS_MAX);
     }
     this.type = type;
     this.base = base;

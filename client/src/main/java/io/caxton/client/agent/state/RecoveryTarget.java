@@ -10,7 +10,8 @@ record RecoveryTarget(Duration target) implements CheckpointPolicy {
 
   RecoveryTarget {
     if (target.compareTo(TARGET_MIN) < 0) {
-      throw new IllegalArgumentException("target is " + target + ", at least " + TARGET_MIN);
+      throw new IllegalArgumentException(
+          "target is " + target + ", but must be at least " + TARGET_MIN);
     }
   }
 

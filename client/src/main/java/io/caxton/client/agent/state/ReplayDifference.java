@@ -18,12 +18,12 @@ public final class ReplayDifference extends RuntimeException {
             + event.seq()
             + " of partition '"
             + event.partitionKey()
-            + "' the replay by partition has another state than the sequential one: "
+            + "' parallel replay produced a different state than sequential replay: "
             + hex(parallel)
             + " instead of "
             + hex(sequential)
-            + "; the event reads or changes what belongs to another partition, part and merge leave"
-            + " something out, or the digest is not the same each time");
+            + ". Check that the event uses only its own partition, that part() and merge() preserve"
+            + " all state, and that the digest is deterministic");
     this.event = event;
   }
 

@@ -189,7 +189,7 @@ final class Inbox {
             + id.getSeq()
             + " of conversation "
             + id.getConversationId()
-            + ", and it was put aside ('caxton conversation dead'): "
+            + ", so the message was dead-lettered (see 'caxton conversation dead'): "
             + failed.why());
   }
 

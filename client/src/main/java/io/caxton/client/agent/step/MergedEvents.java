@@ -42,7 +42,8 @@ final class MergedEvents<S> {
       apply(events);
     } catch (CaxtonException | UncheckedIOException notNow) {
       AgentLife.LOG.log(
-          Level.DEBUG, "agent " + agent.id() + " cannot read on: " + notNow.getMessage());
+          Level.DEBUG,
+          "agent " + agent.id() + " cannot read newly merged events: " + notNow.getMessage());
     } catch (ApplyFailure failure) {
       agent.stop(new StopReason(StopReason.Kind.FAILED, failure.getMessage()));
     }

@@ -143,9 +143,9 @@ final class MessageWorker<S> implements Runnable {
           Level.WARNING,
           "agent "
               + agent.id()
-              + " has handled one message for "
+              + " has been handling one message for "
               + TimeUnit.NANOSECONDS.toSeconds(tookNanos)
-              + " s, and all others wait: "
+              + " s, which blocks its other messages: "
               + handled);
     }
   }

@@ -143,11 +143,16 @@ final class StepCommit<S> {
       if (!sent) {
         throw full;
       }
-      throw lost("a step has no answer, and cannot be kept: " + full.getMessage(), true);
+      throw lost(
+          "a step's commit got no response, and the step cannot be buffered locally: "
+              + full.getMessage(),
+          true);
     } catch (IOException e) {
       throw lost("its local journal cannot be written: " + e.getMessage(), true);
     }
-    throw lost("it was apart, and its steps are merged", sent);
+    throw lost(
+        "the agent must recover to merge the steps that it buffered during a network partition",
+        sent);
   }
 
   /** The next epoch has the step if it counts. */

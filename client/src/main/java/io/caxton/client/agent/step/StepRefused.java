@@ -12,7 +12,7 @@ final class StepRefused extends FinalFailure {
   private final CaxtonException refusal;
 
   StepRefused(CaxtonException refusal) {
-    super("the step was refused, " + refusal.getMessage(), refusal);
+    super("the cluster rejected the step: " + refusal.getMessage(), refusal);
     this.refusal = refusal;
   }
 
