@@ -165,7 +165,8 @@ final class RatisStateMachine extends BaseStateMachine {
   /** On the apply thread, after the install. */
   @Override
   public void reinitialize() throws IOException {
-    getLifeCycle().startAndTransition(() -> loaded(snapshots.reload(log())), IOException.class);
+    getLifeCycle()
+        .startAndTransition(() -> loaded(snapshots.reload(division())), IOException.class);
   }
 
   private void loaded(LogPosition position) {

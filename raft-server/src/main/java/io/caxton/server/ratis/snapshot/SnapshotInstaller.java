@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,7 +125,7 @@ public final class SnapshotInstaller {
   }
 
   /** After Ratis installed a manifest: brings the snapshot itself, however long it takes. */
-  public LogPosition reload(RaftLog log) throws IOException {
+  public LogPosition reload(RaftServer.Division division) throws IOException {
     shelf.release();
     LogPosition position;
     synchronized (this) {
@@ -133,8 +134,12 @@ public final class SnapshotInstaller {
     // A later snapshot than the one Ratis shipped may have been fetched: a log that ends before it
     // must go on behind it. One that has grown past it meanwhile must not be told, for Ratis would
     // drop the writes that wait and then find a gap.
-    if (log.getNextIndex() <= position.index()) {
-      log.onSnapshotInstalled(position.index());
+    // Ratis wakes this thread before it resets the log itself, which it does under the same lock.
+    synchronized (division) {
+      RaftLog log = division.getRaftLog();
+      if (log.getNextIndex() <= position.index()) {
+        log.onSnapshotInstalled(position.index());
+      }
     }
     pause.begin();
     return position;
