@@ -49,7 +49,7 @@ install_test_tools() {
     unpack_programs prometheus prometheus promtool
     if [[ $1 == long ]]; then
       install_packages ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs losetup:mount \
-        systemctl:systemd chromium:chromium
+        systemctl:systemd chromium:chromium curl:curl jq:jq zsh:zsh fish:fish
       unpack_programs etcd-server etcd
     fi
   else

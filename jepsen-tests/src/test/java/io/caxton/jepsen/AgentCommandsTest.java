@@ -85,7 +85,7 @@ class AgentCommandsTest {
     assertThat(shared.json("agent", "trim", "worker", "--through", "1").get("first_seq").getAsInt())
         .isEqualTo(2);
     assertThat(shared.caxton("agent", "drain", "worker").succeeded().output())
-        .contains("worker drains");
+        .contains("worker is draining");
     shared.caxton("agent", "deregister", "worker").succeeded();
   }
 
@@ -109,13 +109,13 @@ class AgentCommandsTest {
     save(2);
     assertThat(shared.caxton("agent", "explain", "worker").succeeded().output())
         .contains("RUNNING")
-        .contains("covers events to 2")
+        .contains("covers events up to 2")
         .contains("events to apply")
         .contains("1 (3 to 3");
 
     assertThat(
             shared.caxton("agent", "explain", "worker", "--schema", "other").succeeded().output())
-        .contains("would be refused")
+        .contains("would be rejected")
         .contains("SCHEMA_UNREADABLE")
         .doesNotContain("events to apply");
 
@@ -158,9 +158,9 @@ class AgentCommandsTest {
         .contains("boss,worker");
     assertThat(shared.json("conversation", "get", "talk").get("last_seq").getAsInt()).isEqualTo(1);
     assertThat(shared.caxton("conversation", "history", "talk").succeeded().output())
-        .contains("boss → worker  QUERY  asks r1  how many?");
+        .contains("boss → worker  QUERY  reply-with r1  how many?");
     assertThat(shared.caxton("conversation", "pending", "worker").succeeded().output())
-        .containsSubsequence("owes", "boss", "talk", "r1", "never");
+        .containsSubsequence("owed to", "boss", "talk", "r1", "never");
     assertThat(shared.json("conversation", "pending", "boss").get("owed_total").getAsInt())
         .isEqualTo(1);
     assertThat(shared.caxton("conversation", "get", "none").exitCode())

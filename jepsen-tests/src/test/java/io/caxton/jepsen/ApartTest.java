@@ -98,7 +98,8 @@ class ApartTest {
     others.forEach(TestNode::kill);
 
     assertThat(at(lone, "value add stock sold -3 --apart").succeeded().output())
-        .startsWith("kept apart, on 1 node: n1 is apart from the majority since");
+        .startsWith(
+            "buffered until the partition heals, on 1 node: n1 is apart from the majority since");
     at(lone, "value set stock owner <apart> --apart").succeeded();
     String five =
         "{\"allow_apart\": true, \"updates\": [{\"name\": \"stock\", \"changes\": [{\"field\":"
@@ -115,7 +116,7 @@ class ApartTest {
     assertThat(at(lone, "value add stock sold --apart").output())
         .contains("LIMIT_REACHED", "apart-bytes-max is 8000");
     assertThat(at(lone, "value get stock --apart").succeeded().output())
-        .contains("As this part has it")
+        .contains("Local view during a network partition")
         .containsPattern("sold +counter +2\n");
 
     lone.getFirst().kill();
@@ -132,7 +133,7 @@ class ApartTest {
                     .containsPattern("merged, n1: [^u].*4 updates; 1 conflict"));
     assertThat(at(all, "conflict list").output()).contains("stock/owner", "majority | <apart>");
     assertThat(at(all, "conflict show stock/owner").output())
-        .contains("the majority, at position", "n1, apart after position");
+        .contains("the majority, at position", "n1, partitioned after position");
     at(all, "conflict resolve stock/owner --side 2 --by ann").succeeded();
     assertThat(at(all, "conflict resolve stock/owner --side 1").output())
         .contains("was decided before, by ann");

@@ -236,7 +236,7 @@ class BackupTest {
   private void rollsWithoutAFailedCall() {
     String dir = "--dir=" + cluster.dir();
     assertThat(Cli.run("cluster", "roll", dir, "--command=exit 7").output())
-        .contains("ended with 7; restarted so far: none");
+        .contains("exited with code 7; restarted so far: none");
     CompletableFuture<Cli.Result> roll =
         CompletableFuture.supplyAsync(() -> Cli.run("cluster", "roll", dir));
     Awaitility.await().until(() -> submit("work", 10).thenApply(stored -> roll.isDone()).join());

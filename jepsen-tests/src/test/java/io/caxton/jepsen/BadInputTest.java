@@ -107,7 +107,7 @@ class BadInputTest {
         org.assertj.core.api.Assertions.catchThrowableOfType(
             StatusRuntimeException.class, () -> node.tasks().submitTasks(submit));
     assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
-    assertThat(refused).hasMessageContaining("#5000 is a field that this cluster does not know");
+    assertThat(refused).hasMessageContaining("#5000 is a field that this cluster does not support");
     assertThat(DomainDump.of(node)).isEqualTo(before);
   }
 

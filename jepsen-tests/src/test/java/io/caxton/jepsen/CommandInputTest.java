@@ -152,11 +152,11 @@ class CommandInputTest {
         "queue update z | no setting",
         "queue update z --rate 1 --reset rate | contradicts",
         "task submit x --at 2040-01-01T00:00 | offset",
-        "task submit x --at 2040-01-01T00:00Z --delay 1s | exclude each other",
+        "task submit x --at 2040-01-01T00:00Z --delay 1s | cannot be combined",
         "queue list --limit 0 | --limit is 0",
         "schedule put z --every 1h --catch-up-max 3 | without --catch-up all",
         "saga submit --step a=b --undo-attempts 3 | without --undo",
-        "saga submit --step a=b --undo a=c --undo a=d --step c=d | no --step of its own",
+        "saga submit --step a=b --undo a=c --undo a=d --step c=d | must follow its own --step",
         "watch --noun agent --queue q --for 1ms | without --noun task"
       })
   void shouldRejectWhatItWouldIgnoreOrReinterpret(String line, String message) {
@@ -250,7 +250,7 @@ class CommandInputTest {
   @Test
   void shouldRepeatASubmitWithARelativeDeadline() {
     ok("task submit x --id urgent --deadline 1h");
-    assertThat(ok("task submit x --id urgent --deadline 1h")).contains("was there already");
+    assertThat(ok("task submit x --id urgent --deadline 1h")).contains("already exists");
     assertThat(run("task submit x --id urgent --deadline 61m").output()).contains("other content");
     JsonObject task = json("task get urgent");
     assertThat(task.get("deadline_wall_millis").getAsLong())

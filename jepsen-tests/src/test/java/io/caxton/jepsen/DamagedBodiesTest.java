@@ -73,7 +73,7 @@ class DamagedBodiesTest {
       assertThat(same).isEqualTo(sum);
       assertThat(again.recovery().eventsApplied()).isZero();
     }
-    assertThat(leader.lastWords(1_000)).contains("were read from another node");
+    assertThat(leader.lastWords(1_000)).contains("stored items from another node");
   }
 
   private static long live(CaxtonClient client) {

@@ -57,7 +57,7 @@ class DamagedPacksTest {
     // then the node has the state of another one
     await()
         .atMost(Clusters.PATIENCE)
-        .until(() -> Files.readString(leader.log()).contains("serves again"));
+        .until(() -> Files.readString(leader.log()).contains("is serving requests again"));
     cluster.awaitAllReady();
     ReplicaAgreement.check(cluster.nodes().stream().map(TestNode::raw).toList());
   }

@@ -98,7 +98,7 @@ class DegradationTest {
             () ->
                 Cli.run("task", "submit", "x", "--queue=low", "--timeout=2s", at)
                     .output()
-                    .contains("kept for more critical work"));
+                    .contains("remaining space for more critical work"));
     ask.submit("still-urgent", "urgent");
     disk.resize(1_000);
     Awaitility.await().until(() -> Tasks.ended(ask.task("low")) && Tasks.ended(ask.task("idle")));
@@ -122,7 +122,7 @@ class DegradationTest {
     for (int call = 0; call < 15; call++) {
       accepted.addAndGet(client.tasks().submitAll(tasks).join().getResultsCount());
     }
-    assertThat(node.lastWords(100)).doesNotContain("low criticality waits");
+    assertThat(node.lastWords(100)).doesNotContain("low-criticality work is throttled");
 
     // when other work comes, too, until the low one is asked to give way
     Awaitility.await()
@@ -142,7 +142,8 @@ class DegradationTest {
             () ->
                 urgent.queue("low").getCompletedTotal() == accepted.get()
                     && cause(client).isEmpty());
-    assertThat(node.lastWords(100)).contains("low criticality waits: overload");
+    assertThat(node.lastWords(100))
+        .contains("low-criticality work is throttled because of overload");
   }
 
   @Test
@@ -168,7 +169,7 @@ class DegradationTest {
         .until(
             () -> {
               ask.submit(NewTask.getDefaultInstance());
-              return slow.lastWords(100).contains("disk is slower than those of the others");
+              return slow.lastWords(100).contains("disk is slower than its followers' disks");
             });
   }
 

@@ -78,9 +78,10 @@ class DrillsTest {
     String backups = clusters.folder().resolve("backups").toString();
 
     // when there is no backup, or no yes, then nothing is done
-    assertThat(caxton("drill", "all", "--yes").output()).contains("no backup is younger");
+    assertThat(caxton("drill", "all", "--yes").output()).contains("no backup is newer");
     caxton("backup", "create", backups).succeeded();
-    assertThat(caxton("drill", "all").succeeded().output()).contains("Kills n", "add --yes");
+    assertThat(caxton("drill", "all").succeeded().output())
+        .contains("This drill kills n", "add --yes");
 
     // when, then
     Incident agent = drill(0, IncidentKind.INCIDENT_KIND_AGENTS_LOST, "agent");
@@ -93,20 +94,24 @@ class DrillsTest {
     drill(0, IncidentKind.INCIDENT_KIND_RESTORED, "restore", backups);
 
     assertThat(caxton("drill", "restore", backups, "--within=1ms", "--yes").output())
-        .contains("given up after");
+        .contains("the drill timed out after");
 
     reportsARestartWhoseFirstLeaderHandsOver();
 
     // and without a node there is none, until another has its place
     cluster.node("n1").kill();
-    assertThat(caxton("drill", "leader", "--yes").output()).contains("misses n1");
+    assertThat(caxton("drill", "leader", "--yes").output()).contains("are not ready: n1");
     assertThat(caxton("cluster", "replace", "n9", "n4").exitCode()).isEqualTo(3);
     Awaitility.await().until(() -> incidents().stream().anyMatch(Incident::getOpen));
     assertThat(caxton("cluster", "replace", "n1", "n4").succeeded().output())
         .contains("members are n2, n3, n4");
     caxton("cluster", "replace", "n1", "n4").succeeded();
     Awaitility.await()
-        .until(() -> caxton("cluster", "recoveries").output().contains("removed from the members"));
+        .until(
+            () ->
+                caxton("cluster", "recoveries")
+                    .output()
+                    .contains("the node was removed from the cluster"));
     caxton("cluster", "verify").succeeded();
   }
 
@@ -207,6 +212,6 @@ class DrillsTest {
         .until(() -> incidents().getFirst().getBeganWallMillis() > System.currentTimeMillis());
     Incident row = incidents().getFirst();
     assertThat(Duration.ofMillis(row.getAwayMillis()).toMinutes()).isBetween(59L, 60L);
-    assertThat(row.getRemark()).startsWith("so long there was no majority");
+    assertThat(row.getRemark()).startsWith("the cluster had no majority");
   }
 }

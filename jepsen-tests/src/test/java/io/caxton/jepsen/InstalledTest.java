@@ -129,7 +129,7 @@ class InstalledTest {
     // and another one is told that it runs
     Process second = start(Redirect.PIPE, "dev");
     assertThat(second.waitFor()).isEqualTo(4);
-    assertThat(second.errorReader().readLine()).contains("runs already, at 127.0.0.1:");
+    assertThat(second.errorReader().readLine()).contains("is already running at 127.0.0.1:");
 
     // when it is killed, then the next one has its data
     server.destroyForcibly().waitFor();

@@ -44,8 +44,8 @@ class ListenerTest {
     // then it stays a listener
     ChangeMembersRequest.Builder promotion = ChangeMembersRequest.newBuilder().setPromote("n2");
     assertThatThrownBy(() -> leader.raw().cluster().changeMembers(promotion.build()))
-        .hasMessageContaining("n2 does not say")
-        .hasMessageContaining("that it is ready");
+        .hasMessageContaining("node n2 at")
+        .hasMessageContaining("is unreachable or not ready");
 
     // and votes when it does
     added.resume();

@@ -66,7 +66,7 @@ class LocalClusterTest {
     assertThat(refused.output()).contains("is empty").contains("new node id and --join");
 
     // when another one takes its place
-    assertThat(caxton("cluster", "join", "n4").succeeded().output()).contains("n4 votes");
+    assertThat(caxton("cluster", "join", "n4").succeeded().output()).contains("n4 is now a voter");
     assertThat(caxton("cluster", "remove", "n1").succeeded().output())
         .contains("the members are n2, n3, n4");
     assertThat(caxton("cluster", "join", "n4").exitCode()).isEqualTo(USAGE);
@@ -119,7 +119,7 @@ class LocalClusterTest {
     caxton("cluster", "stop", "n1").succeeded();
     Cli.Result told = caxton("cluster", "rescue", "n1");
     assertThat(told.exitCode()).isEqualTo(USAGE);
-    assertThat(told.output()).contains("Lost is what n2 and n3 acknowledged");
+    assertThat(told.output()).contains("loses any later writes that n2 and n3 acknowledged");
     long beforeRescue = System.currentTimeMillis();
     caxton("cluster", "rescue", "--yes", "--start").succeeded();
 

@@ -55,8 +55,8 @@ class LostDiskTest {
 
     // then it does not start, whatever it is told, and has not begun a log
     refuses(loser, Map.of(), "is empty");
-    refuses(loser, Map.of("bootstrap", "true"), "exists already");
-    refuses(loser, Map.of("join", "true"), "is a member already");
+    refuses(loser, Map.of("bootstrap", "true"), "already exists");
+    refuses(loser, Map.of("join", "true"), "is already a member");
 
     // when another one is started and takes its place, as the documentation says
     TestNode fresh = cluster.join("n4", clusters.folder());
@@ -69,10 +69,10 @@ class LostDiskTest {
             "--client-address=" + fresh.addresses().client(),
             "--raft-address=" + fresh.addresses().raft(),
             addresses);
-    assertThat(added.succeeded().output()).contains("n4 votes");
+    assertThat(added.succeeded().output()).contains("n4 is now a voter");
     cluster.forget(loser);
     assertThat(Cli.run("cluster", "remove", loser.id(), addresses).succeeded().output())
-        .contains("is no member any more");
+        .contains("is no longer a member");
 
     // then it came by a snapshot, and there are three voters
     assertThat(view(fresh).getSnapshotsInstalled()).isPositive();
@@ -112,7 +112,7 @@ class LostDiskTest {
 
     // then it hears that the cluster exists and leaves; the others go on with all they had
     assertThat(loser.awaitEnd(Clusters.PATIENCE)).hasValue(REFUSED);
-    assertThat(loser.lastWords(3)).contains("exists already").contains("--join");
+    assertThat(loser.lastWords(3)).contains("already exists").contains("--join");
     assertNoLog(loser);
     cluster.forget(loser);
     assertWhole(cluster, client);

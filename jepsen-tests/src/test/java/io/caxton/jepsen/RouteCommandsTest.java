@@ -48,7 +48,7 @@ class RouteCommandsTest {
     JsonObject json = shared.json("route", "explain", "ocr:1.9");
 
     // then
-    assertThat(text).contains("goes to", "new", "WRONG_VERSION", "round-robin");
+    assertThat(text).contains("recipient", "new", "WRONG_VERSION", "round-robin");
     assertThat(json.get("agent_id").getAsString()).isEqualTo("new");
     assertThat(
             CaxtonException.join(

@@ -90,7 +90,7 @@ class ScheduleCommandsTest {
         .isEqualTo(ExitCode.USAGE);
     assertThat(shared.caxton("schedule", "put", "s").exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(shared.caxton("schedule", "put", "s", "--at", "tomorrow").output())
-        .contains("is no moment");
+        .contains("is not a valid time");
     assertThat(shared.caxton("schedule", "put", "s", "--at", "2020-01-01T00:00:00Z").output())
         .contains("SCHEDULE_NEVER");
   }

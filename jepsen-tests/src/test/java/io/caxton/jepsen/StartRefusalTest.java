@@ -137,7 +137,7 @@ class StartRefusalTest {
     assertThat(loser.startRefused(Map.of("bootstrap", "true")))
         .as(loser.lastWords(9))
         .isEqualTo(REFUSED);
-    assertThat(loser.lastWords(3)).contains("exists already");
+    assertThat(loser.lastWords(3)).contains("already exists");
     assertThat(cluster.leader()).isPresent();
   }
 

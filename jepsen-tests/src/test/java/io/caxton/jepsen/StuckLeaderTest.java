@@ -75,7 +75,7 @@ class StuckLeaderTest {
     // then
     submitSoon(ask, "died");
     assertThat(old.awaitEnd(Clusters.PATIENCE)).hasValue(70);
-    assertThat(old.lastWords(5)).contains("the thread that writes the log has died");
+    assertThat(old.lastWords(5)).contains("the thread that writes the Raft log has died");
   }
 
   private Ask warm(CaxtonClient client) {

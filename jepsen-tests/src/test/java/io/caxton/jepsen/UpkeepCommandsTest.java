@@ -94,7 +94,8 @@ class UpkeepCommandsTest {
     assertThat(preview.getAsJsonArray("tasks")).hasSize(10);
     assertThat(json("task", "count", "--state", "pending").get("count").getAsLong())
         .isEqualTo(MANY + 1);
-    assertThat(caxton("task", "bulk", "cancel", "--yes")).contains("no condition is given");
+    assertThat(caxton("task", "bulk", "cancel", "--yes"))
+        .contains("requires at least one filter option");
     assertThat(exitCode).isEqualTo(ExitCode.USAGE);
     assertThat(
             json("task", "bulk", "cancel", "--queue", "run-1", "--yes").get("changed").getAsLong())

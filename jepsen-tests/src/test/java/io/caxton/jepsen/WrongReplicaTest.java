@@ -44,7 +44,7 @@ class WrongReplicaTest {
     Submitters submitters = new Submitters(client, "q", ledger, 4, 50_000, Duration.ofMillis(5));
     Awaitility.await()
         .atMost(Clusters.PATIENCE)
-        .until(() -> Files.readString(wrong.log()).contains("serves again"));
+        .until(() -> Files.readString(wrong.log()).contains("is serving requests again"));
     submitters.close();
 
     // then all have the same, and everything acknowledged is there

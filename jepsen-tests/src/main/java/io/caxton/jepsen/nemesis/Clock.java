@@ -65,6 +65,7 @@ final class Clock implements Nemesis {
 
   @Override
   public boolean explains(String errorLine) {
-    return errorLine.contains("off what the cluster goes by");
+    return errorLine.contains("off the cluster's wall-clock time")
+        || errorLine.contains("off what the cluster goes by");
   }
 }

@@ -65,7 +65,8 @@ final class Corrupt implements Nemesis {
 
   @Override
   public boolean explains(String errorLine) {
-    return errorLine.contains("a snapshot is damaged")
+    return errorLine.contains("a snapshot is corrupt")
+        || errorLine.contains("a snapshot is damaged")
         || errorLine.contains("not started")
         || errorLine.contains("SegmentedRaftLog")
         || errorLine.contains("LifeCycle")

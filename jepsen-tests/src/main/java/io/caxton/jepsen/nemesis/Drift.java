@@ -67,6 +67,7 @@ final class Drift implements Nemesis {
 
   @Override
   public boolean explains(String errorLine) {
-    return errorLine.contains("off what the cluster goes by");
+    return errorLine.contains("off the cluster's wall-clock time")
+        || errorLine.contains("off what the cluster goes by");
   }
 }

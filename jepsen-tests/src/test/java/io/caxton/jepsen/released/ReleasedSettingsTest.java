@@ -21,7 +21,8 @@ class ReleasedSettingsTest {
       new Baseline(
           "settings",
           "Keep the name and each value, even if one has no effect any more. A default that must"
-              + " change needs a word in docs/reference.md, and its new value in this file.");
+              + " change needs a word in docs/reference/settings.md, and its new value in this"
+              + " file.");
 
   private static final String ACCEPTED = "accepted";
   private static final Pattern NUMBER = Pattern.compile("\\d+");
