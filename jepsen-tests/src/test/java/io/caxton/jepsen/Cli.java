@@ -26,11 +26,8 @@ final class Cli {
   static Result run(List<String> arguments) {
     StringWriter output = new StringWriter();
     PrintWriter printer = new PrintWriter(output, true);
-    int exitCode =
-        Main.commandLine()
-            .setOut(printer)
-            .setErr(printer)
-            .execute(arguments.toArray(String[]::new));
+    String[] words = arguments.toArray(String[]::new);
+    int exitCode = Main.commandLineFor(words).setOut(printer).setErr(printer).execute(words);
     return new Result(exitCode, output.toString());
   }
 }

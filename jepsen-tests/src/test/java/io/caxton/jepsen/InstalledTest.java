@@ -143,7 +143,8 @@ class InstalledTest {
 
     // and Ctrl-C is an orderly end
     new ProcessBuilder("sh", "-c", "kill -INT " + server.pid()).start().waitFor();
-    assertThat(server.waitFor()).isZero();
+    assertThat(server.waitFor(SECONDS_MAX, TimeUnit.SECONDS)).as("stopped by SIGINT").isTrue();
+    assertThat(server.exitValue()).isZero();
     end();
   }
 

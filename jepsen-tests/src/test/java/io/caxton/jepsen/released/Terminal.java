@@ -51,7 +51,7 @@ final class Terminal {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine line =
-        io.caxton.client.cli.Main.commandLine()
+        io.caxton.client.cli.Main.commandLineFor(words.toArray(String[]::new))
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true));
     int ended = line.execute(words.toArray(String[]::new));
