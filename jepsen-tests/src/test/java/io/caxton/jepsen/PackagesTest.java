@@ -82,7 +82,10 @@ class PackagesTest {
                 "io.caxton.client.cluster..",
                 "io.caxton.client.console.."));
     slices().matching("io.caxton.client.(**)").should().beFreeOfCycles().check(cli);
+    // These two only preload classes to shorten the start of a command.
     noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(LibrarySetup|TrainCommand)")
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.grpc\\.(Status|netty).*")

@@ -122,7 +122,7 @@ class StatefulAgentsTest {
       assertThat(agent.recovery().begins()).isEqualTo(2);
       assertThat(agent.recovery().plan().getCheckpoint().getCoversSeq()).isEqualTo(2);
       assertThat(agent.recovery().plan().getSkippedCheckpoints(0).getCause())
-          .contains("another hash");
+          .contains("does not match the hash");
       assertThat(agent.<String>read(text -> text)).isEqualTo("one second third fourth ");
     }
     assertThat(explained().getLast().getDataLossTotal()).isEqualTo(1);

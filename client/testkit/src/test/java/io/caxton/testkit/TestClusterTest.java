@@ -199,7 +199,7 @@ class TestClusterTest {
   @Test
   void shouldSayWhyItDoesNotGoBack(TestCluster caxton) {
     assertThatThrownBy(() -> caxton.advance(Duration.ofSeconds(-1)))
-        .hasMessageContaining("time does not go back");
+        .hasMessageContaining("cannot advance by a negative duration");
   }
 
   private static List<String> threads() {
