@@ -6,12 +6,24 @@ import static org.awaitility.Awaitility.await;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.jepsen.checker.ReplicaAgreement;
+import io.caxton.jepsen.client.RawAnswer;
+import io.caxton.jepsen.client.RawError;
+import io.caxton.jepsen.client.RawNode;
+import io.caxton.jepsen.client.RawSession;
 import io.caxton.jepsen.node.ReleasedBuild;
 import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
+import io.caxton.jepsen.sample.BadCall;
+import io.caxton.jepsen.sample.Sample;
+import io.caxton.jepsen.sample.Samples;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetNodeResponse;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,14 +50,19 @@ class UpgradeTest {
   }
 
   @Test
-  void shouldKeepServingThroughARollingUpgrade() {
-    cluster = clusters.of(3);
+  void shouldKeepDigestsEqualThroughARollingUpgradeWithRejectedRequests() {
+    cluster = clusters.withSteadyLeader(3);
     cluster.nodes().forEach(node -> node.runOn(Optional.of(ReleasedBuild.SECOND)));
     CaxtonClient client = clusters.closing(cluster.start().client());
     ask = new Ask(client);
     submit();
 
-    cluster.nodes().forEach(node -> restart(node, TODAY));
+    for (TestNode node : cluster.nodes()) {
+
+      restart(node, TODAY);
+      reject("after-" + node.id());
+      agree();
+    }
     int level = CaxtonException.join(client.cluster().raiseFeatureLevel(0));
     submit();
 
@@ -94,6 +111,32 @@ class UpgradeTest {
     assertThat(first.runOn(released).startRefused(Map.of())).isNotZero();
     first.runOn(TODAY).start();
     agree();
+  }
+
+  /** Sends valid and invalid calls of every kind. Their responses stay in the replicated state. */
+  private void reject(String fleet) {
+    RawNode leader = cluster.awaitLeader().raw();
+    Samples samples = new Samples(RawSession.open(leader)::next, fleet);
+    List<RawAnswer> answers = new ArrayList<>();
+    for (Sample<?> sample : samples.all()) {
+      // One call for each reason is enough. SESSION_EXPIRED is never stored.
+      Set<ErrorReason> covered = EnumSet.of(ErrorReason.SESSION_EXPIRED);
+      for (BadCall bad : sample.misfits()) {
+        if (covered.add(bad.reason())) {
+          answers.add(bad.call().send(leader));
+        }
+      }
+      sample.misfitItems().forEach(bad -> answers.add(bad.call().send(leader)));
+      answers.add(samples.send(sample.name(), leader).answer());
+      answers.add(samples.send(sample.name(), leader).answer());
+    }
+
+    assertThat(
+            answers.stream()
+                .flatMap(answer -> answer.error().stream())
+                .map(RawError::reason)
+                .distinct())
+        .hasSizeGreaterThan(10);
   }
 
   /** It is down, and the others throw away the log that it misses. */

@@ -33,7 +33,7 @@ public final class FrameFile implements AutoCloseable {
     private static final long serialVersionUID = 1;
 
     Held(Path path) {
-      super(path + " is held by another process");
+      super(path + " is locked by another process");
     }
   }
 
@@ -161,7 +161,8 @@ public final class FrameFile implements AutoCloseable {
   }
 
   private IOException damaged(long at) {
-    return new IOException(path + " is damaged at byte " + at + ", or of a newer format");
+    return new IOException(
+        path + " is corrupt at byte " + at + ", or was written by a newer version of Caxton");
   }
 
   public long size() {
@@ -178,7 +179,11 @@ public final class FrameFile implements AutoCloseable {
   /** Returns when it is on disk. If it throws, the frame may be there after a crash. */
   public void append(byte[] content) throws IOException {
     if (content.length > BYTES_MAX) {
-      throw new IOException("a frame has " + content.length + " bytes, at most " + BYTES_MAX);
+      throw new IOException(
+          "cannot write a journal record of "
+              + content.length
+              + " bytes; the limit is "
+              + BYTES_MAX);
     }
     ByteBuffer frame =
         ByteBuffer.allocate(HEAD_BYTES + content.length).putInt(MAGIC).putInt(content.length);

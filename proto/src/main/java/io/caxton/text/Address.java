@@ -21,7 +21,7 @@ public final class Address {
     String typed = text.strip();
     if (typed.regionMatches(true, 0, "https://", 0, 8)) {
       throw new IllegalArgumentException(
-          "must be host:port: TLS is chosen by naming certificates, not by https://");
+          "must be host:port without https://; to use TLS, configure the certificate files");
     }
     if (typed.chars().filter(c -> c == ':').count() > 1 && typed.matches("[0-9A-Fa-f:.]+")) {
       throw new IllegalArgumentException("must have an IPv6 address in brackets, as in [::1]:7001");

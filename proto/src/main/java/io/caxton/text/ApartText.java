@@ -10,8 +10,8 @@ public final class ApartText {
   /** Such as "n4 and n5 are apart from the majority since 2026-03-01T10:00:00Z". */
   public static String of(Apartness part) {
     return String.join(" and ", part.getNodeIdsList())
-        + (part.getNodeIdsCount() == 1 ? " is" : " are")
-        + " apart from the majority since "
+        + (part.getNodeIdsCount() == 1 ? " has" : " have")
+        + " been partitioned from the majority since "
         + Instant.ofEpochSecond(part.getSinceWallMillis() / 1_000);
   }
 }

@@ -28,7 +28,7 @@ public final class Quoted {
       return typed;
     }
     if (!typed.substring(end + 1).isBlank()) {
-      throw new IllegalArgumentException("goes on after its closing quote");
+      throw new IllegalArgumentException("has extra text after its closing quote");
     }
     return typed.substring(1, end);
   }

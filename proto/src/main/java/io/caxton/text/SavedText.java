@@ -112,7 +112,9 @@ public final class SavedText {
     for (int i = 0; i < bytes.length; i++) {
       if (bytes[i] == 0) {
         return Optional.of(
-            "line " + line(bytes, i, firstLine) + " has a zero byte, as UTF-16 without a mark has");
+            "line "
+                + line(bytes, i, firstLine)
+                + " has a zero byte, so the text may be UTF-16 without a byte order mark");
       }
     }
     return Optional.empty();

@@ -44,7 +44,7 @@ public final class Credentials {
         throw new IOException(
             "the key in "
                 + keyFile
-                + " is not that of the certificate in "
+                + " does not match the certificate in "
                 + files.certificate().get());
       }
     } else {
@@ -75,7 +75,7 @@ public final class Credentials {
       }
       throw new IOException("this JVM has no X.509 trust manager");
     } catch (GeneralSecurityException e) {
-      throw new IOException("the authorities cannot be used: " + e.getMessage(), e);
+      throw new IOException("the CA certificates cannot be used: " + e.getMessage(), e);
     }
   }
 

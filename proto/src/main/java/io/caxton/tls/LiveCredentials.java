@@ -91,7 +91,10 @@ public final class LiveCredentials {
     } catch (IOException e) {
       if (!complaint.equals(e.getMessage())) {
         complaint = e.getMessage();
-        LOG.log(Level.WARNING, "changed TLS files are not used, the old ones stay: " + complaint);
+        LOG.log(
+            Level.WARNING,
+            "cannot reload the changed TLS files, so the previous certificates stay in use: "
+                + complaint);
       }
     }
   }
@@ -105,8 +108,8 @@ public final class LiveCredentials {
     version = new Version(version.number() + 1, next, Optional.of(now()));
     LOG.log(
         Level.INFO,
-        "changed TLS files are in use"
-            + next.end().map(end -> "; the certificate ends at " + end).orElse(""));
+        "reloaded the changed TLS files"
+            + next.end().map(end -> "; the certificate expires at " + end).orElse(""));
   }
 
   private static void requireValidNow(Credentials next) throws IOException {
@@ -115,7 +118,7 @@ public final class LiveCredentials {
         own.checkValidity();
       } catch (CertificateException e) {
         throw new IOException(
-            "the certificate is valid from %s to %s only"
+            "the certificate is valid from %s to %s, which does not include the current time"
                 .formatted(own.getNotBefore().toInstant(), own.getNotAfter().toInstant()),
             e);
       }

@@ -32,7 +32,7 @@ record Pem(Path file, String text) {
       }
     }
     if (certificates.isEmpty()) {
-      throw new IOException(file + " holds no certificate in PEM");
+      throw new IOException(file + " contains no certificate in PEM format");
     }
     return certificates;
   }
@@ -43,7 +43,7 @@ record Pem(Path file, String text) {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(bytes(block)));
     } catch (GeneralSecurityException e) {
-      throw new IOException(file + " holds a damaged certificate: " + e.getMessage(), e);
+      throw new IOException(file + " contains a corrupt certificate: " + e.getMessage(), e);
     }
   }
 
@@ -55,13 +55,13 @@ record Pem(Path file, String text) {
       if (block.label().endsWith("PRIVATE KEY")) {
         throw new IOException(
             file
-                + " holds an \""
+                + " contains an \""
                 + block.label()
-                + "\", but it must be PKCS#8 without a password: convert it with 'openssl pkcs8"
-                + " -topk8 -nocrypt'");
+                + "\", but the key must be PKCS#8 without a password: convert it with 'openssl"
+                + " pkcs8 -topk8 -nocrypt'");
       }
     }
-    throw new IOException(file + " holds no private key in PEM");
+    throw new IOException(file + " contains no private key in PEM format");
   }
 
   private PrivateKey privateKey(byte[] encoded) throws IOException {
@@ -73,7 +73,9 @@ record Pem(Path file, String text) {
       }
     }
     throw new IOException(
-        file + " holds a damaged private key, or one of another kind than " + KEY_ALGORITHMS);
+        file
+            + " contains a private key that is corrupt or whose algorithm is not one of "
+            + KEY_ALGORITHMS);
   }
 
   private List<Block> blocks() throws IOException {
@@ -83,7 +85,7 @@ record Pem(Path file, String text) {
       blocks.add(new Block(block.group(1), block.group(2)));
     }
     if (blocks.size() != BEGIN.matcher(text).results().count()) {
-      throw new IOException(file + " is not whole: a block in it begins and does not end");
+      throw new IOException(file + " is incomplete: a BEGIN line has no matching END line");
     }
     return blocks;
   }
@@ -92,7 +94,7 @@ record Pem(Path file, String text) {
     try {
       return Base64.getMimeDecoder().decode(block.base64());
     } catch (IllegalArgumentException e) {
-      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+      throw new IOException(file + " is corrupt: " + e.getMessage(), e);
     }
   }
 }

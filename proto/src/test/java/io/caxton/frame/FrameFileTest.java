@@ -79,7 +79,7 @@ class FrameFileTest {
       flipped[bit / 8] ^= (byte) (1 << bit % 8);
       Files.write(path, flipped);
 
-      assertThatThrownBy(() -> read(path)).hasMessageContaining("is damaged at byte");
+      assertThatThrownBy(() -> read(path)).hasMessageContaining("is corrupt at byte");
       assertThat(path).hasBinaryContent(flipped);
     }
   }
@@ -91,7 +91,7 @@ class FrameFileTest {
     Arrays.fill(bytes, 512, 1_024, (byte) 0);
     Files.write(path, bytes);
 
-    assertThatThrownBy(() -> read(path)).hasMessageContaining("is damaged at byte 0");
+    assertThatThrownBy(() -> read(path)).hasMessageContaining("is corrupt at byte 0");
   }
 
   @Test

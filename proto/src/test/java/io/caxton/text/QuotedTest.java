@@ -28,6 +28,6 @@ class QuotedTest {
   @Test
   void shouldRefuseWhereItIsNotClearWhereTheValueEnds() {
     assertThatThrownBy(() -> Quoted.value("\"/data")).hasMessageContaining("not closed");
-    assertThatThrownBy(() -> Quoted.value("\"a\" \"b\"")).hasMessageContaining("goes on");
+    assertThatThrownBy(() -> Quoted.value("\"a\" \"b\"")).hasMessageContaining("extra text");
   }
 }

@@ -7,12 +7,11 @@ import com.google.rpc.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/api.md shows exactly the registry in errors.proto. */
+/** docs/reference/errors.md shows exactly the registry in errors.proto. */
 class ErrorTableTest {
   private static final String BEGIN = "<!-- error table: begin -->\n";
   private static final String END = "<!-- error table: end -->";
@@ -29,10 +28,12 @@ class ErrorTableTest {
 
   @Test
   void shouldBeWhatTheDocumentShows() throws IOException {
-    Path document = Path.of(System.getProperty("caxton.home"), "docs", "api.md");
+    Path document = Path.of(System.getProperty("caxton.home"), "docs", "reference", "errors.md");
     String text = Files.readString(document);
     String shown = text.substring(text.indexOf(BEGIN) + BEGIN.length(), text.indexOf(END));
-    assertThat(shown).as("replace the table in docs/api.md by:\n" + table()).isEqualTo(table());
+    assertThat(shown)
+        .as("replace the table in docs/reference/errors.md by:\n" + table())
+        .isEqualTo(table());
   }
 
   private static List<EnumValueDescriptor> reasons() {
@@ -42,21 +43,17 @@ class ErrorTableTest {
   }
 
   private static String table() {
-    StringBuilder table = new StringBuilder("| gRPC code | definite | reasons |\n|---|---|---|\n");
-    reasons().stream()
-        .collect(
-            Collectors.groupingBy(
-                ErrorTableTest::row,
-                LinkedHashMap::new,
-                Collectors.mapping(
-                    reason -> "`" + reason.getName() + "`", Collectors.joining(", "))))
-        .forEach((row, names) -> table.append(row).append(names).append(" |\n"));
-    return table.toString();
+    return "| Reason | gRPC code | Definite | Advice |\n|---|---|---|---|\n"
+        + reasons().stream().map(ErrorTableTest::row).sorted().collect(Collectors.joining());
   }
 
   private static String row(EnumValueDescriptor reason) {
     ErrorRule rule = reason.getOptions().getExtension(Errors.rule);
-    return "| `%s` | %s | "
-        .formatted(Code.forNumber(rule.getGrpcCode()), rule.getDefinite() ? "yes" : "**no**");
+    return "| `%s` | `%s` | %s | %s |\n"
+        .formatted(
+            reason.getName(),
+            Code.forNumber(rule.getGrpcCode()),
+            rule.getDefinite() ? "yes" : "**no**",
+            rule.getAdvice());
   }
 }

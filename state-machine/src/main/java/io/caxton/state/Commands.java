@@ -50,7 +50,7 @@ public final class Commands {
     if (bytes > REQUEST_BYTES_MAX + COMMAND_BYTES) {
       checks.bytesMax(Path.ROOT, "request", bytes, REQUEST_BYTES_MAX);
     } else if (kind == null) {
-      checks.fail(Path.ROOT, "request", "not given", "it must be");
+      checks.fail(Path.ROOT, "request", "not given", "this field is required");
     } else {
       kind.check(checks, command);
     }

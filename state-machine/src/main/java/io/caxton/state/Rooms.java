@@ -189,7 +189,8 @@ final class Rooms {
     Handler<Command> handler = handlers[command.getRequestCase().getNumber()];
     if (handler == null) {
       // Of a newer version: going on would make this replica differ from those that know it.
-      throw new IllegalStateException("a command that this version does not know");
+      throw new IllegalStateException(
+          "the Raft log contains a command that this version does not know; upgrade this node");
     }
     Reply reply = handler.apply(command);
     replica.drawConsequences();

@@ -108,7 +108,7 @@ public final class StateLoader implements SnapshotSink {
         fleet.load(table, id, rows, rowFrom, rowTo, this::name);
       }
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a row of table " + name + " cannot be read", e);
+      throw new IllegalStateException("a snapshot row of table " + name + " cannot be read", e);
     }
   }
 
@@ -118,7 +118,8 @@ public final class StateLoader implements SnapshotSink {
       case Tables.SESSIONS -> stores.sessions.rows().load(Keys.id(key), Session.parseFrom(row));
       case Tables.OUTCOMES ->
           stores.sessions.outcomes().load(Keys.outcomeKey(key), Outcome.parseFrom(row));
-      default -> throw new IllegalStateException("unknown table: " + table);
+      default ->
+          throw new IllegalStateException("the snapshot contains an unknown table: " + table);
     }
   }
 

@@ -106,6 +106,20 @@ class ArchitectureTest {
         .check(CORE);
   }
 
+  /** Wording differs between builds, so only reads may use it. */
+  @Test
+  void shouldNotRewordTextWhileApplying() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("..wording")
+        .and()
+        .doNotHaveSimpleName("RecoveryRemarks")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("..wording")
+        .check(CORE);
+  }
+
   @Test
   void shouldHaveNoCircleBetweenPackages() {
     slices().matching("io.caxton.state.(*)..").should().beFreeOfCycles().check(CORE);

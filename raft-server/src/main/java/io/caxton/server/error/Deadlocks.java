@@ -65,7 +65,7 @@ public final class Deadlocks {
   }
 
   private static String describe(ThreadInfo thread) {
-    return "%s waits for %s, which %s holds (its wait number %d)%s"
+    return "%s waits for %s, which %s holds (times blocked or waiting so far: %d)%s"
         .formatted(
             thread.getThreadName(),
             thread.getLockName(),

@@ -21,11 +21,12 @@ public final class RefusedException extends RuntimeException {
   }
 
   public static RefusedException of(Refusal refusal) {
-    return new RefusedException(refusal, OptionalLong.empty());
+    return new RefusedException(ResponseWording.of(refusal), OptionalLong.empty());
   }
 
   public static RefusedException of(ErrorReason reason, String message) {
-    return of(Refusal.newBuilder().setReason(reason).setMessage(message).build());
+    return new RefusedException(
+        Refusal.newBuilder().setReason(reason).setMessage(message).build(), OptionalLong.empty());
   }
 
   public static void throwIf(Optional<Refusal> refusal) {
@@ -44,7 +45,7 @@ public final class RefusedException extends RuntimeException {
   }
 
   public static RefusedException notFound(String noun, String id) {
-    return of(ErrorReason.NOT_FOUND, noun + " " + shown(id) + " is not known");
+    return of(ErrorReason.NOT_FOUND, noun + " " + shown(id) + " was not found");
   }
 
   /** A member of the cluster does not know a feature level, or does not answer. */
@@ -79,8 +80,8 @@ public final class RefusedException extends RuntimeException {
             .setReason(ErrorReason.NOT_LEADER)
             .setMessage(
                 leaderId
-                    .map(id -> "this node does not lead; " + id + " does")
-                    .orElse("this node does not lead and knows no leader at the moment"));
+                    .map(id -> "this node is not the leader; " + id + " is the leader")
+                    .orElse("this node is not the leader and currently knows no leader"));
     address.ifPresent(a -> refusal.addDetails(detail("leader_address", a)));
     leaderId.ifPresent(id -> refusal.addDetails(detail("leader_id", id)));
     return new RefusedException(

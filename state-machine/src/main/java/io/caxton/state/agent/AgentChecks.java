@@ -40,7 +40,7 @@ public final class AgentChecks {
           path,
           "criticality",
           Integer.toString(request.getCriticalityValue()),
-          "it must be 0 to 3");
+          "it must be a Criticality value (0 to 3)");
     }
     CommonChecks.lease(checks, path, request.getLeaseMillis());
     checks.textMax(path, "instance", request.getInstance(), INSTANCE_BYTES_MAX);
@@ -67,7 +67,7 @@ public final class AgentChecks {
               item,
               "name",
               Checks.shown(capability.getName()),
-              "each name and version may be given once only");
+              "each combination of capability name and version may appear only once");
         }
       }
     }
@@ -88,7 +88,7 @@ public final class AgentChecks {
             item,
             "agent_id",
             Checks.shown(renewal.getAgentId()),
-            "each agent may be given once only");
+            "each agent may appear only once");
       }
     }
   }

@@ -26,15 +26,16 @@ public final class AgentTroubles {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "Two programs fight for this id: the last %d registrations each ended an instance"
-                  + " that still ran, the last one \"%s\". Give each program an id of its own.",
+              "Several processes are using this agent id: each of the last %d registrations"
+                  + " replaced an instance that was still running, most recently \"%s\". Give each"
+                  + " process its own agent id.",
               before.getOverlapsInRow(),
               before.getInstance()));
     } else if (before.getOverlapped()) {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "It took its id from an instance that still ran, \"%s\".",
+              "The agent replaced instance \"%s\", which was still running with the same agent id.",
               before.getInstance()));
     }
   }
@@ -49,8 +50,9 @@ public final class AgentTroubles {
                 remarks.add(
                     String.format(
                         Locale.ROOT,
-                        "It has failed %d times to handle message %d of conversation \"%s\", and"
-                            + " what is behind that waits: %s",
+                        "The agent has failed %d times to handle message %d of conversation \"%s\","
+                            + " which blocks its later messages in that conversation. Last error:"
+                            + " %s",
                         message.getFailures(),
                         message.getSeq(),
                         message.getConversationId(),
@@ -60,8 +62,8 @@ public final class AgentTroubles {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "%d messages were put aside since it failed to handle them, the last one %d of"
-                  + " conversation \"%s\": %s",
+              "Messages dead-lettered because the agent failed to handle them: %d. The last is"
+                  + " message %d of conversation \"%s\": %s",
               dead,
               last.getSeq(),
               last.getConversationId(),

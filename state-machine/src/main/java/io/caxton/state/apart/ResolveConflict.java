@@ -49,7 +49,7 @@ final class ResolveConflict {
       case SIDE -> checks.range(Path.ROOT, "side", request.getSide(), 1, Integer.MAX_VALUE);
       case TEXT -> checks.textMax(Path.ROOT, "text", request.getText(), ValueChecks.TEXT_BYTES_MAX);
       case DECISION_NOT_SET ->
-          checks.fail(Path.ROOT, "decision", "not given", "it must be a side or a text");
+          checks.fail(Path.ROOT, "decision", "not given", "set either side or text");
     }
     checks.textMax(Path.ROOT, "by", request.getBy(), BY_BYTES_MAX);
   }

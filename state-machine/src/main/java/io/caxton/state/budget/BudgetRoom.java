@@ -69,14 +69,14 @@ public final class BudgetRoom implements Room {
           Path.ROOT,
           "period_millis",
           Long.toString(request.getPeriodMillis()),
-          "set either it or calendar, not both");
+          "set either period_millis or calendar, not both");
     }
     if (!hasCalendar(request) && !request.getZone().isEmpty()) {
       checks.fail(
           Path.ROOT,
           "zone",
           Checks.shown(request.getZone()),
-          "it needs calendar to be a day, week or month");
+          "a zone requires calendar to be a day, week or month");
     }
   }
 

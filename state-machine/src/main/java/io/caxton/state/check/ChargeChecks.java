@@ -36,7 +36,7 @@ public final class ChargeChecks {
             path.in(name, i),
             "key",
             Checks.shown(charge.getKey()),
-            "each budget may be given once only");
+            "each budget may appear only once");
       }
     }
   }

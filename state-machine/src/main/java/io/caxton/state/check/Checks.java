@@ -61,13 +61,13 @@ public final class Checks {
 
   public void items(Path path, String name, int count) {
     if (count < 1 || count > ITEMS_MAX) {
-      fail(path, name, count + " long", "it must have 1 to " + ITEMS_MAX + " items");
+      fail(path, name, count + " items long", "it must have 1 to " + ITEMS_MAX + " items");
     }
   }
 
   public void countMax(Path path, String name, int count, int max) {
     if (count > max) {
-      fail(path, name, count + " long", "it must have at most " + max + " items");
+      fail(path, name, count + " items long", "it must have at most " + max + " items");
     }
   }
 
@@ -87,7 +87,7 @@ public final class Checks {
   /** 1 to {@code max} characters of {@code characters}. */
   public void name(Path path, String name, String value, Characters characters, int max) {
     if (value.isEmpty()) {
-      fail(path, name, "empty", "it must have 1 to " + max + " characters of " + characters);
+      fail(path, name, "empty", "it must have 1 to " + max + " characters from " + characters);
     } else {
       nameOrEmpty(path, name, value, characters, max);
     }
@@ -101,7 +101,7 @@ public final class Checks {
           shown(value) + ", " + value.length() + " characters long",
           "at most " + max + " are allowed");
     } else if (!characters.haveAll(value)) {
-      fail(path, name, shown(value), "only characters of " + characters + " are allowed");
+      fail(path, name, shown(value), "only characters from " + characters + " are allowed");
     }
   }
 

@@ -31,7 +31,11 @@ public final class CommonChecks {
   public static void call(Checks checks, Call call) {
     Path path = Path.ROOT.in("call");
     if (call.getSessionId() == 0) {
-      checks.fail(path, "session_id", "0", "open a session and name it in every mutating call");
+      checks.fail(
+          path,
+          "session_id",
+          "0",
+          "call OpenSession and pass the session id in every write request");
     }
     checks.range(path, "sequence", call.getSequence(), 1, Long.MAX_VALUE);
     checks.range(path, "first_open", call.getFirstOpen(), 0, Math.max(0, call.getSequence()));
@@ -41,7 +45,7 @@ public final class CommonChecks {
           path,
           "first_open",
           Long.toString(call.getFirstOpen()),
-          "at least " + lowest + ", which is " + SEQUENCES_MAX + " below sequence");
+          "it must be at least " + lowest + ", which is " + SEQUENCES_MAX + " below sequence");
     }
   }
 
@@ -150,7 +154,7 @@ public final class CommonChecks {
       checks.textMax(item, "value", label.getValue(), LABEL_VALUE_BYTES_MAX);
       for (int j = 0; j < i; j++) {
         if (labels.get(j).getKey().equals(label.getKey())) {
-          checks.fail(item, "key", Checks.shown(label.getKey()), "each key may be given once only");
+          checks.fail(item, "key", Checks.shown(label.getKey()), "each key may appear only once");
         }
       }
     }

@@ -27,7 +27,10 @@ public final class PageChecks {
     Path path = Path.ROOT.in("read");
     if (read.getConsistency() == ReadOptions.Consistency.UNRECOGNIZED) {
       checks.fail(
-          path, "consistency", Integer.toString(read.getConsistencyValue()), "it must be 0 to 2");
+          path,
+          "consistency",
+          Integer.toString(read.getConsistencyValue()),
+          "it must be a Consistency value (0 to 2)");
     }
     position(checks, path, "min_position", read.getMinPosition());
   }
@@ -73,7 +76,7 @@ public final class PageChecks {
             path,
             name + "[" + i + "]",
             Integer.toString(number),
-            "it must be 1 to " + last + (number < last ? ", and known" : ""));
+            "it must be 1 to " + last + (number < last ? ", and a defined value of its enum" : ""));
       }
     }
   }

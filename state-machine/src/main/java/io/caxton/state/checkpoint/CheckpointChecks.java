@@ -68,13 +68,17 @@ public final class CheckpointChecks {
     checks.range(Path.ROOT, "size_bytes", request.getSizeBytes(), 0, 0);
     if (!request.getSha256().isEmpty() && !request.getSha256().equals(reference.getSha256())) {
       checks.fail(
-          Path.ROOT, "sha256", "another than the reference's", "leave it out with a reference");
+          Path.ROOT,
+          "sha256",
+          "different from reference.sha256",
+          "omit sha256 when reference is set");
     }
   }
 
   private static void sha256(Checks checks, Path path, int bytes) {
     if (bytes != SHA256_BYTES) {
-      checks.fail(path, "sha256", bytes + " bytes long", "it must have " + SHA256_BYTES);
+      checks.fail(
+          path, "sha256", bytes + " bytes long", "the length of a SHA-256 hash is " + SHA256_BYTES);
     }
   }
 

@@ -55,7 +55,7 @@ public final class CommitChecks {
             item.in("commit"),
             "agent_id",
             Checks.shown(commit.getAgentId()),
-            "it must be the call's");
+            "it must match the agent_id of the request");
       }
     }
     checks.range(Path.ROOT, "apart_millis", request.getApartMillis(), 0, MILLIS_MAX);
@@ -100,9 +100,9 @@ public final class CommitChecks {
           Path.ROOT,
           "request",
           items + " items long",
-          "events, acks, completions, messages, tasks and changes must be 1 to "
+          "a commit must contain 1 to "
               + Checks.ITEMS_MAX
-              + " together");
+              + " events, acks, completions, messages, tasks and value changes in total");
     }
   }
 
@@ -117,7 +117,7 @@ public final class CommitChecks {
             Path.ROOT.in("acks", i),
             "seq",
             Long.toString(ack.getSeq()),
-            "each message may be given once only");
+            "each message may appear only once");
       }
     }
   }
@@ -133,7 +133,7 @@ public final class CommitChecks {
             item,
             "task_id",
             Checks.shown(completion.getTaskId()),
-            "each task may be given once only");
+            "each task may appear only once");
       }
     }
   }

@@ -64,7 +64,7 @@ public final class ConversationChecks {
           item,
           "reply_within_millis",
           Long.toString(message.getReplyWithinMillis()),
-          "only a message with reply_with may have it");
+          "a reply timeout requires reply_with");
     }
     checks.range(item, "ttl_millis", message.getTtlMillis(), 0, MILLIS_MAX);
     CommonChecks.traceparent(checks, item, message.getTraceparent());
@@ -77,20 +77,22 @@ public final class ConversationChecks {
       CommonChecks.agent(checks, item, "to_agent", message.getToAgent());
     } else if (!message.getToAgent().isEmpty()) {
       checks.fail(
-          item, "to_agent", Checks.shown(message.getToAgent()), "not together with to_capability");
+          item,
+          "to_agent",
+          Checks.shown(message.getToAgent()),
+          "set either to_agent or to_capability, not both");
     } else {
       CommonChecks.versionedCapability(checks, item, "to_capability", capability);
     }
     if (message.getWaitForProvider() && capability.isEmpty()) {
-      checks.fail(
-          item, "wait_for_provider", "true", "only a message to a capability may wait for one");
+      checks.fail(item, "wait_for_provider", "true", "this option requires to_capability");
     }
     if (message.getToLabelsCount() > 0 && capability.isEmpty()) {
       checks.fail(
           item,
           "to_labels",
-          message.getToLabelsCount() + " long",
-          "only a message to a capability may ask for labels");
+          message.getToLabelsCount() + " items long",
+          "selecting a recipient by labels requires to_capability");
     }
     CommonChecks.labels(checks, item, "to_labels", message.getToLabelsList());
   }
@@ -103,7 +105,7 @@ public final class ConversationChecks {
           item,
           "performative",
           Integer.toString(number),
-          "it must be 1 to " + Performative.PERFORMATIVE_CANCEL_VALUE);
+          "it must be a Performative value from 1 to " + Performative.PERFORMATIVE_CANCEL_VALUE);
     }
   }
 
@@ -150,7 +152,8 @@ public final class ConversationChecks {
     if (!request.getAsOperator()) {
       CommonChecks.agent(checks, Path.ROOT, request.getAgentId());
     } else if (!request.getAgentId().isEmpty() || request.getEpoch() != 0) {
-      checks.fail(Path.ROOT, "agent_id", "given", "not together with as_operator");
+      checks.fail(
+          Path.ROOT, "agent_id", "given", "omit agent_id and epoch when as_operator is set");
     }
     CommonChecks.conversationId(checks, Path.ROOT, request.getConversationId());
   }

@@ -92,7 +92,9 @@ final class ChangeFound {
         yield Optional.empty();
       }
       case TASK_CHANGE_UNSPECIFIED, UNRECOGNIZED ->
-          throw new IllegalStateException("a change that this version does not know");
+          throw new IllegalStateException(
+              "the Raft log contains a bulk task change that this version does not know; upgrade"
+                  + " this node");
     };
   }
 

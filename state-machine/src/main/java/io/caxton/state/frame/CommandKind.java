@@ -79,7 +79,7 @@ public final class CommandKind<R, Q extends Message> {
       Request<Q> proposed, Function<R, Handler<Q>> handler) {
     return proposed.with(
         (checks, request) ->
-            checks.fail(Path.ROOT, "request", "internal", "only the leader itself may propose it"),
+            checks.fail(Path.ROOT, "request", "internal", "clients cannot send this command"),
         handler);
   }
 

@@ -60,7 +60,10 @@ public final class GroupRoom implements Room {
       NewTask task = group.getTasks(i);
       if (!task.getId().isEmpty()) {
         checks.fail(
-            path.in("tasks", i), "id", Checks.shown(task.getId()), "the group names its tasks");
+            path.in("tasks", i),
+            "id",
+            Checks.shown(task.getId()),
+            "leave it empty, because the server assigns the ids of a group's tasks");
       }
       TaskChecks.newTask(checks, path.in("tasks", i), task);
     }

@@ -34,7 +34,10 @@ final class NoteDrill {
     if (request.hasRestored()
         && (row.getOpen() || row.getKind() != IncidentKind.INCIDENT_KIND_RESTORED)) {
       checks.fail(
-          Path.ROOT, "restored", "open or of another kind", "it must be a restore that has ended");
+          Path.ROOT,
+          "restored",
+          "an open incident or not a restore",
+          "it must be a closed incident of kind RESTORED");
     }
   }
 

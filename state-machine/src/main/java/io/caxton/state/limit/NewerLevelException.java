@@ -8,8 +8,8 @@ public final class NewerLevelException extends IllegalStateException {
     super(
         "the cluster is at feature level "
             + level
-            + " and this build knows "
+            + ", but this version of Caxton supports levels up to "
             + FeatureLevel.NEWEST
-            + ": start this node with a build as new as the other nodes'");
+            + ": upgrade this node to the version that the other nodes run");
   }
 }

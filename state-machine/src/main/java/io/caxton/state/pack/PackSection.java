@@ -53,7 +53,8 @@ public final class PackSection {
           .get(words);
       return new PackSection(file, section, directory, new KeyFilter(words));
     } catch (InvalidProtocolBufferException e) {
-      throw new IOException("the directory of " + file.run().getName() + " cannot be read", e);
+      throw new IOException(
+          "the index of snapshot file " + file.run().getName() + " cannot be read", e);
     }
   }
 

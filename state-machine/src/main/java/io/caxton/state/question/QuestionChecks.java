@@ -86,7 +86,7 @@ public final class QuestionChecks {
           path,
           "escalate_to",
           Checks.shown(question.getEscalateTo()),
-          "give it and escalate_after_millis, or neither");
+          "set both escalate_to and escalate_after_millis, or neither");
     }
     String fallback = question.getDefaultAnswer();
     if (!fallback.isEmpty()

@@ -43,7 +43,7 @@ public final class QueueChecks {
     Path path = Path.ROOT.in("queue");
     Queue queue = request.getQueue();
     if (!request.hasQueue()) {
-      checks.fail(Path.ROOT, "queue", "not given", "it must be");
+      checks.fail(Path.ROOT, "queue", "not given", "this field is required");
     }
     CommonChecks.queue(checks, path, "name", queue.getName());
     if (queue.hasRetry()) {
@@ -76,7 +76,7 @@ public final class QueueChecks {
     CommonChecks.fleet(checks, request.getFleet());
     CommonChecks.queue(checks, Path.ROOT, "queue", request.getQueue());
     if (!request.hasPaused() && !request.hasDraining()) {
-      checks.fail(Path.ROOT, "paused", "not given", "it or draining must be");
+      checks.fail(Path.ROOT, "paused", "not given", "set paused, draining or both");
     }
   }
 
@@ -121,7 +121,10 @@ public final class QueueChecks {
             .build();
     if (!defaultsOnly.equals(queue)) {
       checks.fail(
-          path, "submitted_total", "given or one of those after it", "only defaults can be put");
+          path,
+          "submitted_total",
+          "set, or another read-only field is",
+          "send only the queue's name and settings");
     }
   }
 }

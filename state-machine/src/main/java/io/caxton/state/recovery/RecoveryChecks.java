@@ -28,7 +28,8 @@ final class RecoveryChecks {
     Path path = Path.ROOT.in("registration");
     CommonChecks.fleet(checks, path, request.getRegistration().getFleet());
     if (request.getRegistration().hasCall()) {
-      checks.fail(path, "call", "given", "it must be empty: the recovery has one");
+      checks.fail(
+          path, "call", "given", "set call on the recovery request, not on its registration");
     }
     AgentChecks.registration(checks, path, request.getRegistration());
     checks.countMax(Path.ROOT, "schema_ids", request.getSchemaIdsCount(), SCHEMAS_MAX);
@@ -83,7 +84,10 @@ final class RecoveryChecks {
     if (request.getActionValue() < 1
         || request.getAction() == ReleaseQuarantineRequest.Action.UNRECOGNIZED) {
       checks.fail(
-          Path.ROOT, "action", Integer.toString(request.getActionValue()), "it must be 1 to 4");
+          Path.ROOT,
+          "action",
+          Integer.toString(request.getActionValue()),
+          "it must be an Action value (1 to 4)");
     }
   }
 }

@@ -25,7 +25,7 @@ public final class RecoveryReads {
     Optional<Agent> agent = state.agent(fleet, agentId);
     if (agent.isEmpty()) {
       return ExplainRecoveryResponse.newBuilder()
-          .addRemarks("No agent \"" + agentId + "\" was ever registered in this fleet.")
+          .addRemarks("No agent \"" + agentId + "\" is registered in this fleet.")
           .build();
     }
     RecoveryPlans.Rows rows =

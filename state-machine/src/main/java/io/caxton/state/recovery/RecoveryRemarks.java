@@ -4,6 +4,7 @@ import io.caxton.state.agent.Objectives;
 import io.caxton.state.checkpoint.Restorable;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.view.State;
+import io.caxton.state.wording.Wording;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentState;
 import io.caxton.v1.RecoveryPlan;
@@ -32,9 +33,9 @@ final class RecoveryRemarks {
     remarks.add(
         String.format(
             Locale.ROOT,
-            "A recovery would be refused, %s: %s.",
+            "A recovery would be rejected with %s: %s.",
             refusal.getReason(),
-            refusal.getMessage()));
+            Wording.of(refusal.getMessage())));
     return remarks;
   }
 
@@ -46,18 +47,25 @@ final class RecoveryRemarks {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "The last recovery died: the next one reports before it applies events above %d.",
+              "The agent crashed during its last recovery. To find the event that causes the crash,"
+                  + " the next recovery will report its progress through the events after event"
+                  + " %d.",
               plan.getCarefulAfterSeq()));
     }
     if (runningTasks > 0) {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "%d tasks run at it now; a recovery gives them back, an attempt charged.",
+              "Tasks running on the agent: %d. A recovery would return them to their queues, using"
+                  + " up one attempt of each.",
               runningTasks));
     }
     if (plan.getOwesTotal() > 0) {
-      remarks.add(String.format(Locale.ROOT, "It owes %d answers.", plan.getOwesTotal()));
+      remarks.add(
+          String.format(
+              Locale.ROOT,
+              "Messages waiting for a reply from the agent: %d.",
+              plan.getOwesTotal()));
     }
     last();
     return remarks;
@@ -70,15 +78,21 @@ final class RecoveryRemarks {
       case AGENT_STATE_QUARANTINED ->
           remarks.add(
               String.format(
-                      Locale.ROOT,
-                      "It is in quarantine: %s. Release it by skip, park, restore-before, or, if it"
-                          + " was",
-                      recovery.getQuarantine())
-                  + " mended, retry.");
+                  Locale.ROOT,
+                  "The agent is in quarantine: %s. Fix its code and run 'caxton agent release ID"
+                      + " --by retry', or release it with --by skip, park or restore-before.",
+                  Wording.of(recovery.getQuarantine())));
       case AGENT_STATE_LOST ->
-          remarks.add("Its lease ended; it waits for an instance that begins its recovery.");
-      case AGENT_STATE_STOPPED -> remarks.add("It has left, or was released; nobody recovers it.");
-      default -> remarks.add(String.format(Locale.ROOT, "It runs, in epoch %d.", agent.getEpoch()));
+          remarks.add(
+              "The agent's lease has expired. Start a process with the same agent id to recover the"
+                  + " agent.");
+      case AGENT_STATE_STOPPED ->
+          remarks.add(
+              "The agent is stopped: it deregistered or was released from quarantine. It recovers"
+                  + " when you start it again.");
+      default ->
+          remarks.add(
+              String.format(Locale.ROOT, "The agent is running in epoch %d.", agent.getEpoch()));
     }
     places();
   }
@@ -87,7 +101,7 @@ final class RecoveryRemarks {
     remarks.add(
         String.format(
             Locale.ROOT,
-            "It has been recovering for %d ms, in epoch %d%s.",
+            "The agent has been recovering for %d ms, in epoch %d%s.",
             state.tick() - recovery.getBegunTick(),
             agent.getEpoch(),
             reported(recovery)));
@@ -109,8 +123,8 @@ final class RecoveryRemarks {
   private String target() {
     return targetMillis()
         + (rows.recovery().getObjectiveMillis() == 0
-            ? " as its criticality asks"
-            : " as its objective asks");
+            ? " ms (the default for the agent's criticality)"
+            : " ms (set by the agent)");
   }
 
   private void places() {
@@ -124,7 +138,8 @@ final class RecoveryRemarks {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "%d agents recover at once, of %d at most: those of low criticality wait.",
+              "%d agents are recovering concurrently, and the limit is %d. Low-criticality agents"
+                  + " must wait, because they may use only half of that limit.",
               recovering,
               places));
     }
@@ -135,21 +150,22 @@ final class RecoveryRemarks {
     if (plan.getEstimatedMillis() > targetMillis()) {
       remarks.add(
           String.format(
-                  Locale.ROOT,
-                  "It would take about %d ms, not %s, for %d events of %d"
-                      + " bytes: save checkpoints more often, or",
-                  plan.getEstimatedMillis(),
-                  target(),
-                  events,
-                  plan.getReplayBytes())
-              + " replay by partitions.");
+              Locale.ROOT,
+              "A recovery would take about %d ms, which exceeds the recovery time objective of %s."
+                  + " It would replay %d events (%d bytes). Save checkpoints more often, or"
+                  + " partition the agent's state for parallel replay.",
+              plan.getEstimatedMillis(),
+              target(),
+              events,
+              plan.getReplayBytes()));
     }
     long trimmable = Restorable.trimmableThrough(rows.checkpoints(), rows.journal());
     if (trimmable >= Math.max(1, rows.journal().getFirstSeq())) {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "Events up to %d are needed by no kept checkpoint and can be trimmed.",
+              "Events up to %d are covered by the two newest restorable checkpoints and can be"
+                  + " trimmed from the journal.",
               trimmable));
     }
   }
@@ -159,15 +175,16 @@ final class RecoveryRemarks {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "Checkpoint %d is passed over: %s.",
+              "A recovery would skip checkpoint %d: %s.",
               skipped.getVersion(),
-              skipped.getCause()));
+              Wording.of(skipped.getCause())));
     }
     int restorable = Restorable.of(rows.checkpoints(), rows.journal()).size();
     if (restorable == 1) {
-      remarks.add("It has one restorable checkpoint only: save another one.");
+      remarks.add("The agent has only one restorable checkpoint. Save another one as a fallback.");
     } else if (restorable == 0 && rows.journal().getLastSeq() > 0) {
-      remarks.add("It has no restorable checkpoint: it replays its whole journal.");
+      remarks.add(
+          "The agent has no restorable checkpoint, so a recovery replays its whole journal.");
     }
   }
 
@@ -177,16 +194,17 @@ final class RecoveryRemarks {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "The last %d recoveries were not committed%s.",
+              "Consecutive recoveries that did not finish: %d%s.",
               recovery.getFailuresInRow(),
               recovery.getSuspectSeq() == 0
                   ? ""
-                  : "; event " + recovery.getSuspectSeq() + " is suspected"));
+                  : "; event " + recovery.getSuspectSeq() + " is the suspected cause"));
     } else if (recovery.getTookMillis() > targetMillis()) {
       remarks.add(
           String.format(
               Locale.ROOT,
-              "The last recovery took %d ms, not %s; %d of it to apply %d" + " events.",
+              "The last recovery took %d ms, which exceeds the recovery time objective of %s. It"
+                  + " spent %d ms replaying %d events.",
               recovery.getTookMillis(),
               target(),
               recovery.getReplayMillis(),

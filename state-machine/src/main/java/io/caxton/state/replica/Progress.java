@@ -41,7 +41,8 @@ public final class Progress {
 
   public void load(StateHeader header) {
     if (header.getVersion() != VERSION && header.getVersion() != VERSION_WITH_LEVEL) {
-      throw new IllegalStateException("unknown version of the state: " + header.getVersion());
+      throw new IllegalStateException(
+          "the snapshot has an unsupported state version: " + header.getVersion());
     }
     raiseFeatureLevel(header.getFeatureLevel());
     position = header.getPosition();
@@ -86,7 +87,8 @@ public final class Progress {
   /** Takes over the record's times. */
   public void beginRecord(Record record) {
     if (record.getVersion() != RECORD_VERSION) {
-      throw new IllegalStateException("unknown version of a record: " + record.getVersion());
+      throw new IllegalStateException(
+          "a Raft log record has an unsupported version: " + record.getVersion());
     }
     if (record.getBeginsGeneration()) {
       return;

@@ -92,7 +92,7 @@ final class AgentReadChecks {
             Path.ROOT,
             "schema_ids[" + i + "]",
             length + " characters long",
-            "it must be 1 to " + SCHEMA_CHARACTERS_MAX);
+            "its length must be 1 to " + SCHEMA_CHARACTERS_MAX);
       }
     }
   }

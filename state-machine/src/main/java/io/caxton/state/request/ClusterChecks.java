@@ -44,7 +44,7 @@ public final class ClusterChecks {
       case REMOVE -> node(checks, Path.ROOT, "remove", request.getRemove());
       case CHANGE_NOT_SET ->
           checks.fail(
-              Path.ROOT, "change", "not given", "one of add_listener, promote and remove must be");
+              Path.ROOT, "change", "not given", "set one of add_listener, promote or remove");
     }
     return checks.refusal();
   }
@@ -71,8 +71,7 @@ public final class ClusterChecks {
           Checks.shown(address),
           "it must be host:port with a port of 1 to "
               + PORT_MAX
-              + ", the host a name of letters, digits, - and ., an IPv4 address, or an IPv6 address"
-              + " in []");
+              + ", where host is a DNS name, an IPv4 address, or an IPv6 address in brackets");
     }
   }
 

@@ -25,7 +25,10 @@ final class RouteChecks {
     int targets = request.getTargetsCount();
     if (targets < 1 || targets > TARGETS_MAX) {
       checks.fail(
-          Path.ROOT, "targets", targets + " long", "it must have 1 to " + TARGETS_MAX + " items");
+          Path.ROOT,
+          "targets",
+          targets + " items long",
+          "it must have 1 to " + TARGETS_MAX + " items");
     }
     for (int i = 0; i < targets && !checks.failed(); i++) {
       target(checks, Path.ROOT.in("targets", i), request.getTargets(i));
@@ -44,20 +47,24 @@ final class RouteChecks {
           Path.ROOT,
           "routing",
           "given",
-          "only a route whose one target is the capability of its own name may have it");
+          "routing rules require a route whose only target is a capability with the same name as"
+              + " the route");
     }
     Path path = Path.ROOT.in("routing");
     Routing routing = request.getRouting();
     if (routing.getStrategy() == RouteStrategy.UNRECOGNIZED) {
       checks.fail(
-          path, "strategy", Integer.toString(routing.getStrategyValue()), "it must be 0 to 3");
+          path,
+          "strategy",
+          Integer.toString(routing.getStrategyValue()),
+          "it must be a RouteStrategy value (0 to 3)");
     }
     if (routing.getVersionMatch() == VersionMatch.UNRECOGNIZED) {
       checks.fail(
           path,
           "version_match",
           Integer.toString(routing.getVersionMatchValue()),
-          "it must be 0 to 2");
+          "it must be a VersionMatch value (0 to 2)");
     }
     CommonChecks.labels(checks, path, "selector", routing.getSelectorList());
   }
@@ -76,7 +83,7 @@ final class RouteChecks {
           CommonChecks.capability(checks, item, "capability", target.getCapability());
       case QUEUE -> CommonChecks.queueGiven(checks, item, "queue", target.getQueue());
       case TARGET_NOT_SET ->
-          checks.fail(item, "target", "not given", "one of agent_id, capability and queue must be");
+          checks.fail(item, "target", "not given", "set one of agent_id, capability or queue");
     }
   }
 }

@@ -47,10 +47,11 @@ public final class RouteReads {
         case CAPABILITY -> capability(state, fleet, target.getCapability(), builder);
         case QUEUE -> {
           if (state.queue(fleet, target.getQueue()).isEmpty()) {
-            builder.setUnavailable("the queue has had no task yet");
+            builder.setUnavailable("the queue does not exist yet");
           }
         }
-        case TARGET_NOT_SET -> builder.setUnavailable("the target is of a newer version");
+        case TARGET_NOT_SET ->
+            builder.setUnavailable("this version of Caxton does not support the target's type");
       }
       resolved.add(builder.build());
     }

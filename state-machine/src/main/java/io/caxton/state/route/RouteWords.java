@@ -18,29 +18,29 @@ final class RouteWords {
     Agent agent = candidate.agent();
     return switch (verdict) {
       case VERDICT_CHOSEN -> chosen(rule);
-      case VERDICT_ELIGIBLE -> "another one comes first";
+      case VERDICT_ELIGIBLE -> "the strategy prefers another agent";
       case VERDICT_NOT_RUNNING, VERDICT_DRAINING, VERDICT_LEASE_ENDED ->
-          "it is " + agent.getState().name().substring("AGENT_STATE_".length());
+          "the agent is " + agent.getState().name().substring("AGENT_STATE_".length());
       case VERDICT_WRONG_VERSION ->
           String.format(
               Locale.ROOT,
-              "it has %s, asked for is %s:%s%s",
+              "the agent offers %s, but the message requires %s:%s%s",
               versions(agent, ask),
               ask.name(),
               ask.version(),
               rule.routing().getVersionMatchValue() == 2 ? " or later" : "");
-      case VERDICT_LABELS -> "it has not " + missing(agent, ask, rule);
+      case VERDICT_LABELS -> "the agent lacks the labels " + missing(agent, ask, rule);
       case VERDICT_AT_CONCURRENCY ->
           String.format(
               Locale.ROOT,
-              "%d messages to %s are not acked, it takes %d at once",
+              "%d messages to %s are unacknowledged; the agent's concurrency limit is %d",
               candidate.capabilityMessages(),
               ask.name(),
               rule.concurrency(agent, ask));
       case VERDICT_INBOX_FULL ->
           String.format(
               Locale.ROOT,
-              "%d messages are not acked, at most %d may be",
+              "%d messages are unacknowledged; the inbox limit is %d",
               candidate.messages(),
               inboxMessagesMax);
       case VERDICT_UNSPECIFIED, UNRECOGNIZED -> "";
@@ -51,10 +51,11 @@ final class RouteWords {
     return switch (rule.strategy()) {
       case ROUTE_STRATEGY_ROUND_ROBIN ->
           rule.lastAgentId().isEmpty()
-              ? "the first by id"
-              : "the next by id after " + rule.lastAgentId();
-      case ROUTE_STRATEGY_AFFINITY -> "the conversation's, or else with the fewest messages";
-      default -> "the fewest messages";
+              ? "first in round-robin order"
+              : "next in round-robin order after " + rule.lastAgentId();
+      case ROUTE_STRATEGY_AFFINITY ->
+          "already serves the conversation, or else has the fewest messages";
+      default -> "has the fewest unacknowledged messages";
     };
   }
 
@@ -78,12 +79,12 @@ final class RouteWords {
 
   static String until(Verdict verdict) {
     return switch (verdict) {
-      case VERDICT_CHOSEN, VERDICT_ELIGIBLE -> "it drains, stops, or its lease ends";
-      case VERDICT_NOT_RUNNING -> "it has recovered, or is registered again";
-      case VERDICT_DRAINING, VERDICT_LEASE_ENDED -> "a new instance is registered";
+      case VERDICT_CHOSEN, VERDICT_ELIGIBLE -> "the agent drains, stops or loses its lease";
+      case VERDICT_NOT_RUNNING -> "the agent recovers or registers again";
+      case VERDICT_DRAINING, VERDICT_LEASE_ENDED -> "a new instance of the agent registers";
       case VERDICT_WRONG_VERSION, VERDICT_LABELS ->
-          "it is registered with others, or the route is put with another rule";
-      case VERDICT_AT_CONCURRENCY, VERDICT_INBOX_FULL -> "it acks a message";
+          "the agent registers with a matching version and labels, or the route changes";
+      case VERDICT_AT_CONCURRENCY, VERDICT_INBOX_FULL -> "the agent acknowledges a message";
       case VERDICT_UNSPECIFIED, UNRECOGNIZED -> "";
     };
   }

@@ -49,7 +49,7 @@ final class RunChecks {
     if (!item.hasMessage()) {
       CommonChecks.taskId(checks, path, item.getTaskId());
     } else if (ofTasksOnly || !item.getTaskId().isEmpty()) {
-      checks.fail(path, "message", "given", "it must not be with a task, a part or a spending");
+      checks.fail(path, "message", "given", "it cannot be combined with task_id, part or spending");
     } else {
       CommonChecks.conversationId(
           checks, path.in("message"), item.getMessage().getConversationId());
@@ -58,7 +58,7 @@ final class RunChecks {
       checks.name(path, "key", item.getKey(), Characters.ID, KEY_CHARACTERS_MAX);
     }
     if (item.hasBegin() && item.getToken() == 0) {
-      checks.fail(path, "token", "0", "it must be a random number");
+      checks.fail(path, "token", "0", "it must be a random number other than 0");
     }
   }
 
@@ -72,7 +72,7 @@ final class RunChecks {
       case SPENDING ->
           ChargeChecks.charges(
               checks, path.in("spending"), "spent", item.getSpending().getSpentList());
-      case ACTION_NOT_SET -> checks.fail(path, "action", "not given", "it must be");
+      case ACTION_NOT_SET -> checks.fail(path, "action", "not given", "this field is required");
     }
   }
 

@@ -29,7 +29,8 @@ public final class SagaChecks {
     CommonChecks.labels(checks, Path.ROOT, request.getLabelsList());
     int steps = request.getStepsCount();
     if (steps < 1 || steps > STEPS_MAX) {
-      checks.fail(Path.ROOT, "steps", steps + " long", "it must have 1 to " + STEPS_MAX + " items");
+      checks.fail(
+          Path.ROOT, "steps", steps + " items long", "it must have 1 to " + STEPS_MAX + " items");
     }
     for (int i = 0; i < steps && !checks.failed(); i++) {
       step(checks, Path.ROOT.in("steps", i), request.getSteps(i));
@@ -40,10 +41,17 @@ public final class SagaChecks {
     Path task = item.in("task");
     if (!step.getTask().getId().isEmpty()) {
       checks.fail(
-          task, "id", Checks.shown(step.getTask().getId()), "the server names the tasks of a saga");
+          task,
+          "id",
+          Checks.shown(step.getTask().getId()),
+          "leave it empty, because the server assigns the ids of a saga's tasks");
     }
     if (step.getTask().hasCompensation()) {
-      checks.fail(task, "compensation", "given", "that of a step stands beside its task");
+      checks.fail(
+          task,
+          "compensation",
+          "given",
+          "set compensation on the saga step, not on the step's task");
     }
     TaskChecks.newTask(checks, task, step.getTask());
     if (step.hasCompensation()) {
@@ -68,12 +76,19 @@ public final class SagaChecks {
       checks.range(Path.ROOT, "step", request.getStep(), 1, STEPS_MAX);
       if (!request.getTaskId().isEmpty()) {
         checks.fail(
-            Path.ROOT, "task_id", Checks.shown(request.getTaskId()), "not together with saga_id");
+            Path.ROOT,
+            "task_id",
+            Checks.shown(request.getTaskId()),
+            "set either task_id or saga_id, not both");
       }
     }
     int resolution = request.getResolutionValue();
     if (resolution < 1 || resolution > 2) {
-      checks.fail(Path.ROOT, "resolution", Integer.toString(resolution), "it must be 1 or 2");
+      checks.fail(
+          Path.ROOT,
+          "resolution",
+          Integer.toString(resolution),
+          "it must be a Resolution value (1 or 2)");
     }
   }
 

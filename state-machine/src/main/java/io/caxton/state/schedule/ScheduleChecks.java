@@ -41,7 +41,7 @@ public final class ScheduleChecks {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
     if (!request.hasSchedule()) {
-      checks.fail(Path.ROOT, "schedule", "not given", "it must be");
+      checks.fail(Path.ROOT, "schedule", "not given", "this field is required");
     }
     Path path = Path.ROOT.in("schedule");
     Schedule schedule = request.getSchedule();
@@ -50,7 +50,10 @@ public final class ScheduleChecks {
     task(checks, path.in("task"), schedule);
     if (schedule.getCatchUp() == CatchUp.UNRECOGNIZED) {
       checks.fail(
-          path, "catch_up", Integer.toString(schedule.getCatchUpValue()), "it must be 0 to 3");
+          path,
+          "catch_up",
+          Integer.toString(schedule.getCatchUpValue()),
+          "it must be a defined enum value (0 to 3)");
     }
     checks.range(path, "catch_up_max", schedule.getCatchUpMax(), 0, CATCH_UP_MAX);
     checks.rangeOrZero(
@@ -61,7 +64,10 @@ public final class ScheduleChecks {
         LATE_AFTER_MILLIS_MAX);
     if (schedule.getOverlap() == Overlap.UNRECOGNIZED) {
       checks.fail(
-          path, "overlap", Integer.toString(schedule.getOverlapValue()), "it must be 0 to 3");
+          path,
+          "overlap",
+          Integer.toString(schedule.getOverlapValue()),
+          "it must be a defined enum value (0 to 3)");
     }
     WallTimes.check(checks, path, "until_wall_millis", schedule.getUntilWallMillis());
     checks.range(path, "runs_max", schedule.getRunsMax(), 0, Long.MAX_VALUE);
@@ -100,22 +106,28 @@ public final class ScheduleChecks {
               in.in("cron"),
               "expression",
               length + " characters long",
-              "it must have 1 to " + EXPRESSION_CHARACTERS_MAX);
+              "its length must be 1 to " + EXPRESSION_CHARACTERS_MAX);
         }
         checks.textMax(in.in("cron"), "zone", spec.getCron().getZone(), ZONE_CHARACTERS_MAX);
       }
-      case SPEC_NOT_SET ->
-          checks.fail(path, "spec", "not given", "one of at, every and cron must be");
+      case SPEC_NOT_SET -> checks.fail(path, "spec", "not given", "set one of at, every or cron");
     }
   }
 
   private static void task(Checks checks, Path path, Schedule schedule) {
     if (!schedule.getTask().getId().isEmpty()) {
-      checks.fail(path, "id", "given", "it must be empty: each instant has its own");
+      checks.fail(
+          path,
+          "id",
+          "given",
+          "leave it empty, because the server assigns an id to each scheduled task");
     }
     if (schedule.getTask().getDeadlineWallMillis() != 0) {
       checks.fail(
-          path, "deadline_wall_millis", "given", "it must be 0: it holds for one time only");
+          path,
+          "deadline_wall_millis",
+          "given",
+          "a schedule's tasks cannot share an absolute deadline, so use deadline_after_millis");
     }
     if (schedule.getTask().getDueWallMillis() != 0) {
       checks.fail(
@@ -131,7 +143,7 @@ public final class ScheduleChecks {
   private static void written(Checks checks, Path path, Schedule schedule) {
     for (var field : schedule.getAllFields().keySet()) {
       if (field.getNumber() >= Schedule.STATE_FIELD_NUMBER) {
-        checks.fail(path, field.getName(), "given", "only fields 1 to 10 can be put");
+        checks.fail(path, field.getName(), "given", "this field is read-only, so leave it unset");
       }
     }
   }

@@ -43,7 +43,7 @@ final class SessionChecks {
 
   private static void session(Checks checks, long sessionId) {
     if (sessionId == 0) {
-      checks.fail(Path.ROOT, "session_id", "0", "it must be one from OpenSession");
+      checks.fail(Path.ROOT, "session_id", "0", "it must be a session id returned by OpenSession");
     }
   }
 }

@@ -71,7 +71,8 @@ public final class ManifestFile {
     }
     for (SnapshotRun run : Catalogue.runs(manifest).toList()) {
       if (!RUN_NAME.matcher(run.getName()).matches()) {
-        throw new DamagedFileException(file, "names a run " + run.getName());
+        throw new DamagedFileException(
+            file, "the manifest lists an invalid snapshot file name: " + run.getName());
       }
     }
     return manifest;
@@ -90,7 +91,8 @@ public final class ManifestFile {
     try {
       return SnapshotManifest.parseFrom(message);
     } catch (InvalidProtocolBufferException e) {
-      throw new DamagedFileException(file, "not a manifest: " + e.getMessage(), e);
+      throw new DamagedFileException(
+          file, "is not a valid snapshot manifest: " + e.getMessage(), e);
     }
   }
 

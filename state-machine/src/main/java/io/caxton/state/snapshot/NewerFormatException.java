@@ -12,8 +12,8 @@ final class NewerFormatException extends IOException {
     super(
         String.format(
             Locale.ROOT,
-            "%s has format %d, this version of Caxton reads up to %d: start the newer version"
-                + " again",
+            "%s has format %d, but this version of Caxton reads formats up to %d: run the newer"
+                + " version that wrote the file",
             file,
             version,
             known));

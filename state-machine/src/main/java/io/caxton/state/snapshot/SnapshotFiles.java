@@ -132,7 +132,10 @@ final class SnapshotFiles {
     synchronized (needing) {
       for (SnapshotRun run : runs) {
         if (!catalogue.needs(run.getName())) {
-          throw new IOException(of(run) + " is not kept any more: the state was replaced");
+          throw new IOException(
+              of(run)
+                  + " is no longer available because this node's state was replaced by another"
+                  + " snapshot");
         }
         catalogue.startWriting(run.getName());
       }
@@ -212,7 +215,10 @@ final class SnapshotFiles {
       try {
         SnapshotManifest manifest = ManifestFile.read(file);
         if (!of(manifest).equals(file)) {
-          throw new DamagedFileException(file, "is the manifest " + ManifestFile.name(manifest));
+          throw new DamagedFileException(
+              file,
+              "has the wrong name: it contains the snapshot manifest "
+                  + ManifestFile.name(manifest));
         }
         catalogue.add(manifest);
       } catch (DamagedFileException e) {

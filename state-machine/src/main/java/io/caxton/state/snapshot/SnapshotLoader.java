@@ -52,7 +52,7 @@ final class SnapshotLoader {
     }
     if (!counts.finish().equals(manifest.getTablesList())) {
       throw new DamagedFileException(
-          files.of(manifest), "its runs have other entries than it counts");
+          files.of(manifest), "the entry counts in the snapshot files do not match this manifest");
     }
     sink.finish();
   }

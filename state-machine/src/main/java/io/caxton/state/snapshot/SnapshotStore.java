@@ -301,7 +301,8 @@ public final class SnapshotStore {
         try {
           RunScanner.open(files.of(run), run).close();
         } catch (NoSuchFileException e) {
-          throw new DamagedFileException(files.of(run), "was not fetched", e);
+          throw new DamagedFileException(
+              files.of(run), "was not fetched with the rest of the snapshot", e);
         }
       }
       files.publish(manifest);

@@ -77,7 +77,10 @@ public final class TaskChecks {
     CommonChecks.versionedCapability(checks, item, "capability", task.getCapability());
     if (task.getLateResults() == LateResults.UNRECOGNIZED) {
       checks.fail(
-          item, "late_results", Integer.toString(task.getLateResultsValue()), "it must be 0 to 2");
+          item,
+          "late_results",
+          Integer.toString(task.getLateResultsValue()),
+          "it must be a LateResults value (0 to 2)");
     }
     checks.range(item, "start_timeout_millis", task.getStartTimeoutMillis(), 0, DELAY_MILLIS_MAX);
     checks.range(item, "total_timeout_millis", task.getTotalTimeoutMillis(), 0, DELAY_MILLIS_MAX);
@@ -211,7 +214,8 @@ public final class TaskChecks {
     PageChecks.filter(checks, request.getFilter());
     int change = request.getChangeValue();
     if (change < 1 || request.getChange() == TaskChange.UNRECOGNIZED) {
-      checks.fail(Path.ROOT, "change", Integer.toString(change), "it must be 1 to 4");
+      checks.fail(
+          Path.ROOT, "change", Integer.toString(change), "it must be a TaskChange value (1 to 4)");
     }
     boolean prioritises = request.getChange() == TaskChange.TASK_CHANGE_PRIORITY;
     checks.range(Path.ROOT, "priority", request.getPriority(), 0, prioritises ? PRIORITY_MAX : 0);

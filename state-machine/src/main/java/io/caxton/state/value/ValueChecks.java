@@ -39,7 +39,8 @@ public final class ValueChecks {
       field(checks, item, field.getField());
       checks.range(item, "rule", field.getRuleValue(), 1, MergeRule.MERGE_RULE_LIST_VALUE);
       if (!seen.add(field.getField())) {
-        checks.fail(item, "field", Checks.shown(field.getField()), "each may be given once only");
+        checks.fail(
+            item, "field", Checks.shown(field.getField()), "each field may appear only once");
       }
     }
     checks.range(
@@ -64,7 +65,7 @@ public final class ValueChecks {
           Path.ROOT,
           "updates",
           changes + " changes long",
-          "they must have 1 to " + Checks.ITEMS_MAX + " together");
+          "the updates must contain 1 to " + Checks.ITEMS_MAX + " changes in total");
     }
     updates(checks, request.getUpdatesList());
     writer(checks, request.getWriter(), request.getNumber());
@@ -84,7 +85,7 @@ public final class ValueChecks {
     if (!writer.isEmpty()) {
       checks.range(Path.ROOT, "number", number, 1, Long.MAX_VALUE - 1);
     } else if (number != 0) {
-      checks.fail(Path.ROOT, "writer", "empty", "a call with a number needs one");
+      checks.fail(Path.ROOT, "writer", "empty", "writer is required when number is set");
     }
   }
 

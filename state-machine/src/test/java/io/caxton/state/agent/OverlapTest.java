@@ -79,7 +79,7 @@ class OverlapTest {
     assertThat(task.getAttemptsCharged()).isZero();
     assertThat(task.getFailuresList()).isEmpty();
     assertThat(remarks())
-        .anyMatch(r -> r.contains("Two programs fight for this id") && r.contains("\"pid 19\""));
+        .anyMatch(r -> r.contains("Several processes are using") && r.contains("\"pid 19\""));
   }
 
   @Test
@@ -95,7 +95,7 @@ class OverlapTest {
     }
 
     assertThat(replica.task("x").getState()).isEqualTo(TaskState.TASK_STATE_DEAD);
-    assertThat(remarks()).noneMatch(r -> r.contains("fight"));
+    assertThat(remarks()).noneMatch(r -> r.contains("Several processes"));
   }
 
   @Test

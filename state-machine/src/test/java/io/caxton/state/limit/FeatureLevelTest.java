@@ -50,7 +50,7 @@ class FeatureLevelTest {
   void shouldStopAtALevelThatThisBuildDoesNotKnow() {
     assertThatThrownBy(() -> raise(FeatureLevel.NEWEST + 1))
         .isInstanceOf(NewerLevelException.class)
-        .hasMessageContaining("start this node with a build as new as the other nodes'");
+        .hasMessageContaining("upgrade this node");
     StateHeader newer =
         StateHeader.newBuilder().setVersion(2).setFeatureLevel(FeatureLevel.NEWEST + 1).build();
     assertThatThrownBy(() -> load(newer)).isInstanceOf(NewerLevelException.class);

@@ -110,7 +110,7 @@ class DeadMessageTest {
               assertThat(row.getFailures()).isEqualTo(2);
               assertThat(row.getFailure()).isEqualTo("cannot read this");
             });
-    assertThat(remarks()).anyMatch(r -> r.contains("1 messages were put aside"));
+    assertThat(remarks()).anyMatch(r -> r.contains("failed to handle them: 1."));
   }
 
   @Test

@@ -23,7 +23,11 @@ class RecoveryRemarksTest {
     assertThat(remarksAfterASecond("normal", Criticality.CRITICALITY_NORMAL))
         .noneMatch(remark -> remark.contains("last recovery took"));
     assertThat(remarksAfterASecond("high", Criticality.CRITICALITY_HIGH))
-        .anyMatch(remark -> remark.contains("took 1000 ms, not 500 as its criticality asks"));
+        .anyMatch(
+            remark ->
+                remark.contains(
+                    "took 1000 ms, which exceeds the recovery time objective of 500 ms (the"
+                        + " default"));
   }
 
   private List<String> remarksAfterASecond(String id, Criticality criticality) {

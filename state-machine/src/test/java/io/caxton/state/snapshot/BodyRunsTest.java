@@ -234,7 +234,7 @@ class BodyRunsTest {
     assertThat(own.runs()).hasSize(1);
     assertThatThrownBy(() -> store.write(state.freeze(), 1, 4, Pacer.UNLIMITED))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("not kept any more");
+        .hasMessageContaining("no longer available");
     assertThat(new ArrayList<>(Samples.names(directory))).noneMatch(n -> n.endsWith(".tmp"));
   }
 

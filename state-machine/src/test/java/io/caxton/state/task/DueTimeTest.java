@@ -56,7 +56,8 @@ class DueTimeTest {
     replica.submit(task().setDueWallMillis(due).setStartTimeoutMillis(1_000));
     replica.tick += 200_000;
     replica.sweep();
-    assertThat(explain().getRemarks(0).getText()).isEqualTo("It is due at 2023-11-14T22:14:00Z.");
+    assertThat(explain().getRemarks(0).getText())
+        .isEqualTo("The task is due at 2023-11-14T22:14:00Z.");
     assertThat(explain().getNextWallMillis()).isEqualTo(due);
     assertThat(StuckTasks.of(replica.machine.freeze()).counts()).isEmpty();
   }

@@ -104,7 +104,7 @@ public class Disk {
     for (long offset = at; to.hasRemaining(); ) {
       int read = channel.read(to, offset);
       if (read < 0) {
-        throw new EOFException("the file ends at " + offset);
+        throw new EOFException("the file ends unexpectedly at byte " + offset);
       }
       offset += read;
     }

@@ -80,7 +80,8 @@ public final class MappedRun implements BodyRun {
     } catch (IOException | InternalError e) {
       // The error is what the JVM makes of a page that the disk does not give: at the access, or
       // some time later. What was given by then had been checked.
-      throw new DamagedBodyException("a body of stream " + streamId + " is damaged: " + e, e);
+      throw new DamagedBodyException(
+          "the stored content of stream " + streamId + " is corrupt: " + e, e);
     }
   }
 
@@ -104,7 +105,7 @@ public final class MappedRun implements BodyRun {
     if (known == null) {
       scanner.seek(page);
       if (!scanner.next() || !BodyKeys.isBody(scanner)) {
-        throw scanner.malformed("does not begin with a body", null);
+        throw scanner.malformed("the first entry is not a content entry", null);
       }
       known =
           new BodyKeys.Key(
@@ -117,7 +118,7 @@ public final class MappedRun implements BodyRun {
   /** False if nothing that follows is wanted. */
   private boolean give(long streamId, RunScanner entry, BodyScan scan) throws IOException {
     if (!BodyKeys.isBody(entry)) {
-      throw entry.malformed("not a body", null);
+      throw entry.malformed("expected a content entry", null);
     }
     int order = Long.compareUnsigned(BodyKeys.streamId(entry), streamId);
     long seq = BodyKeys.seq(entry);
@@ -132,7 +133,7 @@ public final class MappedRun implements BodyRun {
         byte[] whole = assemble(seq, entry);
         yield scan.offer(seq, whole, 0, whole.length);
       }
-      default -> throw entry.malformed("not the beginning of a body", null);
+      default -> throw entry.malformed("expected the first chunk of a content entry", null);
     };
   }
 

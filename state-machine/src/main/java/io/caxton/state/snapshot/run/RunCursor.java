@@ -40,7 +40,7 @@ final class RunCursor implements Closeable {
       }
       case RunValues.REMOVED -> value = null;
       case RunValues.FIRST_CHUNK -> assemble();
-      default -> throw scanner.malformed("a chunk without its first", null);
+      default -> throw scanner.malformed("the first chunk of a value is missing", null);
     }
     return true;
   }

@@ -50,7 +50,7 @@ record RunFooter(int pageBytes, int[] pageChecksums) {
           String.format(Locale.ROOT, "is %d bytes long instead of %d", channel.size(), length));
     }
     if (length < TAIL_BYTES) {
-      throw new DamagedFileException(file, "is too short");
+      throw new DamagedFileException(file, "is too short to be a snapshot file");
     }
     ByteBuffer tail = ByteBuffer.allocate(TAIL_BYTES);
     Disk.readFully(channel, tail, length - TAIL_BYTES);
@@ -61,12 +61,12 @@ record RunFooter(int pageBytes, int[] pageChecksums) {
         || !RunLayout.isPageSize(pageBytes)
         || pages <= 0
         || length != (long) pages * pageBytes + (long) pages * Integer.BYTES + TAIL_BYTES) {
-      throw new DamagedFileException(file, "its footer is damaged, or that of another file");
+      throw new DamagedFileException(file, "the footer is corrupt or belongs to another file");
     }
     ByteBuffer table = ByteBuffer.allocate(pages * Integer.BYTES + TAIL_BYTES);
     Disk.readFully(channel, table, (long) pages * pageBytes);
     if (checksum(table.array(), table.capacity() - Integer.BYTES) != root) {
-      throw new DamagedFileException(file, "its table of page checksums is damaged");
+      throw new DamagedFileException(file, "the table of page checksums is corrupt");
     }
     int[] checksums = new int[pages];
     table.flip().asIntBuffer().get(checksums);

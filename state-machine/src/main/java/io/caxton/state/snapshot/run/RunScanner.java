@@ -124,7 +124,7 @@ public final class RunScanner implements Closeable {
       nextValue = valueTo;
       return true;
     } catch (IndexOutOfBoundsException e) {
-      throw malformed("not a page of entries", e);
+      throw malformed("the entries cannot be decoded", e);
     }
   }
 

@@ -26,9 +26,10 @@ final class DegradedRemark {
             .setText(
                 String.format(
                     Locale.ROOT,
-                    "%s of low criticality, and the cluster has had %s for %d s. It goes on by"
-                        + " itself afterwards.",
-                    lowQueue ? "Its queue is" : "All agents that could take it are",
+                    "%s low criticality, and the cluster has been holding back such work because of"
+                        + " %s for %d s. The task continues automatically when the cluster"
+                        + " recovers.",
+                    lowQueue ? "The task's queue has" : "All agents that could run the task have",
                     degradation.getCause(),
                     Math.max(0, state.wallMillis() - degradation.getSinceWallMillis()) / 1_000))
             .build());

@@ -36,7 +36,7 @@ final class TaskRemarks {
   List<TaskRemark> all(
       int ableAgents, boolean allFull, int attemptsLeft, OptionalInt waitingClaims) {
     if (TaskPhase.isFinished(task)) {
-      say(Kind.KIND_ENDED, "It is %s: nothing will happen to it any more.", name(task.getState()));
+      say(Kind.KIND_ENDED, "The task is %s, which is a final state.", name(task.getState()));
       lastFailure();
       return remarks;
     }
@@ -47,7 +47,7 @@ final class TaskRemarks {
     } else if (!task.getWaitsFor().isEmpty()) {
       say(
           Kind.KIND_SUSPENDED,
-          "It waits for %s%s.",
+          "The task is waiting for %s%s.",
           task.getWaitsFor(),
           WaitWords.of(state.fleet(fleet), task.getWaitsFor()));
       unfitCharge();
@@ -62,7 +62,7 @@ final class TaskRemarks {
       attempts(attemptsLeft);
     }
     if (!task.getProgress().isEmpty()) {
-      say(Kind.KIND_PROGRESS, "So far it says: %s", task.getProgress());
+      say(Kind.KIND_PROGRESS, "Last reported progress: %s", task.getProgress());
     }
     lastFailure();
     return remarks;
@@ -71,15 +71,18 @@ final class TaskRemarks {
   private void held() {
     say(
         Kind.KIND_HELD,
-        "It is held for %d ms now: it failed too often or for good, or took too long. No agent is"
-            + " granted it until somebody resolves it: as \"retry\", or as \"done\".",
+        "This compensation task has been held for %d ms because it ran out of attempts, failed"
+            + " permanently or took too long. No agent receives it until an operator resolves it as"
+            + " \"retry\" or \"done\".",
         state.tick() - task.getHeldTick());
   }
 
   private void compensation(int attemptsLeft) {
     String what =
         String.format(
-            Locale.ROOT, "It undoes \"%s\" and has to complete", task.getCompensatesTaskId());
+            Locale.ROOT,
+            "This compensation task undoes task \"%s\" and must complete",
+            task.getCompensatesTaskId());
     if (TaskPhase.isHeld(task)) {
       say(Kind.KIND_COMPENSATION, "%s.", what);
       return;
@@ -89,7 +92,8 @@ final class TaskRemarks {
         Kind.KIND_COMPENSATION,
         String.format(
             Locale.ROOT,
-            "%s: it is held after %d more failures, or if it has not completed in %d ms.",
+            "%s. It will be held for an operator after %d more failures, or if it has not completed"
+                + " in %d ms.",
             what,
             failures,
             Math.max(0, task.getHoldAtTick() - state.tick())),
@@ -109,14 +113,17 @@ final class TaskRemarks {
     if (until == 0 && (gate() || unfit)) {
       others();
     } else if (until == 0) {
-      say(Kind.KIND_READY, "It is ready: it waits for a claim of queue \"%s\".", task.getQueue());
+      say(
+          Kind.KIND_READY,
+          "The task is ready and is waiting for an agent to claim it from queue \"%s\".",
+          task.getQueue());
       others();
     } else if (TaskPhase.awaitsDueTime(task)) {
       long due = task.getDueWallMillis();
       remarks.add(
           TaskRemark.newBuilder()
               .setKind(Kind.KIND_DELAYED)
-              .setText("It is due at " + WaitWords.time(due) + ".")
+              .setText("The task is due at " + WaitWords.time(due) + ".")
               .setUntilWallMillis(due)
               .build());
     } else if (task.getFailuresCount() > 0
@@ -125,7 +132,7 @@ final class TaskRemarks {
           Kind.KIND_BACKOFF,
           String.format(
               Locale.ROOT,
-              "Attempt %d failed; the next one may begin in %d ms.",
+              "Attempt %d failed; the task can be retried in %d ms.",
               task.getAttempt(),
               Math.max(0, until - state.tick())),
           until);
@@ -134,7 +141,7 @@ final class TaskRemarks {
           Kind.KIND_DELAYED,
           String.format(
               Locale.ROOT,
-              "It is not to begin before %d ms from now.",
+              "The task is delayed for another %d ms.",
               Math.max(0, until - state.tick())),
           until);
     }
@@ -144,13 +151,17 @@ final class TaskRemarks {
   private boolean gate() {
     int before = remarks.size();
     if (queue.getPaused()) {
-      say(Kind.KIND_QUEUE_PAUSED, "Queue \"%s\" is paused: it grants nothing.", queue.getName());
+      say(
+          Kind.KIND_QUEUE_PAUSED,
+          "Queue \"%s\" is paused, so no agent receives its tasks. Resume it with 'caxton queue"
+              + " resume'.",
+          queue.getName());
     }
     DegradedRemark.of(state, fleet, task, queue).ifPresent(remarks::add);
     if (queue.getRunningMax() != 0 && queue.getRunningTasks() >= queue.getRunningMax()) {
       say(
           Kind.KIND_QUEUE_BUSY,
-          "%d tasks of its queue run, as many as may at once.",
+          "The task's queue is at its concurrency limit, with %d running.",
           queue.getRunningTasks());
     }
     rate();
@@ -169,8 +180,8 @@ final class TaskRemarks {
             .setText(
                 String.format(
                     Locale.ROOT,
-                    "It waits for the end of task \"%s\", which is %s: the first with the ordering"
-                        + " key \"%s\".",
+                    "The task is waiting for task \"%s\", which is %s and is first in line for the"
+                        + " ordering key \"%s\".",
                     first.getId(),
                     name(first.getState()),
                     task.getOrderingKey()))
@@ -189,7 +200,8 @@ final class TaskRemarks {
           Kind.KIND_QUEUE_RATE,
           String.format(
               Locale.ROOT,
-              "Its queue grants %d tasks in %d ms, and has: the next in %d ms.",
+              "The task's queue has reached its rate limit of %d per %d ms. The next task can start"
+                  + " in %d ms.",
               queue.getRateTasks(),
               queue.getRatePeriodMillis(),
               at - state.tick()),
@@ -201,8 +213,8 @@ final class TaskRemarks {
     if (queue.getPendingTasks() > 1) {
       say(
           Kind.KIND_BEHIND_OTHERS,
-          "%d others wait in its queue; those of a higher priority, and of the same one that came"
-              + " before it, go first.",
+          "Other pending tasks in the queue: %d. Tasks with a higher priority start first, and"
+              + " tasks with equal priority start in queue order.",
           queue.getPendingTasks() - 1);
     }
   }
@@ -219,8 +231,8 @@ final class TaskRemarks {
     } else if (allFull) {
       say(
           Kind.KIND_AGENTS_FULL,
-          "%d agents with capability \"%s\" run, each with as many of its tasks as it takes at"
-              + " once: it waits for the end of one.",
+          "Every running agent (%d) with capability \"%s\" is at its concurrency limit. The task"
+              + " can start when one of their tasks finishes.",
           ableAgents,
           task.getCapability());
     } else if (task.getNotBeforeTick() == 0
@@ -228,8 +240,8 @@ final class TaskRemarks {
         && waitingClaims.getAsInt() == 0) {
       say(
           Kind.KIND_NO_CLAIM,
-          "Nobody waits for a task of its queue now: the agents are busy, or claim from other"
-              + " queues.");
+          "No agent is asking for tasks from this queue right now. The agents are busy or serve"
+              + " other queues.");
     }
   }
 
@@ -241,8 +253,8 @@ final class TaskRemarks {
             .setText(
                 String.format(
                     Locale.ROOT,
-                    "Agent \"%s\" has it, attempt %d, for %d ms; its lease ends in %d ms unless"
-                        + " extended.",
+                    "Agent \"%s\" has been running attempt %d for %d ms. The task's lease expires"
+                        + " in %d ms unless the agent extends it.",
                     id,
                     task.getAttempt(),
                     state.tick() - task.getGrantedTick(),
@@ -266,10 +278,14 @@ final class TaskRemarks {
     if (task.getState() == TaskState.TASK_STATE_PENDING
         && task.getAttempt() == 0
         && task.getStartByTick() != 0) {
-      timeout("If nobody begins it within %d ms, it is dead.", task.getStartByTick());
+      timeout(
+          "If no agent starts the task within %d ms, it moves to the dead-letter queue.",
+          task.getStartByTick());
     }
     if (task.getEndByTick() != 0) {
-      timeout("If it has not ended in %d ms, it is dead.", task.getEndByTick());
+      timeout(
+          "If the task does not finish within %d ms, it moves to the dead-letter queue.",
+          task.getEndByTick());
     }
     long deadline = task.getDeadlineWallMillis();
     if (deadline != 0) {
@@ -279,7 +295,8 @@ final class TaskRemarks {
               .setText(
                   String.format(
                       Locale.ROOT,
-                      "After its deadline in %d ms no attempt begins: it is dead then.",
+                      "The task's deadline is in %d ms. After that, the task moves to the"
+                          + " dead-letter queue instead of starting an attempt.",
                       Math.max(0, deadline - state.wallMillis())))
               .setUntilWallMillis(deadline)
               .build());
@@ -296,7 +313,9 @@ final class TaskRemarks {
   private void attempts(int attemptsLeft) {
     boolean runs = task.getState() == TaskState.TASK_STATE_RUNNING;
     if (attemptsLeft == (runs ? 0 : 1)) {
-      say(Kind.KIND_LAST_ATTEMPT, "This attempt is its last: if it fails, the task is dead.");
+      say(
+          Kind.KIND_LAST_ATTEMPT,
+          "This is the task's last attempt. If it fails, the task moves to the dead-letter queue.");
     }
   }
 
@@ -309,7 +328,7 @@ final class TaskRemarks {
               .setText(
                   String.format(
                       Locale.ROOT,
-                      "Attempt %d ended by %s%s.",
+                      "Attempt %d ended with cause \"%s\"%s.",
                       last.getAttempt(),
                       last.getCause(),
                       last.getMessage().isEmpty() ? "" : ": " + last.getMessage()))

@@ -52,7 +52,7 @@ record UnfitCharge(String budgetId, long amount, Budget budget) {
   String explanation() {
     String action = " with 'caxton budget put', or cancel the task.";
     if (budget == null) {
-      return "Its charge of "
+      return "The task's charge of "
           + amount
           + " needs budget "
           + budgetId
@@ -63,7 +63,7 @@ record UnfitCharge(String budgetId, long amount, Budget budget) {
         amount > budget.getLimit()
             ? "whose limit is " + budget.getLimit()
             : "which never resets and has spent " + budget.getSpent() + " of " + budget.getLimit();
-    return "Its charge of "
+    return "The task's charge of "
         + amount
         + " can never fit budget "
         + budgetId

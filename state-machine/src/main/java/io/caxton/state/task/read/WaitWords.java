@@ -25,7 +25,7 @@ final class WaitWords {
   }
 
   private static String question(Question question) {
-    return (question.getDebtor().isEmpty() ? "" : " to " + question.getDebtor())
+    return (question.getDebtor().isEmpty() ? "" : ", addressed to " + question.getDebtor())
         + ": "
         + Checks.shown(question.getAsked().getText());
   }
@@ -35,13 +35,13 @@ final class WaitWords {
         + (group.getCompleted() + group.getFailed())
         + " of its "
         + group.getSize()
-        + " tasks have ended";
+        + " tasks have finished";
   }
 
   private static String budget(Budget budget) {
     return budget == null
-        ? ", which nobody has put yet"
-        : ": of "
+        ? ", which does not exist yet"
+        : ": of its limit of "
             + budget.getLimit()
             + ", "
             + budget.getSpent()
