@@ -1,6 +1,6 @@
-// Caxton from another language: open a session, register an agent, submit, claim and complete a task;
-// then come back exactly: events, a checkpoint, a recovery, and one step that answers a message.
-// Give it the addresses that `caxton cluster start` printed:
+// A Caxton agent in JavaScript. It opens a session, registers, and submits, claims and completes a task.
+// It then stores events and a checkpoint, recovers its state, and replies to a message atomically.
+// Pass the client addresses of the nodes:
 //   npm install && node walkthrough.mjs 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 import grpc from '@grpc/grpc-js';
 import loader from '@grpc/proto-loader';
@@ -15,8 +15,8 @@ const addresses = (process.argv[2] ?? process.env.CAXTON_ADDRESSES ?? '127.0.0.1
 const again = new Set([grpc.status.UNAVAILABLE, grpc.status.DEADLINE_EXCEEDED, grpc.status.INTERNAL]);
 const pause = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 
-// One call, tried node after node until the leader answers. The request stays the same, so its
-// session and sequence make the cluster execute it once, however often it arrives.
+// Tries each node in turn until the leader responds. Retries carry the same session and sequence
+// number, so the cluster applies the request exactly once.
 async function call(service, method, request) {
   for (let tries = 0; ; tries++) {
     const client = new v1[service](addresses[tries % addresses.length], grpc.credentials.createInsecure());
@@ -32,7 +32,7 @@ async function call(service, method, request) {
   }
 }
 
-// A stream of answers, read to its end. A long one would go on from the last sequence it got.
+// Reads a response stream to its end. For a long stream, resume from the last sequence number instead.
 async function readAll(service, method, request) {
   for (let tries = 0; ; tries++) {
     const client = new v1[service](addresses[tries % addresses.length], grpc.credentials.createInsecure());
@@ -49,7 +49,7 @@ async function readAll(service, method, request) {
   }
 }
 
-// A mutating call: the next sequence of the session. No earlier one is open here, we wait for each.
+// Each write takes the next sequence number. Writes are sequential here, so first_open equals sequence.
 let session;
 let sequence = 0;
 const change = (service, method, request) => {
@@ -57,7 +57,7 @@ const change = (service, method, request) => {
   const call_ = { session_id: session, sequence, first_open: sequence };
   return call(service, method, { ...request, call: call_ });
 };
-// In a plural call each item has its own outcome.
+// In a batch call, each item succeeds or fails separately.
 const accepted = (item) => {
   if (item.refusal) throw new Error(`${item.refusal.reason}: ${item.refusal.message}`);
   return item;
@@ -84,7 +84,7 @@ accepted((await change('Tasks', 'CompleteTasks', { ...me, completions: [completi
 const read = await call('Tasks', 'GetTask', { task_id: grant.task_id });
 console.log(read.task.state, read.task.result.toString());
 
-// Its state is the sum of its events. It saves a checkpoint after the second one and appends a third.
+// The agent's state is the sum of its events. Save a checkpoint after two events, then append a third.
 const event = (n) => ({ body: Buffer.from(String(n)) });
 await change('Journals', 'AppendEvents', { ...me, events: [event(1), event(2)] });
 const state = Buffer.from('3');
@@ -95,7 +95,7 @@ const covered = { covers_seq: 2, size_bytes: state.length, sha256, schema_id: 's
 await change('Checkpoints', 'FinishCheckpoint', { ...me, upload_id, ...covered });
 await change('Journals', 'AppendEvents', { ...me, expected_last_seq: 2, events: [event(4)] });
 
-// It dies here; its successor begins a recovery, loads, applies what is left, and commits.
+// Recover as a new process would after a crash: load the checkpoint, replay later events, and commit.
 const registration = { agent_id: me.agent_id, lease_millis: 10000 };
 const begun = await change('Recoveries', 'BeginRecovery', { registration, schema_ids: ['sum-1'] });
 const back = { agent_id: begun.agent.id, epoch: begun.agent.epoch };
@@ -109,7 +109,7 @@ for (const part of await readAll('Journals', 'ReadEvents', range)) {
 await change('Recoveries', 'CommitRecovery', { ...back, applied_seq: plan.last_seq, checkpoint_version: plan.checkpoint.version });
 console.log('recovered in epoch', back.epoch, 'with sum', sum);
 
-// Somebody asks it for the sum and one more; the ack, the event and the answer are one commit.
+// Another agent sends a number to add. The acknowledgement, the event and the reply are one atomic commit.
 const asker = (await change('Agents', 'RegisterAgent', { agent_id: 'asker-1', lease_millis: 10000 })).agent;
 const asks = { agent_id: asker.id, epoch: asker.epoch };
 const { conversation } = await change('Conversations', 'OpenConversation', asks);

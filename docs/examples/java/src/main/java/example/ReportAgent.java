@@ -23,7 +23,7 @@ public final class ReportAgent {
 
   public static void main(String[] addresses) {
     try (CaxtonClient client = CaxtonClient.builder().addresses(addresses).build()) {
-      start(client, System.out::println).stopped().join();
+      start(client, System.out::println).awaitStopped();
     }
   }
 }

@@ -12,6 +12,8 @@ import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ResolveCompensationRequest.Resolution;
 import io.caxton.v1.SagaState;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,13 +22,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/sagas.md as it stands there, and what an operator does with a held one. */
+/** Runs the commands in docs/how-to/sagas.md, and resolves a held compensation. */
 @Tag("api")
 @Tag("slow")
 class SagaExampleTest {
@@ -59,19 +63,25 @@ class SagaExampleTest {
   }
 
   @Test
-  void shouldDoWhatTheDocumentShows() throws IOException {
-    String document = Files.readString(HOME.resolve("docs/sagas.md"));
+  void shouldDoWhatTheDocumentShows(@TempDir Path classes) throws Exception {
+    String document = Files.readString(HOME.resolve("docs/how-to/sagas.md"));
     List<String> shown =
         document
             .split("<!-- example: (begin|end) -->")[1]
             .lines()
             .filter(line -> !line.isBlank() && !line.startsWith("```"))
             .toList();
-    try (Agent worker = TripAgent.start(client)) {
+    try (URLClassLoader example = compileTripAgent(classes);
+        Agent worker =
+            (Agent)
+                example
+                    .loadClass("example.TripAgent")
+                    .getMethod("start", CaxtonClient.class)
+                    .invoke(null, client)) {
       String said = "";
       for (String line : shown) {
-        if (line.startsWith("$ bin/caxton ")) {
-          said = caxton(words(line.substring("$ bin/caxton ".length()))).succeeded().output();
+        if (line.startsWith("$ caxton ")) {
+          said = caxton(words(line.substring("$ caxton ".length()))).succeeded().output();
           if (line.contains("submit")) {
             awaitSaga("trip-17", SagaState.SAGA_STATE_FAILED);
           }
@@ -118,6 +128,15 @@ class SagaExampleTest {
             () ->
                 CaxtonException.join(client.sagas().resolve("s", 1, Resolution.RESOLUTION_RETRY)));
     assertThat(failure.reason()).isEqualTo(io.caxton.v1.ErrorReason.NOT_HELD);
+  }
+
+  private static URLClassLoader compileTripAgent(Path classes) throws IOException {
+    Path source = HOME.resolve("docs/examples/guides/src/main/java/example/TripAgent.java");
+    int exit =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, null, null, "-proc:none", "-d", classes.toString(), source.toString());
+    assertThat(exit).isZero();
+    return new URLClassLoader(new URL[] {classes.toUri().toURL()}, Agent.class.getClassLoader());
   }
 
   private static List<String> words(String line) {

@@ -2,18 +2,26 @@ package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.client.CaxtonClient;
+import io.caxton.v1.ListQuestionsRequest;
+import io.caxton.v1.Question;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
-/** A project outside the source tree builds upon what an install leaves in a repository. */
+/** Builds and runs copies of the projects in docs/examples against the artifacts of this build. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SampleProjectTest {
   /** Folder by artifact. */
   private static final Map<String, String> MODULES =
@@ -29,30 +37,121 @@ class SampleProjectTest {
   private final Path home = Path.of(System.getProperty("caxton.home"));
   private final String version = System.getProperty("caxton.version");
 
-  /** It stays to be looked at. */
+  /** Kept after the test, for inspection. */
   private final Path work = Path.of("target/sample").toAbsolutePath();
 
-  @Test
-  void shouldPassItsTestsWithTheArtifactsOfThisBuild() throws Exception {
-    // given
+  private final Path repository = work.resolve("repository");
+
+  @BeforeAll
+  void installThisBuild() throws IOException {
     delete(work);
-    Path repository = Files.createDirectories(work.resolve("repository"));
     linkOthers(Path.of(System.getProperty("caxton.repository")), repository);
     for (Map.Entry<String, String> module : MODULES.entrySet()) {
       install(module.getKey(), home.resolve(module.getValue()), repository);
     }
-    Path project = work.resolve("project");
-    copy(home.resolve("docs/examples/java"), project);
+  }
 
-    // when
-    Path output = work.resolve("output");
+  @Test
+  void shouldPassItsTestsWithTheArtifactsOfThisBuild() throws Exception {
+    test("java", Map.of("ReportAgentTest", 1, "SubmitReportTest", 1));
+  }
+
+  @Test
+  void shouldRunTheAgentsOfTheGuides() throws Exception {
+    test("guides", Map.of("StatefulAgentsTest", 4, "TaskAgentsTest", 6, "RefundDeskTest", 2));
+  }
+
+  @Test
+  @Tag("long")
+  void shouldRecoverTheTutorialAgentsAfterAKill() throws Exception {
+    Path project = test("tutorial", Map.of("SumAgentTest", 1));
+    try (TestCluster caxton = TestCluster.start()) {
+      CaxtonClient client = caxton.client();
+      runAndKill(
+          project,
+          "SumAgent",
+          caxton,
+          () -> expect(client, submit(client, "numbers", "5"), "sum 5"));
+      runAndKill(
+          project,
+          "SumAgent",
+          caxton,
+          () -> expect(client, submit(client, "numbers", "7"), "sum 12"));
+
+      String ticket = submit(client, "tickets", "it is late");
+      String before =
+          runAndKill(
+              project,
+              "ReplyAgent",
+              caxton,
+              () -> RunTestBase.soon().until(() -> !questions(client).isEmpty()));
+      client.questions().answer(questions(client).getFirst().getId(), "yes", "support").join();
+      String after =
+          runAndKill(project, "ReplyAgent", caxton, () -> expect(client, ticket, "sent"));
+
+      assertThat(before).containsOnlyOnce("Calling the model").doesNotContain("Sending");
+      assertThat(after)
+          .containsOnlyOnce("Sending: We are sorry that it is late.")
+          .doesNotContain("Calling the model");
+    }
+  }
+
+  private static String submit(CaxtonClient client, String queue, String payload) {
+    return client.tasks().submit(RunTestBase.task(queue, payload).build()).join().getTaskId();
+  }
+
+  private static void expect(CaxtonClient client, String id, String result) {
+    assertThat(client.tasks().await(id, Duration.ofSeconds(60)).join().getResult().toStringUtf8())
+        .isEqualTo(result);
+  }
+
+  private static List<Question> questions(CaxtonClient client) {
+    return client
+        .questions()
+        .list(ListQuestionsRequest.getDefaultInstance())
+        .join()
+        .getQuestionsList();
+  }
+
+  /** Starts an agent as the tutorials do, kills it after the action, and returns its output. */
+  private static String runAndKill(Path project, String name, TestCluster caxton, Runnable action)
+      throws Exception {
+    Path output = Files.createTempFile(project, name, ".log");
+    Process agent =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                "target/classes:target/dependency/*",
+                "example." + name,
+                caxton.address())
+            .directory(project.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      action.run();
+    } finally {
+      agent.destroyForcibly().waitFor();
+    }
+    return Files.readString(output);
+  }
+
+  private Path test(String name, Map<String, Integer> testsByClass) throws Exception {
+    Path project = work.resolve(name);
+    copy(home.resolve("docs/examples").resolve(name), project);
+    Path output = project.resolve("output");
+
     int exit = build(project, repository, output);
 
-    // then
     assertThat(exit).as(Files.readString(output)).isZero();
-    assertThat(project.resolve("target/surefire-reports/TEST-example.ReportAgentTest.xml"))
-        .content()
-        .contains("tests=\"1\"", "failures=\"0\"", "errors=\"0\"", "skipped=\"0\"");
+    testsByClass.forEach(
+        (test, count) ->
+            assertThat(project.resolve("target/surefire-reports/TEST-example." + test + ".xml"))
+                .content()
+                .contains(
+                    "tests=\"" + count + "\"", "failures=\"0\"", "errors=\"0\"", "skipped=\"0\""));
+    return project;
   }
 
   private static void delete(Path folder) throws IOException {
@@ -134,7 +233,7 @@ class SampleProjectTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    maven.environment().merge("MAVEN_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
+    maven.environment().merge("JAVA_TOOL_OPTIONS", " -XX:TieredStopAtLevel=1", String::concat);
     return maven.start().waitFor();
   }
 }

@@ -1,4 +1,4 @@
-package io.caxton.client.examples;
+package example;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Takes orders as messages, has them packed by whoever works on the queue "packing", hears of it by
- * a task in the queue "packed" whose payload is the order's id, and answers the customer then:
- * whatever dies in between, each order is packed once and answered once.
+ * Combines messages, tasks and replies in one state. Each order arrives as a message and becomes a
+ * task in the queue "packing". The packer, which is not part of this example, then submits the
+ * order id to the queue "packed", and this agent replies to the customer exactly once.
  *
- * <p>Its state is the open orders: id to "conversation customer reply-with".
+ * <p>The state maps the id of each open order to "conversation customer reply-with".
  */
 public final class OrderDesk {
   private static final StateType<SortedMap<String, String>> ORDERS =
@@ -73,8 +73,8 @@ public final class OrderDesk {
                 .build());
   }
 
-  /** Called once after each recovery: here it only says what is open. */
-  private static Step back(SortedMap<String, String> orders, RecoveryPlan plan) {
+  /** Runs once after each recovery, before any message or task. */
+  private static Step recovered(SortedMap<String, String> orders, RecoveryPlan plan) {
     System.out.println(orders.size() + " open orders, " + plan.getOwesTotal() + " replies owed");
     return new Step();
   }
@@ -102,7 +102,7 @@ public final class OrderDesk {
         .queues("packed")
         .onMessage(OrderDesk::order)
         .onTask(OrderDesk::packed)
-        .onRecovered(OrderDesk::back)
+        .onRecovered(OrderDesk::recovered)
         .start();
   }
 

@@ -1,4 +1,4 @@
-package io.caxton.client.examples;
+package example;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
@@ -6,7 +6,7 @@ import io.caxton.client.agent.StatefulAgent;
 import io.caxton.client.agent.state.StateType;
 import io.caxton.client.agent.state.Step;
 
-/** Counts its messages, each exactly once, and answers with their numbers. */
+/** Counts each message exactly once and replies with the count. */
 public final class Counter {
   private static final StateType<Long> COUNT =
       StateType.of(

@@ -1,4 +1,4 @@
-package io.caxton.testkit;
+package example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RefundDeskTest extends RunTestBase {
+class RefundDeskTest extends ExampleTestBase {
   @Test
   void shouldAskTheModelAndPayOnceThoughItWaitsTwiceAndIsReplaced() throws IOException {
     ScriptedModel model = closing(new ScriptedModel());

@@ -1,15 +1,15 @@
-package io.caxton.jepsen;
+package example;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.FinalFailure;
 
-/** The worker of the trip in docs/sagas.md: it books and frees, and there is never any money. */
-final class TripAgent {
+/** Simulates the steps of a trip. Bookings and cancellations succeed, and every payment fails. */
+public final class TripAgent {
   private TripAgent() {}
 
-  static Agent start(CaxtonClient client) {
+  public static Agent start(CaxtonClient client) {
     return Agent.builder(client)
         .id("travel-desk")
         .queues("flights", "hotels", "money")
@@ -19,11 +19,17 @@ final class TripAgent {
               if (order.startsWith("charge")) {
                 throw new FinalFailure("no money");
               }
-              // A booking goes by the id of the step that made it, so that its undoing finds it.
+              // The task id is the booking number, so the compensation can find the booking.
               String undone = task.compensatesTaskId();
               String booking = undone.isEmpty() ? task.taskId() : undone;
               return ByteString.copyFromUtf8(order + ", number " + booking);
             })
         .start();
+  }
+
+  public static void main(String[] addresses) {
+    try (CaxtonClient client = CaxtonClient.builder().addresses(addresses).build()) {
+      start(client).awaitStopped();
+    }
   }
 }

@@ -1,4 +1,4 @@
-package io.caxton.testkit;
+package example;
 
 import com.google.protobuf.ByteString;
 import dev.langchain4j.agent.tool.Tool;
@@ -17,11 +17,12 @@ import io.caxton.client.langchain4j.RecordedTools;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** An agent with a model and tools, which asks a person and a sub-agent. It may die at any line. */
-final class RefundDesk {
+/** A LangChain4j agent whose tools delegate to a sub-agent, ask for approval and pay a refund. */
+public final class RefundDesk {
   interface Clerk {
     String answer(String complaint);
   }
@@ -63,7 +64,7 @@ final class RefundDesk {
 
   private RefundDesk() {}
 
-  /** Any server with OpenAI's API. */
+  /** Connects to any server that implements OpenAI's API. */
   static ChatModel model(String url, String key, String name) {
     return OpenAiChatModel.builder().baseUrl(url).apiKey(key).modelName(name).maxRetries(0).build();
   }
@@ -78,7 +79,7 @@ final class RefundDesk {
 
   private static ByteString handle(TaskContext task, ChatModel model, Bank bank) {
     Run run = task.recorded();
-    // It waits for: caxton budget put desk tokens 1000000 --every 1d
+    // Model calls wait for this budget: caxton budget put desk tokens 1000000 --every 1d
     EffectPolicy paid =
         EffectPolicy.REPEAT
             .tries(5, Duration.ofSeconds(1))
@@ -91,5 +92,24 @@ final class RefundDesk {
             .toolExecutionErrorHandler(ToolExecutionErrorHandler.failInvocationUnlessVisibleToLlm())
             .build();
     return ByteString.copyFromUtf8(clerk.answer(task.payload().toStringUtf8()));
+  }
+
+  /** Runs the agent with a scripted model, a scripted sub-agent and a simulated bank. */
+  public static void main(String[] addresses) throws IOException {
+    Bank bank =
+        (key, order, cents) -> {
+          System.out.println("Paying " + cents + " cents for order " + order);
+          return "paid";
+        };
+    try (CaxtonClient client = CaxtonClient.builder().addresses(addresses).build();
+        ScriptedModel model = new ScriptedModel();
+        Agent researcher =
+            Agent.builder(client)
+                .id("researcher")
+                .queues("research")
+                .handler(task -> ByteString.copyFromUtf8("lost in the post"))
+                .start()) {
+      start(client, model.client(), bank).awaitStopped();
+    }
   }
 }

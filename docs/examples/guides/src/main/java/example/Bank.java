@@ -1,4 +1,4 @@
-package io.caxton.client.examples;
+package example;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Keeps accounts. A message is "account amount"; an amount below zero is refused when the balance
- * does not allow it. Each account is a partition: a recovery replays many at a time.
+ * Keeps account balances. A message has the form "account amount", and a withdrawal that exceeds
+ * the balance is rejected. Each account is a partition, so recovery replays accounts in parallel.
  */
 public final class Bank implements PartitionedState<SortedMap<String, Long>> {
   @Override
@@ -36,7 +36,7 @@ public final class Bank implements PartitionedState<SortedMap<String, Long>> {
   private static Step decide(SortedMap<String, Long> balances, Message message) {
     String[] words = message.getBody().toStringUtf8().split(" ");
     if (words.length != 2 || !words[1].matches("-?\\d{1,15}")) {
-      throw new FinalFailure("'account amount' is wanted");
+      throw new FinalFailure("expected 'account amount'");
     }
     long balance = balances.getOrDefault(words[0], 0L) + Long.parseLong(words[1]);
     return balance < 0

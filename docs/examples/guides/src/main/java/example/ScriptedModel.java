@@ -1,4 +1,4 @@
-package io.caxton.testkit;
+package example;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Stands in for a model, behind OpenAI's API: it researches, refunds, and says how much it has
- * read.
+ * A scripted stand-in for an LLM, served on loopback with OpenAI's API. It calls the tools
+ * "research" and "refund", then responds "read N", where N is the number of messages in the
+ * request.
  */
 final class ScriptedModel implements AutoCloseable {
   final List<String> requests = new CopyOnWriteArrayList<>();
