@@ -136,7 +136,7 @@ class BucketTest {
 
   /** The policies in the documentation: first for agents, then for backups and pruning. */
   private static String policy(int number, String bucket) throws IOException {
-    return Files.readString(Path.of("../docs/s3.md"))
+    return Files.readString(Path.of("../docs/how-to/s3.md"))
         .split("```json", -1)[number]
         .split("```", 2)[0]
         .replace("BUCKET", bucket);

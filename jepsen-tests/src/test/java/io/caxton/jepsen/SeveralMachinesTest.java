@@ -5,18 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.caxton.jepsen.host.CleanupLog;
 import io.caxton.jepsen.host.Shell;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The commands of docs/operating.md as they stand there, on three machines. */
+/** Runs the commands of the installation and deployment guides on three machines. */
 @Tag("packaging")
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -30,21 +28,20 @@ class SeveralMachinesTest {
     // given
     List<Machine> machines = machines();
     Machine first = machines.getFirst();
-    first.run(manual("openssl req"));
+    first.run(deployment("openssl req"));
 
     // when
     for (int n = 1; n <= machines.size(); n++) {
       Machine machine = machines.get(n - 1);
-      machine.run(manual("tar -xzf"));
+      machine.run(GuideCommands.startingWith("install.md", "tar -xzf"));
       machine.run(
-          manual("systemctl stop caxton")
-              .replaceAll("n1(?!=)", "n" + n)
-              .replace("address=10.0.0.1", "address=10.0.0." + n));
+          deployment("NODE=").replace("n1", "n" + n).replace("10.0.0.1", "10.0.0." + n)
+              + deployment("systemctl stop caxton"));
     }
 
     // then it serves who has a certificate, and nobody else
-    String operator = " --timeout 2m " + manual("--addresses 10.0.0.1:7001");
-    machines.getLast().run("caxton task submit hello --id first" + operator);
+    String check = deployment("as_operator()");
+    assertThat(machines.getLast().run(check)).contains("n1", "n2", "n3");
     assertThat(
             first
                 .attempt("caxton task get first --addresses 10.0.0.1:7001 --timeout 1s")
@@ -54,7 +51,8 @@ class SeveralMachinesTest {
 
     // and after a crash of all it comes back without a hand
     machines.forEach(machine -> machine.run("systemctl kill -s KILL caxton"));
-    assertThat(first.run("caxton task get first" + operator)).contains("hello");
+    String function = check.substring(0, check.indexOf("as_operator task submit"));
+    assertThat(first.run(function + "as_operator task get first --timeout 2m")).contains("hello");
     assertThat(first.run("systemctl show -p NRestarts caxton")).isEqualTo("NRestarts=1");
   }
 
@@ -88,12 +86,7 @@ class SeveralMachinesTest {
     return machines;
   }
 
-  /** The code that begins so. */
-  private static String manual(String beginning) throws IOException {
-    return Stream.of(Files.readString(Path.of("../docs/operating.md")).split("`"))
-        .map(String::strip)
-        .filter(code -> code.startsWith(beginning))
-        .findFirst()
-        .orElseThrow();
+  private static String deployment(String prefix) throws IOException {
+    return GuideCommands.startingWith("deploy-three-nodes.md", prefix);
   }
 }
