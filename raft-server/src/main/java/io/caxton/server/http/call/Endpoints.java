@@ -52,6 +52,8 @@ public final class Endpoints {
         often.add(noun);
       }
     }
+    // runs/list-effects was released as the only call for effects, and keeps its address.
+    often.remove("Effect");
     for (Endpoint endpoint : endpoints) {
       MethodDescriptor method = endpoint.description();
       String address = address(method, often.contains(noun(method)));
