@@ -121,7 +121,7 @@
         <!-- The ids are part of the message that names what broke. -->
         <executions>
           <execution>
-            <id>released client: see docs/extending.md</id>
+            <id>released client: see docs/internals/extending.md</id>
             <goals>
               <goal>cmp</goal>
             </goals>
@@ -147,7 +147,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>released test kit: see docs/extending.md</id>
+            <id>released test kit: see docs/internals/extending.md</id>
             <goals>
               <goal>cmp</goal>
             </goals>
@@ -166,7 +166,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>released messages: see docs/extending.md</id>
+            <id>released messages: see docs/internals/extending.md</id>
             <goals>
               <goal>cmp</goal>
             </goals>

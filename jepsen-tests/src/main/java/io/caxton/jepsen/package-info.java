@@ -1,2 +1,2 @@
-/** Consistency tests: real server processes, faults, and checks. See docs/testing.md. */
+/** Consistency tests: real server processes, faults, and checks. See docs/internals/testing.md. */
 package io.caxton.jepsen;

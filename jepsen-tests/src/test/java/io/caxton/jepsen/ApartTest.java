@@ -99,7 +99,8 @@ class ApartTest {
 
     assertThat(at(lone, "value add stock sold -3 --apart").succeeded().output())
         .startsWith(
-            "buffered until the partition heals, on 1 node: n1 is apart from the majority since");
+            "buffered until the partition heals, on 1 node: n1 has been partitioned from the"
+                + " majority since");
     at(lone, "value set stock owner <apart> --apart").succeeded();
     String five =
         "{\"allow_apart\": true, \"updates\": [{\"name\": \"stock\", \"changes\": [{\"field\":"
@@ -107,11 +108,11 @@ class ApartTest {
     assertThat(post(lone.getFirst(), "/v1/values/update", five)).contains("\"apart\"");
     post(lone.getFirst(), "/v1/values/update", five);
     assertThat(at(lone, "value add stock price --apart").output())
-        .contains("is declared as newest; it takes set or clear");
+        .contains("is declared as newest, so it accepts only set or clear");
     assertThat(at(lone, "task submit hello --timeout 1s").output())
-        .contains("n1 is apart from the majority");
+        .contains("n1 has been partitioned from the majority");
     assertThat(at(lone, "value add stock sold --timeout 1s").output())
-        .contains("n1 is apart from the majority");
+        .contains("n1 has been partitioned from the majority");
     at(lone, "value append stock notes " + "x".repeat(8_000) + " --apart").succeeded();
     assertThat(at(lone, "value add stock sold --apart").output())
         .contains("LIMIT_REACHED", "apart-bytes-max is 8000");

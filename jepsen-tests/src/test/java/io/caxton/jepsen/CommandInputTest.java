@@ -251,7 +251,8 @@ class CommandInputTest {
   void shouldRepeatASubmitWithARelativeDeadline() {
     ok("task submit x --id urgent --deadline 1h");
     assertThat(ok("task submit x --id urgent --deadline 1h")).contains("already exists");
-    assertThat(run("task submit x --id urgent --deadline 61m").output()).contains("other content");
+    assertThat(run("task submit x --id urgent --deadline 61m").output())
+        .contains("different content");
     JsonObject task = json("task get urgent");
     assertThat(task.get("deadline_wall_millis").getAsLong())
         .isEqualTo(task.get("submitted_wall_millis").getAsLong() + 3_600_000);

@@ -90,7 +90,7 @@ class DegradationTest {
                 .join()
                 .getRemarks(0)
                 .getText())
-        .contains("of low criticality", "low disk");
+        .contains("low criticality", "low disk");
     disk.resize(315);
     String at = "--addresses=" + client.cluster().leaderAddress().orElseThrow();
     Awaitility.await()
@@ -195,6 +195,6 @@ class DegradationTest {
         .contains("within-10 ")
         .doesNotContain("within-600000");
     assertThat(Cli.run("agent", "explain", "within-10", at).output())
-        .contains("not 10 as its objective asks");
+        .contains("objective of 10 ms (set by the agent)");
   }
 }

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node whose disk is lost never votes again, and another takes its place; docs/operating.md. */
+/**
+ * A node whose disk is lost never votes again, and another takes its place;
+ * docs/how-to/replace-a-node.md.
+ */
 @Tag("storage")
 @Tag("long")
 class LostDiskTest {

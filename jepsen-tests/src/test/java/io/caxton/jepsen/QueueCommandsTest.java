@@ -83,7 +83,7 @@ class QueueCommandsTest {
 
     // then
     assertThat(refused.exitCode()).isNotEqualTo(ExitCode.OK);
-    assertThat(refused.output()).contains("takes no new tasks");
+    assertThat(refused.output()).contains("accepts no new tasks");
     assertThat(shared.caxton("queue", "purge", "q").exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(shared.json("queue", "purge", "q", "--yes").get("purged").getAsLong()).isEqualTo(1);
     JsonObject stats = shared.json("queue", "get", "q");
@@ -169,7 +169,7 @@ class QueueCommandsTest {
         .isEqualTo("d1");
     Cli.Result again = shared.caxton("dead", "redrive", "d1");
     assertThat(again.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(again.output()).contains("no dead letter");
+    assertThat(again.output()).contains("not in the dead-letter queue");
     assertThat(
             shared.caxton("dead", "purge", "--queue", "q", "--prefix", "d2").succeeded().output())
         .contains("d2  purged");

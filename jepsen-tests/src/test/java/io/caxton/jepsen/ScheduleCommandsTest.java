@@ -99,7 +99,7 @@ class ScheduleCommandsTest {
   void shouldExplainWhyATaskWaits() {
     shared.caxton("task", "submit", "hello", "--id", "t1", "--queue", "q").succeeded();
     assertThat(shared.caxton("task", "explain", "t1").succeeded().output())
-        .contains("waits for a claim of queue \"q\"")
+        .contains("to claim it from queue \"q\"")
         .contains("No agent");
     CaxtonException.join(
         client

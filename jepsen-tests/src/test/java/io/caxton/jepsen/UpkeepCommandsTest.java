@@ -116,7 +116,8 @@ class UpkeepCommandsTest {
     // and an agent that lives stays
     CaxtonException.join(
         client.agents().register(RegisterAgentRequest.newBuilder().setAgentId("a").build()));
-    assertThat(caxton("agent", "delete", "a")).contains("agent \"a\" lives, it is running");
+    assertThat(caxton("agent", "delete", "a"))
+        .contains("agent \"a\" cannot be deleted while it is running");
 
     // when the last queue is emptied
     caxton("task", "bulk", "purge", "--prefix", "x", "--yes");

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * What released builds made of their logs, this one makes of them, too: else replicas of the two
  * would differ, and a node that is upgraded would differ from what it was. Never write such a log
- * again to make this pass: see docs/extending.md.
+ * again to make this pass: see docs/internals/extending.md.
  */
 class GoldenLogTest {
   private static final Path RELEASED = Path.of("src/test/resources/released");

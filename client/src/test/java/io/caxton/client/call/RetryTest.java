@@ -90,7 +90,7 @@ class RetryTest extends ClientTestBase {
 
     assertThat(failure).isInstanceOf(DefiniteFailure.class);
     assertThat(failure.reason()).isEqualTo(ErrorReason.STALE_EPOCH);
-    assertThat(failure.advice()).contains("stop for good");
+    assertThat(failure.advice()).contains("Stop this instance permanently");
   }
 
   @Test

@@ -171,7 +171,7 @@ class EffectsTest extends RunTestBase {
           return bytes("all");
         });
     String id = submit(task("q", ""));
-    awaitRemark(id, "of 200, 200 are spent");
+    awaitRemark(id, "limit of 200, 200 are spent");
     assertThat(calls).hasSize(200);
 
     client.budgets().put(Budgets.charge("model", "calls", 200), Duration.ofHours(1)).join();
@@ -225,7 +225,7 @@ class EffectsTest extends RunTestBase {
         Stream.generate(() -> submit(task("q", "").addCharges(Budgets.charge("acme", "cents", 10))))
             .limit(40)
             .toList();
-    awaitRemark(ids.getLast(), "budget acme cents, which nobody has put yet");
+    awaitRemark(ids.getLast(), "budget acme cents, which does not exist yet");
 
     client.budgets().put(Budgets.charge("acme", "cents", 100), Duration.ZERO).join();
 

@@ -141,7 +141,7 @@ class LangChain4jRecoveryTest extends RunTestBase {
     assertThatThrownBy(() -> discard(id, "model/1", 0)).hasMessageContaining("may be based on");
     assertThatThrownBy(() -> discard(id, "modle/2", 0)).hasMessageContaining("modle/2");
     assertThatThrownBy(() -> discard(id, "model/2", ended(id).getFence() + 1))
-        .hasMessageContaining("not held");
+        .hasMessageContaining("not leased");
     assertThatThrownBy(() -> discard(first, "model/2", 0))
         .hasMessageContaining("not a dead letter");
     assertThat(discard(id, "model/2", 0))

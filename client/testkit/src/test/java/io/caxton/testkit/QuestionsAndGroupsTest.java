@@ -106,7 +106,7 @@ class QuestionsAndGroupsTest extends RunTestBase {
                             .setPermitsSha256(first.getPermitsSha256())
                             .build())
                     .join())
-        .hasMessageContaining("another call");
+        .hasMessageContaining("does not match the call");
     client.tasks().cancel(id).join();
     assertThat(client.questions().get(second.getId()).join().getState())
         .isEqualTo(QuestionState.QUESTION_STATE_WITHDRAWN);

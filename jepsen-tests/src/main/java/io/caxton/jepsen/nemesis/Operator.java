@@ -5,7 +5,7 @@ import io.caxton.v1.GetNodeResponse;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Whoever keeps the cluster up: does what docs/operating.md says, and nothing else. */
+/** Whoever keeps the cluster up: does what docs/how-to/node-failures.md says, and nothing else. */
 final class Operator {
   private static final Duration START = Duration.ofSeconds(15);
   private static final Duration CATCH_UP = Duration.ofSeconds(60);

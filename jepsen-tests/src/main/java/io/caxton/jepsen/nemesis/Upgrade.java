@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * The rolling upgrade of docs/operating.md, one step with each fault. Some nodes go to today's
+ * The rolling upgrade of docs/how-to/upgrade.md, one step with each fault. Some nodes go to today's
  * build and back to the released one, then all go to today's, the feature level is raised, and the
  * released build must refuse the data. After that nodes are only restarted. One instance is one
  * upgrade.

@@ -23,10 +23,10 @@ final class NodeLogs {
   /** What is sometimes only told of as a cause: a failing disk, or a log of a newer build. */
   private static final Pattern CAUSE =
       Pattern.compile(
-          "(Caused by: )?java\\.((io\\.IOException|nio\\.file\\.FileSystemException): (.*: )?"
-              + "(Input/output error|Read-only file system|No space left on device"
-              + "|Structure needs cleaning)"
-              + "|lang\\.IllegalStateException: a command that this version does not know)");
+          "(Caused by: )?java\\.((io\\.IOException|nio\\.file\\.FileSystemException): (.*:"
+              + " )?(Input/output error|Read-only file system|No space left on device|Structure"
+              + " needs cleaning)|lang\\.IllegalStateException: (the Raft log contains )?a command"
+              + " that this version does not know)");
 
   private static final Pattern TRACE = Pattern.compile("\\s.*|Caused by: .*|[a-z][\\w.$]+: .*");
 

@@ -62,7 +62,7 @@ record Baseline(String name, String advice) {
               + String.join("\n  ", broken)
               + "\n"
               + advice
-              + " More: docs/extending.md, \"What is released stays\".");
+              + " More: docs/internals/extending.md, \"What is released stays\".");
     }
     if (ADD) {
       released.putAll(today);

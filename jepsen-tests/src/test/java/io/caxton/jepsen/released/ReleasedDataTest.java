@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What released builds left on their disks is taken up whole: see docs/extending.md. The files are
- * never written again to make this pass.
+ * What released builds left on their disks is taken up whole: see docs/internals/extending.md. The
+ * files are never written again to make this pass.
  */
 @Tag("compatibility")
 class ReleasedDataTest {

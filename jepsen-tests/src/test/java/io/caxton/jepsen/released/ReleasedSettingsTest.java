@@ -43,7 +43,9 @@ class ReleasedSettingsTest {
           .filter(subject -> subject.startsWith(setting.name() + "="))
           .forEach(subject -> tryValue(setting, subject));
     }
-    String script = Files.readString(Path.of(System.getProperty("caxton.home"), "bin/caxton"));
+    Path bin = Path.of(System.getProperty("caxton.home"), "bin");
+    String script =
+        Files.readString(bin.resolve("caxton")) + Files.readString(bin.resolve("lib/build.sh"));
     READ_BY_SCRIPT
         .matcher(script)
         .results()

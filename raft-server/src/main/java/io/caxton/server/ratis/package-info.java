@@ -1,5 +1,5 @@
 /**
  * Runs Ratis, which only this package and those in it know. What Ratis does, and what we do about
- * it: docs/ratis.md.
+ * it: docs/internals/ratis.md.
  */
 package io.caxton.server.ratis;

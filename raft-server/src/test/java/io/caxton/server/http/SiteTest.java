@@ -116,7 +116,7 @@ class SiteTest {
     // then
     assertThat(missing.statusCode()).isEqualTo(404);
     assertThat(json(missing).get("reason").getAsString()).isEqualTo("NOT_FOUND");
-    assertThat(json(missing).get("advice").getAsString()).startsWith("Check the fleet");
+    assertThat(json(missing).get("advice").getAsString()).startsWith("Check the id");
     assertThat(json(missing).get("definite").getAsBoolean()).isTrue();
     assertThat(malformed.statusCode()).isEqualTo(400);
     assertThat(json(malformed).get("field").getAsString()).isEqualTo("tasks[0].id");

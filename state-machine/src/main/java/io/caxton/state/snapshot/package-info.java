@@ -1,6 +1,6 @@
 /**
  * Snapshots on disk: immutable MapDB runs, checksummed page by page, and a manifest that names
- * them. The only package that sees MapDB. Every file, byte by byte: docs/storage.md.
+ * them. The only package that sees MapDB. Every file, byte by byte: docs/internals/snapshots.md.
  *
  * <p>Written and read off the apply thread; {@link io.caxton.state.snapshot.SnapshotStore} is the
  * way in, {@link io.caxton.state.snapshot.SnapshotSource} and {@link

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Sends one request, byte for byte, to one node after the other until one answers it: what any
- * client in any language does that was told nothing but docs/api.md. For one thread.
+ * client in any language does that was told nothing but docs/reference/grpc.md. For one thread.
  */
 public final class Stubborn {
   private static final Duration TRY = Duration.ofSeconds(1);

@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The rule for a node that lost its disk, as docs/operating.md tells operators: it is removed, and
- * comes back empty, under an id never used before, as a listener that votes when it has caught up.
+ * The rule for a node that lost its disk, as docs/how-to/replace-a-node.md tells operators: it is
+ * removed, and comes back empty, under an id never used before, as a listener that votes when it
+ * has caught up.
  */
 final class LostDisk {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -2,6 +2,7 @@ package io.caxton.server.grpc.gate;
 
 import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.error.ResponseWording;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.level.FeatureGate;
 import io.caxton.state.limit.FeatureLevel;
@@ -10,6 +11,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Levels;
 import io.caxton.v1.NodeGrpc;
 import io.caxton.v1.Refusal;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -85,7 +87,16 @@ public final class LevelGate implements ServerInterceptor {
                   + level.getAsInt(),
               since));
     }
-    return new Checked<>(call, next.startCall(call, headers));
+    return new Checked<>(call, next.startCall(reworded(call), headers));
+  }
+
+  private static <Q, R> ServerCall<Q, R> reworded(ServerCall<Q, R> call) {
+    return new SimpleForwardingServerCall<>(call) {
+      @Override
+      public void sendMessage(R response) {
+        super.sendMessage(ResponseWording.of(response));
+      }
+    };
   }
 
   private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, RefusedException why) {
