@@ -86,6 +86,10 @@ class DocumentedCommandsTest {
         .map(command -> command.group(1).strip())
         // A synopsis, such as "task get [OPTIONS] ID", is not a command.
         .filter(command -> !command.matches("[a-z -]*(\\[|COMMAND).*"))
+        // The launcher script handles this option itself.
+        .filter(command -> !command.equals("--print-java-home"))
+        // A shell function that adds connection options needs some command to parse them with.
+        .map(command -> command.replace("\"$@\"", "cluster status"))
         .toList();
   }
 
