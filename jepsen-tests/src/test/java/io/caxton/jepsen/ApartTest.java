@@ -137,7 +137,7 @@ class ApartTest {
         .contains("the majority, at position", "n1, partitioned after position");
     at(all, "conflict resolve stock/owner --side 2 --by ann").succeeded();
     assertThat(at(all, "conflict resolve stock/owner --side 1").output())
-        .contains("was decided before, by ann");
+        .contains("was already resolved by ann");
     for (TestNode node : all) {
       await()
           .untilAsserted(

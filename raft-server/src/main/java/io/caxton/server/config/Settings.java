@@ -50,7 +50,7 @@ public final class Settings {
           "join",
           "Start a node with an empty data directory and a new node id as a listener "
               + "(non-voting member) for an existing cluster. Then add it to the cluster with "
-              + "'caxton cluster join'.");
+              + "'caxton cluster add'.");
 
   public static final Setting<String> CLUSTER_NAME =
       Setting.text(

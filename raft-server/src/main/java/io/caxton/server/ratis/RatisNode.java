@@ -231,6 +231,7 @@ record RatisNode(
     succession.close();
 
     taker.close();
+    CacheEviction.stop(division.getRaftLog());
     try {
       server.close();
     } catch (IOException e) {

@@ -51,6 +51,9 @@ public final class Training {
 
   public static int run() throws IOException {
     ServerProcess.prepare();
+    // The cache only saves time, so a training that hangs must not keep a server from starting.
+    CompletableFuture.delayedExecutor(3, TimeUnit.MINUTES)
+        .execute(() -> Runtime.getRuntime().halt(1));
     Path directory = Files.createTempDirectory("caxton-training");
     try {
       new Training(directory, freePorts(NODES * 2)).live();

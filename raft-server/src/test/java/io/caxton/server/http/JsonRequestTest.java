@@ -76,7 +76,7 @@ class JsonRequestTest {
           {"tasks": [{"priority": 1.5}]}       | tasks[0].priority | whole
           {"tasks": [{"priority": 1e999999}]}  | tasks[0].priority | number
           {"tasks": [{"priority": true}]}      | tasks[0].priority | number
-          {"tasks": [{"id": 7}]}               | tasks[0].id       | quotes
+          {"tasks": [{"id": 7}]}               | tasks[0].id       | JSON string
           {"tasks": [{"payload": "hello!"}]}   | tasks[0].payload  | payload_text
           {"tasks": [{"payload": "hi"}]}       | tasks[0].payload  | payload_text
           {"tasks": [{"late_results": "no"}]}  | tasks[0].late_results | PARK
