@@ -4,6 +4,7 @@ import io.caxton.client.CaxtonClient;
 import io.caxton.client.ClientBuilder;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.NodeRole;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,10 +87,23 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts all nodes together and waits until they serve. */
   public TestCluster start() {
+    boolean fresh =
+        nodes.stream().noneMatch(node -> Files.exists(node.dataDir().resolve("identity")));
     nodes.forEach(TestNode::start);
     awaitRunning();
     nodes.forEach(TestNode::formed);
+    if (fresh) {
+      awaitTrue("the first feature level to be raised", this::hasFoundingLevel);
+    }
     return this;
+  }
+
+  /** Until then newer calls get NOT_READY, which clients retry but raw calls in tests do not. */
+  private boolean hasFoundingLevel() {
+    List<GetNodeResponse> views =
+        nodes.stream().flatMap(node -> node.raw().view().stream()).toList();
+    int common = views.stream().mapToInt(GetNodeResponse::getFeatureLevelMax).min().orElse(0);
+    return views.stream().allMatch(view -> view.getFeatureLevel() >= common);
   }
 
   public List<TestNode> nodes() {
