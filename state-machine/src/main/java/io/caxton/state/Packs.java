@@ -1,38 +1,72 @@
 package io.caxton.state;
 
 import io.caxton.state.fleet.Fleet;
-import io.caxton.state.fleet.FleetTable;
-import io.caxton.state.order.TaskOrder;
+import io.caxton.state.fleet.Fleets;
 import io.caxton.state.pack.FrozenPacks;
 import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.PackSection;
-import io.caxton.state.queue.TaskStore;
-import io.caxton.state.replica.Replica;
+import io.caxton.state.pack.SegmentView;
+import io.caxton.state.table.CompactionPlan;
+import io.caxton.state.table.TableLayers;
+import io.caxton.v1.SnapshotRun;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** How packed tasks come from memory into files. */
+/** Moves the rows of all on-disk tables into files, and from file to file. Needs the state lock. */
 final class Packs {
-  private Packs() {}
+  private final Fleets fleets;
+  private final List<SnapshotRun> compacted = new ArrayList<>();
 
-  static FrozenPacks freeze(Replica replica) {
-    if (!replica.progress().hasPacks()) {
-      return FrozenPacks.none();
-    }
-    FrozenPacks packs = new FrozenPacks(FleetTable.TASKS.name(), TaskOrder::new);
-    replica.fleets().all().forEach(fleet -> fleet.tasks().countInFiles(packs));
-    for (Fleet fleet : replica.fleets().all()) {
-      fleet.tasks().freezePacked(fleet.name(), packs);
-    }
-    return packs;
+  Packs(Fleets fleets) {
+    this.fleets = fleets;
   }
 
-  /**
-   * @param sections of the file, one for each part
-   */
-  static void inFiles(TaskStore tasks, FrozenPacks packs, List<PackSection> sections) {
-    List<PackPart> parts = packs.parts();
-    for (int i = 0; i < parts.size(); i++) {
-      tasks.packed(parts.get(i), sections.get(i));
+  FrozenPacks freeze() {
+    // Writes the rows that fleets derive only when they are frozen.
+    fleets.freeze();
+    List<SegmentView> segments = new ArrayList<>();
+    List<PackPart> parts = new ArrayList<>();
+    for (TableLayers<?> table : tables()) {
+      table.segments().forEach(segment -> segments.add(segment.freeze()));
+      table.beginFlush().ifPresent(parts::add);
     }
+    parts.forEach(this::touchFleet);
+    return new FrozenPacks(segments, parts, List.copyOf(compacted), fleets.tables().isLegacy());
+  }
+
+  void flushed(FrozenPacks packs, List<PackSection> sections) {
+    compacted.removeAll(packs.compacted());
+    install(packs.parts(), sections);
+  }
+
+  List<PackPart> planCompaction(long bytesMax) {
+    return CompactionPlan.of(tables(), fleets.tables().isLegacy(), bytesMax);
+  }
+
+  void compacted(List<PackPart> parts, List<PackSection> sections) {
+    compacted.add(sections.getFirst().file().run());
+    install(parts, sections);
+  }
+
+  private void install(List<PackPart> parts, List<PackSection> sections) {
+    for (int i = 0; i < parts.size(); i++) {
+      parts.get(i).install().accept(sections.get(i));
+      touchFleet(parts.get(i));
+    }
+  }
+
+  private void touchFleet(PackPart part) {
+    Optional.ofNullable(fleets.get(part.fleet())).ifPresent(fleets::touch);
+  }
+
+  private List<TableLayers<?>> tables() {
+    List<TableLayers<?>> tables = new ArrayList<>();
+    for (Fleet fleet : fleets.all()) {
+      fleet.diskTables().stream()
+          .filter(table -> !table.isEmpty())
+          .forEach(table -> tables.add(table.layers()));
+    }
+    return tables;
   }
 }

@@ -6,8 +6,6 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.pack.PackSection;
-import io.caxton.state.pack.RowMarks;
-import io.caxton.state.queue.TaskLoad;
 import io.caxton.state.snapshot.SnapshotSink;
 import io.caxton.state.snapshot.run.EntryBytes;
 import io.caxton.state.view.Keys;
@@ -41,7 +39,7 @@ public final class StateLoader implements SnapshotSink {
   private StateMachine machine;
   // The fleet of the row before, and what its keys begin with.
   private Fleet lastFleet;
-  private TaskLoad lastTasks;
+
   private String lastName = "";
   private byte[] lastPrefix = {};
 
@@ -63,10 +61,12 @@ public final class StateLoader implements SnapshotSink {
   public void packs(List<PackSection> sections) throws IOException {
     for (PackSection section : sections) {
       Fleet fleet = stores.replica.fleets().add(section.fleet());
-      stores
-          .tasks
-          .load(fleet, this::nameOf)
-          .add(section, RowMarks.decode(section.written().getGone()));
+      String name = section.written().getTable();
+      FleetTable<?> table = name.isEmpty() ? FleetTable.TASKS : FLEET_TABLES.get(name);
+      if (table == null) {
+        throw new IllegalStateException("the snapshot contains an unknown table: " + name);
+      }
+      fleet.table(table).load(section);
     }
   }
 
@@ -100,13 +100,9 @@ public final class StateLoader implements SnapshotSink {
       }
       Fleet fleet = fleet(keys, keyFrom, keyTo);
       int idFrom = keyFrom + lastPrefix.length;
-      if (table == FleetTable.TASKS) {
-        // There may be a million of them: most stay bytes.
-        lastTasks.add(keys, idFrom, keyTo, rows, rowFrom, rowTo);
-      } else {
-        String id = new String(keys, idFrom, keyTo - idFrom, StandardCharsets.UTF_8);
-        fleet.load(table, id, rows, rowFrom, rowTo, this::name);
-      }
+
+      String id = new String(keys, idFrom, keyTo - idFrom, StandardCharsets.UTF_8);
+      fleet.load(table, id, rows, rowFrom, rowTo, this::name);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a snapshot row of table " + name + " cannot be read", e);
     }
@@ -162,7 +158,6 @@ public final class StateLoader implements SnapshotSink {
       length = Keys.prefixLength(key);
       lastPrefix = Arrays.copyOf(key, length);
       lastFleet = stores.replica.fleets().add(Keys.fleet(key, length));
-      lastTasks = stores.tasks.load(lastFleet, this::nameOf);
     }
     return lastFleet;
   }

@@ -11,6 +11,7 @@ import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.message.Redelivered;
 import io.caxton.state.pack.FrozenPacks;
+import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.PackSection;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.FleetTasks;
@@ -60,6 +61,7 @@ public final class StateMachine {
   private final Rooms rooms;
   private final DedupGate gate;
   private final Upkeep upkeep;
+  private final Packs packs;
   // The position from which the tables count their changes.
   private long changedSince;
 
@@ -74,6 +76,7 @@ public final class StateMachine {
     this.rooms = new Rooms(stores);
     this.gate = new DedupGate(stores.replica, stores.sessions);
     this.upkeep = new Upkeep(stores.replica, rooms.all());
+    this.packs = new Packs(stores.replica.fleets());
     this.changedSince = stores.replica.progress().position();
   }
 
@@ -149,12 +152,13 @@ public final class StateMachine {
    * here. Every view must end in a durable snapshot or in {@link #snapshotFailed}.
    */
   public SnapshotView freezeForSnapshot() {
+    FrozenPacks frozenPacks = packs.freeze();
     State state = freeze();
     SortedMap<String, List<ChangedKeys<String>>> fleets = new TreeMap<>();
     for (Fleet fleet : stores.replica.fleets().all()) {
       fleets.put(fleet.name(), fleet.takeChanges());
     }
-    FrozenPacks packs = Packs.freeze(stores.replica);
+
     stores.replica.fleets().forgetEmpty();
     long since = changedSince;
     changedSince = state.position();
@@ -164,12 +168,22 @@ public final class StateMachine {
             stores.sessions.rows().takeChanges(), stores.sessions.outcomes().takeChanges(), fleets),
         since,
         stores.replica.bodies(),
-        packs);
+        frozenPacks);
   }
 
   /** The snapshot is durable: the packed rows that only the memory had leave it. Once. */
   public void packed(SnapshotView view, List<PackSection> sections) {
-    Packs.inFiles(stores.tasks, view.packs(), sections);
+    packs.flushed(view.packs(), sections);
+  }
+
+  /** The rows that are worth rewriting into one file of at most this size. One plan at a time. */
+  public List<PackPart> planCompaction(long bytesMax) {
+    return packs.planCompaction(bytesMax);
+  }
+
+  /** Switches to the file that was written for a plan. No result changes. */
+  public void compacted(List<PackPart> plan, List<PackSection> sections) {
+    packs.compacted(plan, sections);
   }
 
   /** The view will not become durable: its changes count for the next one. */
@@ -187,13 +201,9 @@ public final class StateMachine {
     return stores.replica.bodies();
   }
 
-  /** What of the heap leaves it with the next snapshot: bodies, and tasks that are packed. */
+  /** What of the heap leaves it with the next snapshot: bodies, and rows of on-disk tables. */
   public long unsavedBytes() {
-    long bytes = stores.replica.bodies().memoryBytes();
-    for (Fleet fleet : stores.replica.fleets().all()) {
-      bytes += fleet.tasks().unsavedBytes();
-    }
-    return bytes;
+    return stores.replica.bodies().memoryBytes() + stores.replica.fleets().tables().unsavedBytes();
   }
 
   /**
@@ -203,7 +213,7 @@ public final class StateMachine {
   public long stateBytes() {
     long bytes = stores.sessions.heapBytes();
     for (Fleet fleet : stores.replica.fleets().all()) {
-      bytes += fleet.heapBytes() - fleet.tasks().unsavedBytes();
+      bytes += fleet.heapBytes();
     }
     return bytes;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.caxton.state.limit.ConversationLimits;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.pack.PackPart;
 import io.caxton.state.queue.TaskReads;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.run.Pacer;
@@ -72,6 +73,10 @@ class PacksTest {
   }
 
   private SnapshotManifest snapshot() throws IOException, InterruptedException {
+    List<PackPart> plan = replica.machine.planCompaction(Long.MAX_VALUE);
+    if (!plan.isEmpty()) {
+      replica.machine.compacted(plan, store.compact(plan, Pacer.UNLIMITED));
+    }
     SnapshotView view = replica.machine.freezeForSnapshot();
     SnapshotManifest manifest = store.write(view.source(), 1, ++index, Pacer.UNLIMITED);
     replica.machine.packed(view, store.newSections(manifest, view.packs()));
@@ -347,7 +352,7 @@ class PacksTest {
     // then
     assertThat(manifest.getVersion()).isEqualTo(1);
     assertThat(manifest.getPacksList()).isEmpty();
-    assertThat(next.getVersion()).isEqualTo(3);
+    assertThat(next.getVersion()).isEqualTo(4);
     StateMachine loaded =
         store.loadNewestWhole(() -> new StateLoader(LIMITS)).newest().orElseThrow().machine();
     assertThat(loaded.freeze().digest()).isEqualTo(old.machine.freeze().digest());

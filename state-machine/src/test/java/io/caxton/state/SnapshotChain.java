@@ -1,6 +1,8 @@
 package io.caxton.state;
 
 import io.caxton.state.limit.Limits;
+import io.caxton.state.pack.PackPart;
+import io.caxton.state.pack.PackSection;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.view.SnapshotView;
@@ -8,6 +10,7 @@ import io.caxton.v1.SnapshotManifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 
 /** Snapshots of one replica on disk, each a difference to the one before. */
@@ -15,6 +18,8 @@ final class SnapshotChain {
   private final SnapshotStore store;
   private final Limits limits;
   private long index;
+  // A compaction that is written, and installed only after more records.
+  private Runnable installCompaction = () -> {};
 
   SnapshotChain(Path directory, Limits limits) {
     this.limits = limits;
@@ -27,6 +32,8 @@ final class SnapshotChain {
 
   /** Takes a snapshot; sometimes it fails, sometimes the machine starts from it. */
   StateMachine next(StateMachine machine, Random random) {
+    installCompaction.run();
+    installCompaction = () -> {};
     SnapshotView view = machine.freezeForSnapshot();
     if (random.nextInt(4) == 0) {
       machine.snapshotFailed(view);
@@ -37,7 +44,15 @@ final class SnapshotChain {
       view.bodiesDurable(store.newBodies(manifest, view.bodies()));
       machine.packed(view, store.newSections(manifest, view.packs()));
       store.retain(2);
-      return random.nextBoolean() ? load() : machine;
+      if (random.nextBoolean()) {
+        return load();
+      }
+      List<PackPart> plan = machine.planCompaction(Long.MAX_VALUE);
+      if (!plan.isEmpty()) {
+        List<PackSection> sections = store.compact(plan, Pacer.UNLIMITED);
+        installCompaction = () -> machine.compacted(plan, sections);
+      }
+      return machine;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package io.caxton.jepsen.sim;
 import io.caxton.state.StateLoader;
 import io.caxton.state.StateMachine;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.pack.PackPart;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.view.SnapshotView;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
@@ -47,7 +49,12 @@ final class FileShelf implements Shelf {
       SnapshotManifest manifest =
           store.write(view.sourceWithDigest(), TERM, records, Pacer.UNLIMITED);
       view.bodiesDurable(store.newBodies(manifest, view.bodies()));
+      machine.packed(view, store.newSections(manifest, view.packs()));
       store.retain(KEPT);
+      List<PackPart> plan = machine.planCompaction(Long.MAX_VALUE);
+      if (!plan.isEmpty()) {
+        machine.compacted(plan, store.compact(plan, Pacer.UNLIMITED));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -2,16 +2,16 @@ package io.caxton.jepsen.sim;
 
 import io.caxton.state.StateLoader;
 import io.caxton.state.StateMachine;
-import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.pack.PackPart;
-import io.caxton.state.pack.RowBytes;
-import io.caxton.state.pack.RowsView;
+import io.caxton.state.pack.SegmentSource;
 import io.caxton.state.snapshot.SourceTable;
 import io.caxton.state.view.SnapshotView;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.StateHeader;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,11 +25,12 @@ final class Rows {
   private final StateHeader header;
   private final Map<String, TreeMap<byte[], byte[]>> tables;
 
-  // Tasks that are in no table, by their keys there.
-  private final Map<byte[], byte[]> packed;
+  private final List<PackedRow> packed;
+
+  private record PackedRow(String table, byte[] key, byte[] row) {}
 
   private Rows(
-      StateHeader header, Map<String, TreeMap<byte[], byte[]>> tables, Map<byte[], byte[]> packed) {
+      StateHeader header, Map<String, TreeMap<byte[], byte[]>> tables, List<PackedRow> packed) {
     this.header = header;
     this.tables = tables;
     this.packed = packed;
@@ -37,7 +38,7 @@ final class Rows {
 
   /** All rows of the view. */
   static Rows of(SnapshotView view) {
-    return new Rows(view.header(), Map.of(), Map.of()).with(view);
+    return new Rows(view.header(), Map.of(), List.of()).with(view);
   }
 
   /** These with what the view says has changed since. */
@@ -56,16 +57,21 @@ final class Rows {
   }
 
   /** No snapshot becomes a file here, so all of them are still in memory. */
-  private static Map<byte[], byte[]> packed(SnapshotView view) {
-    Map<byte[], byte[]> packed = new TreeMap<>(Arrays::compareUnsigned);
-    for (PackPart part : view.packs().parts()) {
-      for (RowsView rows : part.rows()) {
-        for (int row = rows.nextLive(0); row >= 0; row = rows.nextLive(row + 1)) {
-          RowBytes bytes = rows.at(row);
-          byte[] key = (part.fleet() + '\0' + bytes.key()).getBytes(StandardCharsets.UTF_8);
-          packed.put(key, bytes.toByteArray());
+  private static List<PackedRow> packed(SnapshotView view) {
+    List<PackedRow> packed = new ArrayList<>();
+    try {
+      for (PackPart part : view.packs().parts()) {
+        for (SegmentSource source : part.sources()) {
+          source.copyTo(
+              row -> {
+                byte[] key = (part.fleet() + '\0' + row.key()).getBytes(StandardCharsets.UTF_8);
+                packed.add(new PackedRow(part.table(), key, row.toByteArray()));
+              },
+              0);
         }
       }
+    } catch (IOException | InterruptedException e) {
+      throw new IllegalStateException(e);
     }
     return packed;
   }
@@ -95,7 +101,7 @@ final class Rows {
     StateLoader loader = new StateLoader(limits);
     loader.begin(SnapshotManifest.newBuilder().setHeader(header).build());
     tables.forEach((name, rows) -> rows.forEach((key, row) -> loader.put(name, key, row)));
-    packed.forEach((key, row) -> loader.put(FleetTable.TASKS.name(), key, row));
+    packed.forEach(row -> loader.put(row.table(), row.key(), row.row()));
     loader.finish();
     return loader.machine();
   }

@@ -7,6 +7,7 @@ import io.caxton.state.StateLoader;
 import io.caxton.state.StateMachine;
 import io.caxton.state.body.FrozenBodies;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.PackSection;
 import io.caxton.state.snapshot.HeldSnapshot;
 import io.caxton.state.snapshot.SnapshotStore;
@@ -280,11 +281,22 @@ public final class Snapshots {
   private void mergeBodies(StateMachine machine) {
     try {
       FrozenBodies bodies;
+      List<PackPart> plan;
       stateLock.lock();
       try {
         bodies = machine.freezeBodyRuns();
+        plan = machine.planCompaction(Long.MAX_VALUE);
       } finally {
         stateLock.unlock();
+      }
+      if (!plan.isEmpty()) {
+        List<PackSection> sections = store.compact(plan, pacer);
+        stateLock.lock();
+        try {
+          machine.compacted(plan, sections);
+        } finally {
+          stateLock.unlock();
+        }
       }
       store
           .mergeBodies(bodies, pacer)

@@ -112,7 +112,7 @@ final class ChangeFound {
     if (TaskPhase.isGranted(task)) {
       tasks.amend(queue, task, after.build());
     } else {
-      tasks.requeue(queue, task, after.setOrder(now.nextOrder()).build());
+      tasks.replace(queue, task, after.setOrder(now.nextOrder()).build());
     }
   }
 }

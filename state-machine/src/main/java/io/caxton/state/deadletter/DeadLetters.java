@@ -76,7 +76,7 @@ final class DeadLetters {
     int lookedAt = 0;
     long last = 0;
     long next = 0;
-    for (Task task : queue.deadAfter(filter.getAfterOrder()).values()) {
+    for (Task task : queue.deadAfter(filter.getAfterOrder())) {
       if (chosen.size() == max || lookedAt == LOOKED_AT_MAX) {
         next = last;
         break;

@@ -25,7 +25,7 @@ final class PurgeDeadTasks {
             request.getFleet(),
             request.getSelection(),
             (queue, task) -> {
-              tasks.forgetDead(queue, task);
+              tasks.forgetEnded(queue, task);
               return DeadResult.newBuilder().setTaskId(task.getId()).build();
             });
     return Reply.newBuilder()

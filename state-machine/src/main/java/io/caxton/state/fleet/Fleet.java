@@ -3,9 +3,10 @@ package io.caxton.state.fleet;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.caxton.state.table.ChangedKeys;
-import io.caxton.state.table.PackedTable;
+import io.caxton.state.table.DiskTable;
 import io.caxton.state.table.StoredTable;
 import io.caxton.state.table.Table;
+import io.caxton.state.table.TableContext;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
 import io.caxton.v1.Conversation;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import kotlinx.collections.immutable.ExtensionsKt;
 import kotlinx.collections.immutable.PersistentMap;
@@ -32,27 +32,20 @@ public final class Fleet {
   private final String name;
   // By the number of their declaration.
   private final List<StoredTable<String, ?>> tables = new ArrayList<>();
-  private final PackedTable<Task> tasks;
+  private final List<DiskTable<?>> diskTables = new ArrayList<>();
   private final PersistentMap.Builder<String, AgentLoad> loads =
       ExtensionsKt.<String, AgentLoad>persistentHashMapOf().builder();
   private FleetPart[] parts = {};
-  private PackedTable.Mover<Task> taskMover = (task, place) -> {};
+
   boolean touched;
 
-  /**
-   * @param packedSegmentRowsMax packed rows that are kept in one piece
-   * @param packsKept whether snapshots keep packed rows in files of their own
-   */
-  Fleet(String name, int packedSegmentRowsMax, BooleanSupplier packsKept) {
+  Fleet(String name, TableContext context) {
     this.name = name;
-    tasks =
-        new PackedTable<>(
-            Task.parser(),
-            packedSegmentRowsMax,
-            packsKept,
-            (task, place) -> taskMover.moved(task, place));
     for (FleetTable<?> table : FleetTable.ALL) {
-      tables.add(table == FleetTable.TASKS ? tasks : new Table<>());
+      tables.add(table.create(name, context));
+      if (tables.getLast() instanceof DiskTable<?> onDisk) {
+        diskTables.add(onDisk);
+      }
     }
   }
 
@@ -60,7 +53,17 @@ public final class Fleet {
     return name;
   }
 
-  /** Of any table but that of the tasks, whose rows may be packed. */
+  public List<DiskTable<?>> diskTables() {
+    return diskTables;
+  }
+
+  /** A table that is stored on disk. */
+  @SuppressWarnings("unchecked")
+  public <V extends Message> DiskTable<V> table(FleetTable<V> table) {
+    return (DiskTable<V>) table.in(tables);
+  }
+
+  /** A table that stays on the heap. */
   @SuppressWarnings("unchecked")
   public <V extends Message> Table<String, V> rows(FleetTable<V> table) {
     return (Table<String, V>) table.in(tables);
@@ -79,8 +82,8 @@ public final class Fleet {
     return rows(FleetTable.QUEUES);
   }
 
-  public PackedTable<Task> tasks() {
-    return tasks;
+  public DiskTable<Task> tasks() {
+    return table(FleetTable.TASKS);
   }
 
   public Table<String, Saga> sagas() {
@@ -135,11 +138,6 @@ public final class Fleet {
   /** The agents at which tasks run. Not stored: it follows from the tasks. */
   public Map<String, AgentLoad> loads() {
     return loads;
-  }
-
-  /** From here on {@code mover} is told of each packed task that got another place. */
-  public void onTaskMoved(PackedTable.Mover<Task> mover) {
-    taskMover = mover;
   }
 
   /** What the noun of this key keeps of the fleet; made if there is nothing yet. */
@@ -207,14 +205,17 @@ public final class Fleet {
   }
 
   /**
-   * As a load does it: the row is not a change. Each once; tasks come another way.
+   * As a load does it: the row is not a change. Each once.
    *
    * @param names gives one string for equal ones
    */
+  @SuppressWarnings("unchecked")
   public <V extends Message> void load(
       FleetTable<V> table, String id, byte[] array, int from, int to, UnaryOperator<String> names)
       throws InvalidProtocolBufferException {
-    rows(table).load(names.apply(id), table.parse(array, from, to, names));
+    StoredTable<String, V> rows = (StoredTable<String, V>) table.in(tables);
+    rows.load(
+        rows instanceof DiskTable<?> ? id : names.apply(id), table.parse(array, from, to, names));
   }
 
   /** About what of the heap the rows take. */

@@ -3,6 +3,14 @@ package io.caxton.state.fleet;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.caxton.state.order.TaskKeys;
+import io.caxton.state.order.TaskOrder;
+import io.caxton.state.pack.RowOrder;
+import io.caxton.state.table.DiskTable;
+import io.caxton.state.table.StoredTable;
+import io.caxton.state.table.Table;
+import io.caxton.state.table.TableContext;
+import io.caxton.state.table.TableSchema;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
 import io.caxton.v1.Budget;
@@ -28,7 +36,10 @@ import io.caxton.v1.TaskGroup;
 import io.caxton.v1.TaskOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -43,7 +54,9 @@ public final class FleetTable<V extends Message> {
   public static final FleetTable<Agent> AGENTS = new FleetTable<>("agents", Agent.parser(), 1_300);
   public static final FleetTable<Route> ROUTES = new FleetTable<>("routes", Route.parser(), 300);
   public static final FleetTable<Queue> QUEUES = new FleetTable<>("queues", Queue.parser(), 1_800);
-  public static final FleetTable<Task> TASKS = new FleetTable<>("tasks", Task.parser(), 700);
+  public static final FleetTable<Task> TASKS =
+      new FleetTable<>("tasks", Task.parser(), 400)
+          .onDisk(TaskKeys::of, Optional.of(TaskOrder::new));
   public static final FleetTable<Saga> SAGAS = new FleetTable<>("sagas", Saga.parser(), 1_200);
 
   /** By agent id. */
@@ -106,6 +119,8 @@ public final class FleetTable<V extends Message> {
   private final Parser<V> parser;
   private final int rowBytes;
   private final BiFunction<V, UnaryOperator<String>, V> sharing;
+  // Null for a table that stays on the heap.
+  private TableSchema<V> schema;
 
   /**
    * @param name part of the snapshot format
@@ -128,6 +143,21 @@ public final class FleetTable<V extends Message> {
     this.parser = parser;
     this.rowBytes = rowBytes;
     DECLARED.add(this);
+  }
+
+  /** Stores the table on disk. The function gives a row's keys in all secondary indexes. */
+  private FleetTable<V> onDisk(
+      Function<V, List<byte[]>> indexKeys, Optional<Supplier<RowOrder>> order) {
+    schema = new TableSchema<>(name, parser, rowBytes, indexKeys, order);
+    return this;
+  }
+
+  FleetTable<V> onDisk(Function<V, List<byte[]>> indexKeys) {
+    return onDisk(indexKeys, Optional.empty());
+  }
+
+  StoredTable<String, V> create(String fleet, TableContext context) {
+    return schema == null ? new Table<>() : new DiskTable<>(fleet, schema, context);
   }
 
   public String name() {

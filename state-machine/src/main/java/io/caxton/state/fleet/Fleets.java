@@ -1,11 +1,11 @@
 package io.caxton.state.fleet;
 
+import io.caxton.state.table.TableContext;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import kotlinx.collections.immutable.ExtensionsKt;
 import kotlinx.collections.immutable.PersistentMap;
 
@@ -19,8 +19,7 @@ public final class Fleets {
   /** What the empty name means. */
   static final String DEFAULT_NAME = "default";
 
-  private final int packedSegmentRowsMax;
-  private final BooleanSupplier packsKept;
+  private final TableContext tables;
   // Sorted, so that whoever goes through them does it in the same order everywhere.
   private final Map<String, Fleet> fleets = new TreeMap<>();
   private final List<Fleet> touched = new ArrayList<>();
@@ -29,12 +28,12 @@ public final class Fleets {
   // Nearly all calls name one fleet: the last one found.
   private Fleet last;
 
-  /**
-   * @param packsKept whether snapshots keep packed rows in files of their own
-   */
-  public Fleets(int packedSegmentRowsMax, BooleanSupplier packsKept) {
-    this.packedSegmentRowsMax = packedSegmentRowsMax;
-    this.packsKept = packsKept;
+  public Fleets(TableContext tables) {
+    this.tables = tables;
+  }
+
+  public TableContext tables() {
+    return tables;
   }
 
   public static String nameOf(String given) {
@@ -60,9 +59,7 @@ public final class Fleets {
 
   /** An empty fleet, for a name that {@link #get} does not find. */
   public Fleet add(String given) {
-    Fleet fleet =
-        fleets.computeIfAbsent(
-            nameOf(given), name -> new Fleet(name, packedSegmentRowsMax, packsKept));
+    Fleet fleet = fleets.computeIfAbsent(nameOf(given), name -> new Fleet(name, tables));
     touch(fleet);
     return fleet;
   }

@@ -36,8 +36,11 @@ public final class FeatureLevel {
   /** Retries can name their delay, and tasks and budgets can follow wall-clock time. */
   public static final int TIMING = 8;
 
+  /** Waiting work and history are stored in on-disk tables, and documents exist. */
+  public static final int TABLES = 9;
+
   /** The highest that this build knows. */
-  public static final int NEWEST = TIMING;
+  public static final int NEWEST = TABLES;
 
   private FeatureLevel() {}
 

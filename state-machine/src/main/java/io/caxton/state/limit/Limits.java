@@ -17,12 +17,12 @@ package io.caxton.state.limit;
  *     waits for
  * @param feedChangesMax changes kept for watches; below them a watch is COMPACTED
  * @param feedBytesMax rough bytes that those changes may hold on to
- * @param readyMessagesMax ready tasks of a fleet and priority that are kept as messages, shared
- *     evenly by its queues; later ones wait as bytes. It decides no answer
+ * @param readyMessagesMax recent rows of an on-disk table that stay parsed. It affects no result
  * @param conversations of conversations, inboxes and obligations
  * @param recoveriesMax agents that recover at once, in all fleets: those of high criticality may
  *     use all of these places, normal ones 80 %, low ones half
- * @param packedSegmentRowsMax rows that are kept as bytes in one piece. It decides no answer
+ * @param packedSegmentRowsMax consecutive tasks in a file that a scan can skip together. It affects
+ *     no result
  */
 public record Limits(
     int fleetsMax,
@@ -39,7 +39,7 @@ public record Limits(
     int packedSegmentRowsMax) {
 
   private static final int RECOVERIES_MAX = 500;
-  private static final int PACKED_SEGMENT_ROWS_MAX = 1 << 18;
+  private static final int PACKED_SEGMENT_ROWS_MAX = 1 << 15;
 
   /** With the built-in bounds of recoveries and packed rows. */
   public Limits(

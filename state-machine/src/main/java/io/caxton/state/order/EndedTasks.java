@@ -1,97 +1,109 @@
 package io.caxton.state.order;
 
-import io.caxton.state.pack.DiskSegment;
-import io.caxton.state.pack.PackGroup;
+import io.caxton.state.pack.RowBytes;
+import io.caxton.state.table.DiskTable;
+import io.caxton.state.table.IndexKey;
+import io.caxton.state.table.IndexRange;
 import io.caxton.v1.Task;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
-/**
- * What has ended in one queue and is not forgotten yet: dead letters, and all others, which are
- * packed, since they never change.
- */
+/** The finished tasks and dead letters that one queue retains, and which of them expires next. */
 public final class EndedTasks {
-  private final EndedFifo finished = new EndedFifo();
-  // Dead letters by order.
-  private final TreeMap<Long, Task> dead = new TreeMap<>();
+  /** Tasks of one kind, in the order in which they ended. */
+  private static final class Retained {
+    final IndexRange<Task> range;
+    int size;
+    // Of the oldest task; the order is 0 until it has been read.
+    long order;
+    long tick;
 
-  /** Whether a task is of those that lie packed until they are forgotten. */
-  public static boolean isPacked(Task task) {
-    return TaskPhase.isFinished(task) && !TaskPhase.isDeadLetter(task);
+    Retained(IndexRange<Task> range) {
+      this.range = range;
+    }
+
+    Retained oldest() {
+      if (order == 0) {
+        RowBytes row = range.firstBytes();
+        TaskGlance glance = new TaskGlance().at(row.array(), row.from(), row.length());
+        order = glance.order();
+        tick = glance.finishedTick();
+      }
+      return this;
+    }
+
+    void count(long taskOrder, int change) {
+      size += change;
+      order = taskOrder <= order ? 0 : order;
+    }
+
+    long expiresAt(int sizeMax, long millis) {
+      return size > sizeMax ? 0 : oldest().tick + millis;
+    }
   }
+
+  private final DiskTable<Task> tasks;
+  private final String queue;
+  private final Retained finished;
+  private final Retained dead;
 
   /**
-   * @param place of its row, if it {@link #isPacked}
+   * @param stored how many tasks of both kinds the table already has
    */
-  public void add(Task task, long place) {
-    if (isPacked(task)) {
-      finished.add(task.getOrder(), task.getFinishedTick(), place);
-    } else {
-      dead.put(task.getOrder(), task);
-    }
+  public EndedTasks(DiskTable<Task> tasks, String queue, long stored) {
+    this.tasks = tasks;
+    this.queue = queue;
+    finished = new Retained(tasks.range(TaskKeys.inQueue(TaskKeys.FINISHED, queue).build()));
+    dead = new Retained(tasks.range(deadKey().build()));
+    // Old snapshots count dead letters among the other finished tasks.
+    dead.size = stored == 0 ? 0 : (int) tasks.freeze().count(deadKey().build());
+    finished.size = (int) stored - dead.size;
   }
 
-  /** All packed ones of a loaded state. */
-  public void load(EndedLoad packed) {
-    packed.into(finished);
+  private IndexKey deadKey() {
+    return TaskKeys.inQueue(TaskKeys.DEAD, queue);
   }
 
-  /** The packed row of this order is somewhere else now. */
-  public void moved(long order, long place) {
-    finished.moved(order, place);
-  }
-
-  /** The packed rows of these segments are in this one now, whose group may be null. */
-  public void stored(IntPredicate segments, DiskSegment in, PackGroup group) {
-    finished.stored(segments, in, group);
-  }
-
-  /** As a load does it. */
-  public void add(DiskSegment segment, PackGroup group, int live) {
-    finished.add(segment, group, live);
-  }
-
-  public void removeDead(Task task) {
-    if (dead.remove(task.getOrder()) == null) {
-      throw new IllegalStateException("no dead letter: " + task.getId());
-    }
+  /** The table has gained (1) or lost (-1) this task. */
+  public void count(Task task, int change) {
+    (TaskPhase.isDeadLetter(task) ? dead : finished).count(task.getOrder(), change);
   }
 
   public int finished() {
-    return finished.size();
+    return finished.size;
   }
 
   public int dead() {
-    return dead.size();
+    return dead.size;
   }
 
   public boolean isEmpty() {
-    return finished.isEmpty() && dead.isEmpty();
+    return finished.size == 0 && dead.size == 0;
   }
 
   public boolean hasDead(long order) {
-    return dead.containsKey(order);
+    return !tasks.range(deadKey().number(order).build()).isEmpty();
   }
 
   /** Those that died after the one of this order, the oldest death first. */
-  public NavigableMap<Long, Task> deadAfter(long order) {
-    return dead.tailMap(order, false);
+  public Iterable<Task> deadAfter(long order) {
+    byte[] prefix = deadKey().build();
+    byte[] from = IndexKey.after(deadKey().number(Math.max(0, order)).build());
+    return () -> tasks.freeze().scan(prefix, from, IndexKey.after(prefix), false).iterator();
   }
 
   /** Whether a dead letter is forgotten next; there must be something. */
   public boolean isDeadNext(QueuePolicy policy) {
-    if (dead.isEmpty() || finished.isEmpty()) {
-      return finished.isEmpty();
+    if (dead.size == 0 || finished.size == 0) {
+      return finished.size == 0;
     }
     long finishedAt = finishedForgottenAt(policy);
     long deadAt = deadForgottenAt(policy);
-    return deadAt < finishedAt || (deadAt == finishedAt && dead.firstKey() < finished.firstOrder());
+    return deadAt < finishedAt
+        || (deadAt == finishedAt && dead.oldest().order < finished.oldest().order);
   }
 
   /** The order of the one that is forgotten next. */
   public long nextOrder(QueuePolicy policy) {
-    return isDeadNext(policy) ? dead.firstKey() : finished.firstOrder();
+    return (isDeadNext(policy) ? dead : finished).oldest().order;
   }
 
   /** The tick from which it is forgotten; 0 if there are too many of its kind. */
@@ -100,31 +112,23 @@ public final class EndedTasks {
   }
 
   private long finishedForgottenAt(QueuePolicy policy) {
-    return finished.size() > policy.retentionTasks()
-        ? 0
-        : finished.firstFinishedTick() + policy.retentionMillis();
+    return finished.expiresAt(policy.retentionTasks(), policy.retentionMillis());
   }
 
   private long deadForgottenAt(QueuePolicy policy) {
-    return dead.size() > policy.deadTasksMax()
-        ? 0
-        : dead.firstEntry().getValue().getFinishedTick() + policy.deadRetentionMillis();
+    return dead.expiresAt(policy.deadTasksMax(), policy.deadRetentionMillis());
   }
 
   /** There must be one. */
   public Task firstDead() {
-    return dead.firstEntry().getValue();
+    return dead.range.first();
   }
 
-  /** Takes out a packed one; returns the place of its row. */
-  public long removeFinished(long order) {
-    return finished.remove(order);
-  }
-
-  /** Returns the place of its row. */
-  public long removeFirstFinished() {
-    long place = finished.firstPlace();
-    finished.removeFirst();
-    return place;
+  /** Removes the oldest finished task from the table without parsing it. */
+  public RowBytes removeFirstFinished() {
+    RowBytes row = finished.range.firstBytes();
+    tasks.remove(row.key());
+    finished.count(0, -1);
+    return row;
   }
 }

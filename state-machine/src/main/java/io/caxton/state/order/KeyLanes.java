@@ -1,95 +1,104 @@
 package io.caxton.state.order;
 
+import io.caxton.state.table.DiskTable;
 import io.caxton.v1.Task;
-import io.caxton.v1.TaskState;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.Locale;
 
 /**
- * The tasks of one queue that have an ordering key. Of each key at most one is among the ready
- * ones; what is behind it is blocked and costs nobody a look. Which one it is depends on the stored
- * tasks alone.
+ * Writes the tasks of one queue that have an ordering key. The unfinished tasks of a key form a
+ * lane, and only its leader is indexed as ready. An idle or waiting lane needs no heap.
  */
 public final class KeyLanes {
-  private final Map<String, KeyLane> lanes = new HashMap<>();
-  // Those that would be ready but for their key, by order.
-  private final TreeMap<Long, Task> blocked = new TreeMap<>();
+  private final DiskTable<Task> tasks;
   private final ReadyTasks ready;
+  private long blocked;
 
-  public KeyLanes(ReadyTasks ready) {
+  public KeyLanes(DiskTable<Task> tasks, ReadyTasks ready, long blocked) {
+    this.tasks = tasks;
     this.ready = ready;
+    this.blocked = blocked;
   }
 
-  public int blockedTasks() {
-    return blocked.size();
+  public long blockedTasks() {
+    return blocked;
   }
 
-  /** There must be one. */
-  public Task firstBlocked() {
-    return blocked.firstEntry().getValue();
+  /**
+   * Replaces a row. Returns the task of its lane that became ready, or null.
+   *
+   * @param before null for a new task
+   * @param after null to remove the task
+   */
+  public Task write(Task before, Task after) {
+    Task changed = after != null ? after : before;
+    tasks.remove(changed.getId());
+    Task other =
+        isInLane(before) || isInLane(after) ? tasks.first(TaskKeys.lane(changed).build()) : null;
+    boolean led = leads(before, other);
+    boolean leads = leads(after, other);
+
+    Task opened = after == null ? null : put(after, leads);
+    if (other != null && led != leads && TaskPhase.isReady(other)) {
+      Task promoted = put(other, !leads);
+      uncount(other, !led);
+      opened = leads ? opened : promoted;
+    }
+    if (before != null) {
+      uncount(before, led);
+    }
+    return opened;
   }
 
-  /** Pending or running; then {@link #settle}. */
-  public void add(Task task) {
-    KeyLane lane = lanes.computeIfAbsent(task.getOrderingKey(), key -> new KeyLane());
-    if (task.getState() == TaskState.TASK_STATE_RUNNING) {
-      lane.run(task);
+  /** Base and delta files store no index keys, so their tasks are all loaded as blocked. */
+  public void rebuild(Task loaded) {
+    if (tasks.first(TaskKeys.lane(loaded).build()).getId().equals(loaded.getId())) {
+      put(loaded, true);
+    }
+  }
+
+  private static boolean isInLane(Task task) {
+    return task != null && !TaskPhase.isFinished(task);
+  }
+
+  private static boolean leads(Task task, Task firstOther) {
+    if (!isInLane(task) || firstOther == null) {
+      return isInLane(task);
+    }
+    requireOneRunning(task, firstOther);
+    return Arrays.compareUnsigned(TaskKeys.inLane(task), TaskKeys.inLane(firstOther)) < 0;
+  }
+
+  private static void requireOneRunning(Task task, Task other) {
+    if (TaskPhase.isGranted(task) && TaskPhase.isGranted(other)) {
+      throw new IllegalStateException(
+          String.format(
+              Locale.ROOT, "tasks %s and %s of one key run", other.getId(), task.getId()));
+    }
+  }
+
+  /** Returns the task if it can be granted now. */
+  private Task put(Task task, boolean leads) {
+    tasks.put(task.getId(), task, TaskKeys.of(task, leads));
+    if (!TaskPhase.isReady(task)) {
+      return null;
+    }
+    if (!leads) {
+      blocked++;
+      return null;
+    }
+    ready.added(task);
+    return task;
+  }
+
+  private void uncount(Task task, boolean led) {
+    if (!TaskPhase.isReady(task)) {
       return;
     }
-    lane.add(task);
-    if (task.getNotBeforeTick() == 0) {
-      blocked.put(task.getOrder(), task);
+    if (led) {
+      ready.removed(task);
+    } else {
+      blocked--;
     }
-  }
-
-  /** The same task as was added; then {@link #settle}. */
-  public void remove(Task task) {
-    KeyLane lane = lanes.get(task.getOrderingKey());
-    if (task.getState() == TaskState.TASK_STATE_RUNNING) {
-      lane.stop();
-      return;
-    }
-    lane.remove(task);
-    if (isOpen(lane, task)) {
-      lane.open = null;
-      ready.removeSpecial(task);
-    } else if (task.getNotBeforeTick() == 0 && blocked.remove(task.getOrder()) == null) {
-      throw new IllegalStateException("task is not blocked: " + task.getId());
-    }
-  }
-
-  private static boolean isOpen(KeyLane lane, Task task) {
-    return order(lane.open) == task.getOrder();
-  }
-
-  /** Opens the key's next task, if it may be granted; returns it if it was not open before. */
-  public Task settle(String key) {
-    KeyLane lane = lanes.get(key);
-    if (lane == null) {
-      return null;
-    }
-    if (lane.isEmpty()) {
-      lanes.remove(key);
-      return null;
-    }
-    Task next = lane.next();
-    if (order(next) == order(lane.open)) {
-      return null;
-    }
-    if (lane.open != null) {
-      ready.removeSpecial(lane.open);
-      blocked.put(lane.open.getOrder(), lane.open);
-    }
-    if (next != null) {
-      blocked.remove(next.getOrder());
-      ready.addSpecial(next);
-    }
-    lane.open = next;
-    return next;
-  }
-
-  private static long order(Task task) {
-    return task == null ? 0 : task.getOrder();
   }
 }

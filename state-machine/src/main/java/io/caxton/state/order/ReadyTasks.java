@@ -1,42 +1,63 @@
 package io.caxton.state.order;
 
-import io.caxton.state.pack.DiskSegment;
-import io.caxton.state.pack.PackGroup;
+import io.caxton.state.table.DiskTable;
+import io.caxton.state.table.IndexKey;
+import io.caxton.state.table.IndexRange;
 import io.caxton.v1.Task;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
-import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The tasks of one queue that wait for nothing but a claim: highest priority first, then lowest
- * order.
- *
- * <p>Plain ones lie in arrays, one for each priority, and come by rising order. Others may come and
- * go in any order (an ordering key that opens, a task that is amended) and are kept apart by the
- * capability they ask for, so that a claim never looks at one it may not have.
+ * Finds the next task that a queue grants: highest priority first, then lowest order. Each
+ * capability has its own index range, so a claim never reads a task that the agent cannot run.
  */
 public final class ReadyTasks {
-  public static final int PRIORITIES = 10;
-  private static final int ORDER_BITS = 58;
+  private final DiskTable<Task> tasks;
+  private final String queue;
+  private final IndexRange<Task> plain;
+  // Only capabilities that have a ready task; "" stands for none.
+  private final NavigableMap<String, IndexRange<Task>> special = new TreeMap<>();
 
-  private final LongFunction<Task> packed;
-  private final ReadyFifo[] plain = new ReadyFifo[PRIORITIES];
-  // Bit p is set if plain[p] holds something.
-  private int priorities;
-  // By capability, "" for none; those of one by rank.
-  private final TreeMap<String, TreeMap<Long, Task>> special = new TreeMap<>();
+  public ReadyTasks(DiskTable<Task> tasks, String queue) {
+    this.tasks = tasks;
+    this.queue = queue;
+    plain = tasks.range(TaskKeys.inQueue(TaskKeys.PLAIN, queue).build());
+  }
 
-  /**
-   * @param packed reads a packed row
-   */
-  public ReadyTasks(LongFunction<Task> packed) {
-    this.packed = packed;
+  /** Finds the capabilities after a load, reading one task for each. */
+  public void rebuild() {
+    byte[] prefix = TaskKeys.inQueue(TaskKeys.SPECIAL, queue).build();
+    Task task = tasks.first(prefix);
+    while (task != null) {
+      added(task);
+      byte[] next = IndexKey.after(TaskKeys.special(queue, task.getCapability()).build());
+      task =
+          tasks.freeze().scan(prefix, next, IndexKey.after(prefix), false).findFirst().orElse(null);
+    }
+  }
+
+  /** The table now indexes this task as ready. */
+  public void added(Task task) {
+    if (!TaskKeys.isPlain(task)) {
+      special.computeIfAbsent(
+          task.getCapability(), name -> tasks.range(TaskKeys.special(queue, name).build()));
+    }
+  }
+
+  /** The table no longer indexes this task as ready. */
+  public void removed(Task task) {
+    if (!TaskKeys.isPlain(task)) {
+      special.computeIfPresent(
+          task.getCapability(), (name, range) -> range.isEmpty() ? null : range);
+    }
   }
 
   public boolean isEmpty() {
-    return priorities == 0 && special.isEmpty();
+    return special.isEmpty() && plain.isEmpty();
   }
 
   /** Whether what an agent can do matters to what it is granted. */
@@ -46,7 +67,7 @@ public final class ReadyTasks {
 
   /** Whether there is one that asks for this capability; "" for those that ask for none. */
   public boolean has(String capability) {
-    return (capability.isEmpty() && priorities != 0) || special.containsKey(capability);
+    return special.containsKey(capability) || (capability.isEmpty() && !plain.isEmpty());
   }
 
   /** Sorted; "" among them if there is a special one without. */
@@ -56,153 +77,38 @@ public final class ReadyTasks {
 
   /** What an agent of these capabilities is granted next, or null. */
   public Task first(Set<String> capabilities) {
-    if (special.isEmpty()) {
-      return priorities == 0 ? null : firstPlain().first();
-    }
-    Map.Entry<Long, Task> best = first(special.get(""));
+    IndexRange<Task> best = earlier(plain, special.get(""));
     for (String capability : capabilities) {
-      Map.Entry<Long, Task> other = first(special.get(capability));
-      if (best == null || (other != null && other.getKey() < best.getKey())) {
-        best = other;
-      }
+      best = earlier(best, special.get(capability));
     }
-    if (priorities == 0) {
-      return best == null ? null : best.getValue();
+    return best.first();
+  }
+
+  private static IndexRange<Task> earlier(IndexRange<Task> best, IndexRange<Task> other) {
+    if (other == null) {
+      return best;
     }
-    int priority = highest();
-    return best != null && best.getKey() < rank(priority, plain[priority].firstOrder())
-        ? best.getValue()
-        : plain[priority].first();
+    byte[] key = best.firstKey();
+    return key == null || TaskKeys.isGrantedBefore(other.firstKey(), key) ? other : best;
   }
 
   /** Whatever it asks for: the next to be purged. There must be one. */
   public Task any() {
-    return priorities == 0
-        ? special.firstEntry().getValue().firstEntry().getValue()
-        : firstPlain().first();
+    return (plain.isEmpty() ? special.firstEntry().getValue() : plain).first();
   }
 
   /**
-   * When the oldest of those was submitted that come next, each in its line: one line for each
-   * priority, and for each capability. Long.MAX_VALUE if none is ready.
+   * The earliest submission among the first task of each priority and capability, or
+   * Long.MAX_VALUE.
    */
   public long headSubmittedWallMillis() {
-    long oldest = Long.MAX_VALUE;
-    for (ReadyFifo fifo : plain) {
-      if (fifo != null && !fifo.isEmpty()) {
-        oldest = Math.min(oldest, fifo.firstSubmittedWallMillis());
-      }
-    }
-    for (TreeMap<Long, Task> line : special.values()) {
-      oldest = Math.min(oldest, line.firstEntry().getValue().getSubmittedWallMillis());
-    }
-    return oldest;
-  }
-
-  private static Map.Entry<Long, Task> first(TreeMap<Long, Task> tasks) {
-    return tasks == null ? null : tasks.firstEntry();
-  }
-
-  private int highest() {
-    return 31 - Integer.numberOfLeadingZeros(priorities);
-  }
-
-  private ReadyFifo firstPlain() {
-    return plain[highest()];
-  }
-
-  public void add(Task task) {
-    fifo(task.getPriority()).add(task);
-    priorities |= 1 << task.getPriority();
-  }
-
-  /** As {@link #add}, for a packed row. */
-  public void add(int priority, long order, long place) {
-    fifo(priority).add(order, place);
-    priorities |= 1 << priority;
-  }
-
-  /** The packed row of a plain one is somewhere else now. */
-  public void moved(Task task, long place) {
-    plain[task.getPriority()].moved(task.getOrder(), place);
-  }
-
-  /** The packed rows of these segments are in this one now, which has these groups, or null. */
-  public void stored(IntPredicate segments, DiskSegment in, PackGroup[] byKind) {
-    for (int priority = 0; priority < PRIORITIES; priority++) {
-      if (plain[priority] != null) {
-        plain[priority].stored(segments, in, byKind[priority]);
-      }
-    }
-  }
-
-  /** As a load does it. */
-  public void add(DiskSegment segment, PackGroup group, int live) {
-    fifo(group.kind()).add(segment, group, live);
-    priorities |= 1 << group.kind();
-  }
-
-  public void load(int priority, ReadyLoad tasks) {
-    tasks.into(fifo(priority));
-    priorities |= 1 << priority;
-  }
-
-  public void remove(Task task) {
-    int priority = task.getPriority();
-    plain[priority].remove(task);
-    if (plain[priority].isEmpty()) {
-      priorities &= ~(1 << priority);
-    }
-  }
-
-  public void addSpecial(Task task) {
-    Task before =
-        special
-            .computeIfAbsent(task.getCapability(), name -> new TreeMap<>())
-            .put(rank(task), task);
-    if (before != null) {
-      throw new IllegalStateException("two ready tasks have the order " + task.getOrder());
-    }
-  }
-
-  public void removeSpecial(Task task) {
-    TreeMap<Long, Task> tasks = special.get(task.getCapability());
-    if (tasks == null || tasks.remove(rank(task)) == null) {
-      throw new IllegalStateException("no ready task of order " + task.getOrder());
-    }
-    if (tasks.isEmpty()) {
-      special.remove(task.getCapability());
-    }
-  }
-
-  private ReadyFifo fifo(int priority) {
-    if (plain[priority] == null) {
-      plain[priority] = new ReadyFifo(packed);
-    }
-    return plain[priority];
-  }
-
-  /** How many plain ones would be granted before a new one of this priority, at least. */
-  public int before(int priority) {
-    return plain[priority] == null ? 0 : plain[priority].tasks();
-  }
-
-  public int tasks() {
-    int tasks = 0;
-    for (ReadyFifo fifo : plain) {
-      tasks += fifo == null ? 0 : fifo.tasks();
-    }
-    for (TreeMap<Long, Task> group : special.values()) {
-      tasks += group.size();
-    }
-    return tasks;
-  }
-
-  private static long rank(Task task) {
-    return rank(task.getPriority(), task.getOrder());
-  }
-
-  private static long rank(int priority, long order) {
-    return ((long) (PRIORITIES - 1 - priority) << ORDER_BITS) | order;
+    Stream<Task> byPriority =
+        IntStream.range(0, plain.isEmpty() ? 0 : TaskKeys.PRIORITIES)
+            .mapToObj(priority -> tasks.first(TaskKeys.plain(queue, priority).build()))
+            .filter(Objects::nonNull);
+    return Stream.concat(byPriority, special.values().stream().map(IndexRange::first))
+        .mapToLong(Task::getSubmittedWallMillis)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 }

@@ -140,7 +140,7 @@ public final class TaskGlance {
     };
   }
 
-  /** What {@link EndedTasks#isPacked} says of its message. */
+  /** Whether it has finished and is not a dead letter. */
   public boolean isPackedEnded() {
     return isFinished() && (followed || state != TaskState.TASK_STATE_DEAD_VALUE);
   }

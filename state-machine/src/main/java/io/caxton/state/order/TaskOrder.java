@@ -1,12 +1,13 @@
 package io.caxton.state.order;
 
+import io.caxton.state.pack.PackGroup;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.RowOrder;
 
 /** How packed tasks are ordered in their files: as they are claimed, or forgotten. */
 public final class TaskOrder implements RowOrder {
-  /** Those below are priorities. */
-  public static final int ENDED = ReadyTasks.PRIORITIES;
+  /** Lower kinds are the priorities of plain ready tasks, and higher kinds are all other tasks. */
+  public static final int ENDED = TaskKeys.PRIORITIES;
 
   private final TaskGlance glance = new TaskGlance();
 
@@ -21,8 +22,24 @@ public final class TaskOrder implements RowOrder {
   }
 
   @Override
-  public int kind() {
+  public int kind(boolean legacy) {
+    if (!legacy && !fitsLegacy()) {
+      return ENDED + 1 + glance.stateNumber();
+    }
     return glance.isFinished() ? ENDED : glance.priority();
+  }
+
+  @Override
+  public boolean fitsLegacy() {
+    return glance.isPlainReady() || glance.isPackedEnded();
+  }
+
+  @Override
+  public byte[] legacyKeyPrefix(PackGroup group) {
+    return (group.kind() == ENDED
+            ? TaskKeys.inQueue(TaskKeys.FINISHED, group.queue())
+            : TaskKeys.plain(group.queue(), group.kind()))
+        .build();
   }
 
   @Override

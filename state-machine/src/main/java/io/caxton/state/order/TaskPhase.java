@@ -23,6 +23,11 @@ public final class TaskPhase {
     return isCompensating(task) && task.getHeldTick() != 0;
   }
 
+  /** Whether it is unfinished and waits for nothing but a claim or its ordering key. */
+  public static boolean isReady(Task task) {
+    return !isFinished(task) && !isGranted(task) && !isHeld(task) && task.getNotBeforeTick() == 0;
+  }
+
   public static boolean isFinished(Task task) {
     return switch (task.getState()) {
       case TASK_STATE_COMPLETED, TASK_STATE_FAILED, TASK_STATE_CANCELLED, TASK_STATE_DEAD -> true;

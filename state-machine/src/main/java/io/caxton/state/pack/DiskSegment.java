@@ -1,73 +1,40 @@
 package io.caxton.state.pack;
 
-import io.caxton.v1.PackedSection;
-import io.caxton.v1.SnapshotRun;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.Optional;
 
 /**
- * Packed rows in a file, of which some have gone since it was written. Apply thread only; {@link
- * #freeze} gives a view for any.
+ * An immutable section and the bitmap of its rows that were deleted or replaced. Not thread-safe.
  */
-public final class DiskSegment implements PackPart.Segment {
-  private static final long SMALL_FILE_BYTES = 16 << 20;
-
-  /** A file so many times smaller than that costs next to nothing to write again. */
-  private static final int TINY_FOR_ONE_SMALL = 16;
-
-  /** Of the rows of a section so much must be there: one part of these. */
-  private static final int PARTS_FOR_ONE_ALIVE = 4;
-
-  private final int number;
-  private final PackSection section;
+public final class DiskSegment {
+  private final long number;
   private final RowMarks gone;
+  private PackSection section;
+  private SortedIndex index;
   private int live;
-  private View frozen;
+  private long liveBytes;
+  private SegmentView frozen;
 
-  /**
-   * @param gone taken over
-   */
-  public DiskSegment(int number, PackSection section, RowMarks gone) {
+  public DiskSegment(long number, PackSection section, RowMarks gone, Optional<RowOrder> order) {
     this.number = number;
     this.section = section;
     this.gone = gone;
-    this.live = section.rows() - gone.count();
+    index = section.index().orElseGet(() -> new LegacyIndex(section.groups(), order.orElseThrow()));
+    live = section.rows() - gone.count();
+    long recorded = section.written().getLiveBytes();
+    liveBytes = recorded != 0 ? recorded : section.rowBytes() * live / section.rows();
   }
 
-  /** What it has of the part's rows now, which the section has as they were. */
-  public static DiskSegment of(int number, PackSection section, PackPart part) {
-    DiskSegment segment = new DiskSegment(number, section, new RowMarks());
-    int first = 0;
-    for (int i = 0; i < part.rows().size(); i++) {
-      RowsView then = part.rows().get(i);
-      int from = first;
-      RowMarks marks = part.segments().get(i).marks();
-      RowRanks ranks = new RowRanks(then.gone(), then.rows());
-      marks
-          .freeze()
-          .forEachSince(then.gone(), then.rows(), row -> segment.remove(from + ranks.of(row)));
-      first += then.live();
-    }
-    return segment;
-  }
-
-  @Override
-  public int number() {
+  /** Segments that a table adds later have higher numbers. */
+  public long number() {
     return number;
-  }
-
-  @Override
-  public long bytesMax() {
-    return section.file().run().getLengthBytes();
-  }
-
-  @Override
-  public RowMarks marks() {
-    return gone;
   }
 
   public PackSection section() {
     return section;
+  }
+
+  public SortedIndex index() {
+    return index;
   }
 
   public int live() {
@@ -78,135 +45,51 @@ public final class DiskSegment implements PackPart.Segment {
     return gone.has(row);
   }
 
-  /** The row of this key that is there, or -1. */
-  public int find(String key, long hash) {
-    int row = section.find(key, hash);
+  /** The number of the live row with this id, or -1. */
+  public int find(byte[] id, long hash) {
+    int row = section.find(id, hash);
     return row >= 0 && !gone.has(row) ? row : -1;
   }
 
-  public RowBytes at(int row) {
-    if (gone.has(row)) {
-      throw new IllegalStateException("row " + row + " is gone");
-    }
-    return section.at(row);
-  }
-
-  public void remove(int row) {
+  /**
+   * @param bytes the row's {@link RowBytes#storedBytes}
+   */
+  public void remove(int row, int bytes) {
     if (gone.has(row)) {
       throw new IllegalStateException("row " + row + " is gone already");
     }
     gone.mark(row);
     live--;
+    liveBytes -= bytes;
     frozen = null;
   }
 
-  /** How many rows of the group are there. */
-  public int live(PackGroup group) {
-    return freeze().live(group);
+  /** Repeats the removals that an input has seen since compaction copied it to {@code firstRow}. */
+  public void catchUp(DiskSegment input, SegmentView copied, int firstRow) {
+    int rows = copied.section().rows();
+    RowRanks ranks = new RowRanks(copied.gone(), rows);
+    input
+        .gone
+        .freeze()
+        .forEachSince(copied.gone(), rows, row -> remove(firstRow + ranks.of(row), 0));
+    liveBytes -= copied.liveBytes() - input.liveBytes;
   }
 
-  /**
-   * Whether its file should be joined with others.
-   *
-   * @param fileRowsMin in a file that is not small
-   */
-  public boolean isSmall(int fileRowsMin) {
-    SnapshotRun run = section.file().run();
-    return run.getLengthBytes() < SMALL_FILE_BYTES && run.getEntries() < fileRowsMin;
+  /** Releases the file, so that an idle cursor on this segment does not keep it open. */
+  public void retire() {
+    section = null;
+    index = null;
+    frozen = null;
   }
 
-  /**
-   * Whether what is left should move into the very next file: its file is tiny, or many of its own
-   * rows or of the file's have gone.
-   */
-  public boolean isToMove(int fileRowsMin, FrozenPacks counted) {
-    SnapshotRun run = section.file().run();
-    boolean tiny =
-        run.getLengthBytes() < SMALL_FILE_BYTES / TINY_FOR_ONE_SMALL
-            && run.getEntries() < fileRowsMin / TINY_FOR_ONE_SMALL;
-    return tiny
-        || live < section.rows() / PARTS_FOR_ONE_ALIVE
-        || counted.live(run) < run.getEntries() / PARTS_FOR_ONE_ALIVE;
+  public boolean isRetired() {
+    return section == null;
   }
 
-  public PackedSection toSection() {
-    return section.written().toBuilder().setGone(gone.freeze().encode(section.rows())).build();
-  }
-
-  public View freeze() {
+  public SegmentView freeze() {
     if (frozen == null) {
-      frozen = new View(section, gone.freeze(), live);
+      frozen = new SegmentView(section, index, gone.freeze(), live, Math.max(1, liveBytes));
     }
     return frozen;
-  }
-
-  /** The rows as they were at a moment. */
-  public record View(PackSection section, RowMarks.Frozen gone, int live) implements RowsView {
-    @Override
-    public int rows() {
-      return section.rows();
-    }
-
-    @Override
-    public long digest(RowDigest digest) {
-      return section.digest(gone, digest);
-    }
-
-    /** How many rows of the group are there. */
-    public int live(PackGroup group) {
-      return group.live(gone, live < section.rows());
-    }
-
-    @Override
-    public void forEach(Predicate<PackGroup> groups, Visitor rows) {
-      forEach(groups, rows, group -> false);
-    }
-
-    @Override
-    public void forEach(Predicate<PackGroup> groups, Visitor rows, Predicate<PackGroup> enough) {
-      for (PackGroup group : section.groups()) {
-        if (groups.test(group)) {
-          forEach(group, rows, enough);
-        }
-      }
-    }
-
-    private void forEach(PackGroup group, Visitor rows, Predicate<PackGroup> enough) {
-      for (int i = 0; i < group.size(); i++) {
-        int row = group.row(i);
-        if (!gone.has(row)) {
-          rows.row(row, section.at(row));
-          if (enough.test(group)) {
-            return;
-          }
-        }
-      }
-    }
-
-    @Override
-    public Supplier<RowBytes> later(int number, RowBytes row) {
-      return () -> section.at(number);
-    }
-
-    @Override
-    public int find(String key, long hash) {
-      int row = section.find(key, hash);
-      return row >= 0 && !gone.has(row) ? row : -1;
-    }
-
-    @Override
-    public int nextLive(int from) {
-      for (int row = from; row < section.rows(); row++) {
-        if (!gone.has(row)) {
-          return row;
-        }
-      }
-      return -1;
-    }
-
-    @Override
-    public RowBytes at(int row) {
-      return section.at(row);
-    }
   }
 }

@@ -1,77 +1,36 @@
 package io.caxton.state.pack;
 
-import io.caxton.v1.PackedSection;
 import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
- * All packed rows of a frozen state: those that stay in their files, and those for the next one.
- * Filled by the apply thread, then read by the snapshot writer.
+ * The on-disk tables as a snapshot sees them.
+ *
+ * @param segments the rows that are already in files
+ * @param parts the rows that the snapshot has to write
+ * @param compacted files that compaction has added since the last durable snapshot
+ * @param legacy whether releases without secondary indexes must be able to read the snapshot
  */
-public final class FrozenPacks {
-  private final String table;
-  private final Supplier<RowOrder> order;
-  private final Map<SnapshotRun, SnapshotPack.Builder> kept = new LinkedHashMap<>();
-  private final List<PackPart> parts = new ArrayList<>();
-  private final Map<SnapshotRun, Long> live = new HashMap<>();
-
-  /**
-   * @param table whose rows they are
-   * @param order makes one that knows the rows
-   */
-  public FrozenPacks(String table, Supplier<RowOrder> order) {
-    this.table = table;
-    this.order = order;
-  }
-
-  /** Of a state whose packed rows are in its tables. */
+public record FrozenPacks(
+    List<SegmentView> segments, List<PackPart> parts, List<SnapshotRun> compacted, boolean legacy) {
   public static FrozenPacks none() {
-    return new FrozenPacks("", null);
+    return new FrozenPacks(List.of(), List.of(), List.of(), true);
   }
 
-  /** Whether packed rows are here and not in the tables. */
-  public boolean areApart() {
-    return order != null;
+  public List<SnapshotRun> files() {
+    return segments.stream().map(SegmentView::file).distinct().toList();
   }
 
-  /** So many rows of the file are still there, in one of its sections. */
-  public void count(SnapshotRun run, int rows) {
-    live.merge(run, (long) rows, Long::sum);
-  }
-
-  long live(SnapshotRun run) {
-    return live.get(run);
-  }
-
-  public void keep(SnapshotRun run, PackedSection section) {
-    kept.computeIfAbsent(run, unseen -> SnapshotPack.newBuilder().setRun(run)).addSections(section);
-  }
-
-  public void add(PackPart part) {
-    parts.add(part);
-  }
-
-  /** Files that are there, with what of them is in the state. */
+  /** The manifest's entries for the existing files. */
   public List<SnapshotPack> kept() {
+    Map<SnapshotRun, SnapshotPack.Builder> kept = new LinkedHashMap<>();
+    for (SegmentView segment : segments) {
+      kept.computeIfAbsent(segment.file(), run -> SnapshotPack.newBuilder().setRun(run))
+          .addSections(segment.toSection(legacy));
+    }
     return kept.values().stream().map(SnapshotPack.Builder::build).toList();
-  }
-
-  /** What the next file gets, a section for each. */
-  public List<PackPart> parts() {
-    return parts;
-  }
-
-  public String table() {
-    return table;
-  }
-
-  public RowOrder order() {
-    return order.get();
   }
 }

@@ -1,6 +1,8 @@
 package io.caxton.state.pack;
 
 import io.caxton.state.hash.Hash64;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * A Bloom filter of keys: what it does not know is not there. All bits of a key lie in one block of
@@ -28,9 +30,22 @@ public final class KeyFilter {
     return new KeyFilter(new long[(keys / KEYS_IN_BLOCK + 1) * BLOCK_LONGS]);
   }
 
-  /** Of an ASCII key. */
-  public static long hash(String key) {
-    return Hash64.of(key, 0);
+  static KeyFilter read(PackFile file, long at, int blocks) {
+    long[] words = new long[blocks * BLOCK_LONGS];
+    ByteBuffer.wrap(file.copy(at, words.length * Long.BYTES)).asLongBuffer().get(words);
+    return new KeyFilter(words);
+  }
+
+  /** Returns the number of blocks. */
+  int writeTo(PackOutput out) throws IOException, InterruptedException {
+    for (long word : words) {
+      out.writeLong(word);
+    }
+    return blocks;
+  }
+
+  public static long hash(byte[] key) {
+    return Hash64.ofAscii(key, 0, key.length, 0);
   }
 
   /**
@@ -50,10 +65,6 @@ public final class KeyFilter {
       }
     }
     return number;
-  }
-
-  long[] words() {
-    return words;
   }
 
   void add(long hash) {

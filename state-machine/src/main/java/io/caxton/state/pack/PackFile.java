@@ -10,6 +10,9 @@ public interface PackFile {
   /** As manifests name it. */
   SnapshotRun run();
 
+  /** The same file for one long scan, which must not evict the pages of other readers. */
+  PackFile withOwnCache();
+
   /** Bytes of one place; nobody may change the array. */
   record Slice(byte[] array, int from) {}
 

@@ -7,14 +7,13 @@ import java.util.OptionalInt;
 public final class PackGroup {
   private final PackFile file;
   private final PackedGroup group;
-  private final long ticksAt;
+
   private final long rowsAt;
 
   PackGroup(PackFile file, PackedGroup group) {
     this.file = file;
     this.group = group;
-    this.ticksAt = group.getAt() + (long) group.getTasks() * Long.BYTES;
-    this.rowsAt = ticksAt + (long) group.getTasks() * Long.BYTES;
+    this.rowsAt = group.getAt() + 2L * group.getTasks() * Long.BYTES;
   }
 
   public String queue() {
@@ -28,14 +27,6 @@ public final class PackGroup {
   /** Those that were written. */
   public int size() {
     return group.getTasks();
-  }
-
-  public long firstOrder() {
-    return group.getFirstOrder();
-  }
-
-  public long lastOrder() {
-    return group.getLastOrder();
   }
 
   // Of all that were written.
@@ -76,10 +67,6 @@ public final class PackGroup {
     return file.longAt(group.getAt() + (long) index * Long.BYTES);
   }
 
-  public long tick(int index) {
-    return file.longAt(ticksAt + (long) index * Long.BYTES);
-  }
-
   public int row(int index) {
     return file.intAt(rowsAt + (long) index * Integer.BYTES);
   }
@@ -94,24 +81,5 @@ public final class PackGroup {
       live += gone.has(row(i)) ? 0 : 1;
     }
     return live;
-  }
-
-  /** The index of the one of this order, or -1. */
-  public int find(long order) {
-    int low = 0;
-    int high = size() - 1;
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      long here = order(middle);
-      if (here == order) {
-        return middle;
-      }
-      if (here < order) {
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return -1;
   }
 }

@@ -5,11 +5,9 @@ import io.caxton.v1.PackedDirectory;
 import io.caxton.v1.PackedGroup;
 import io.caxton.v1.PackedSection;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
 
 /**
  * The packed rows of one fleet in one file, as they were written. Of each row two bytes are in
@@ -25,7 +23,7 @@ public final class PackSection {
   private final PackedDirectory directory;
   private final KeyFilter filter;
   private final List<PackGroup> groups = new ArrayList<>();
-  private final Map<String, List<PackGroup>> byQueue;
+  private final Optional<SortedIndex> index;
   private volatile Digested digested = new Digested(new RowMarks().freeze(), 0);
 
   /** Rows that had gone at a digest, and what they add to one. */
@@ -40,18 +38,21 @@ public final class PackSection {
     for (PackedGroup group : directory.getGroupsList()) {
       groups.add(new PackGroup(file, group));
     }
-    byQueue = groups.stream().collect(Collectors.groupingBy(PackGroup::queue));
+    index =
+        directory.hasIndex()
+            ? Optional.of(BlockIndex.open(file, directory.getIndex()))
+            : Optional.empty();
   }
 
   public static PackSection open(PackFile file, PackedSection section) throws IOException {
     byte[] bytes = file.copy(section.getDirectoryAt(), section.getDirectoryBytes());
     try {
       PackedDirectory directory = PackedDirectory.parseFrom(bytes);
-      long[] words = new long[directory.getFilterBlocks() * KeyFilter.BLOCK_LONGS];
-      ByteBuffer.wrap(file.copy(directory.getFilterAt(), words.length * Long.BYTES))
-          .asLongBuffer()
-          .get(words);
-      return new PackSection(file, section, directory, new KeyFilter(words));
+      return new PackSection(
+          file,
+          section,
+          directory,
+          KeyFilter.read(file, directory.getFilterAt(), directory.getFilterBlocks()));
     } catch (InvalidProtocolBufferException e) {
       throw new IOException(
           "the index of snapshot file " + file.run().getName() + " cannot be read", e);
@@ -71,24 +72,26 @@ public final class PackSection {
     return written.getFleet();
   }
 
-  /**
-   * Of the queue, by their kinds; null where it has none.
-   *
-   * @param kinds those are below
-   */
-  public PackGroup[] groups(String queue, int kinds) {
-    PackGroup[] byKind = new PackGroup[kinds];
-    for (PackGroup group : byQueue.getOrDefault(queue, List.of())) {
-      byKind[group.kind()] = group;
-    }
-    return byKind;
+  Optional<SortedIndex> index() {
+    return index;
+  }
+
+  long rowBytes() {
+    return directory.getRowBytes() != 0
+        ? directory.getRowBytes()
+        : directory.getPlacesAt() - directory.getRowsAt();
+  }
+
+  /** Its size with all its indexes. */
+  public long fileBytes() {
+    return written.getDirectoryAt() + written.getDirectoryBytes() - directory.getRowsAt();
   }
 
   public List<PackGroup> groups() {
     return groups;
   }
 
-  int rows() {
+  public int rows() {
     return directory.getRows();
   }
 
@@ -99,20 +102,33 @@ public final class PackSection {
 
   /** What it keeps in memory. */
   public long heapBytes() {
-    return (long) filter.words().length * Long.BYTES + directory.getSerializedSize() * 2L;
+    long filterBlocks = (long) directory.getFilterBlocks() + directory.getIndex().getFilterBlocks();
+    return filterBlocks * KeyFilter.BLOCK_LONGS * Long.BYTES
+        + directory.getIndex().getBlocksBytes()
+        + directory.getSerializedSize() * 3L;
   }
 
-  RowBytes at(int row) {
-    long at = directory.getRowsAt() + placeOf(row);
-    PackFile.Slice head = file.read(at, HEAD_BYTES);
+  public RowBytes at(int row) {
+    return at(file, row);
+  }
+
+  /** Reads only the key and the length of a row, whose content may be large. */
+  public RowBytes keyAt(int row) {
+    return read(file, row, false);
+  }
+
+  RowBytes at(PackFile reader, int row) {
+    return read(reader, row, true);
+  }
+
+  private RowBytes read(PackFile reader, int row, boolean withContent) {
+    long place = reader.intAt(directory.getPlacesAt() + (long) row * Integer.BYTES) & 0xFFFFFFFFL;
+    long at = directory.getRowsAt() + (place << directory.getPlaceShift());
+    PackFile.Slice head = reader.read(at, HEAD_BYTES);
     int keyBytes = readInt(head.array(), head.from());
     int rowBytes = readInt(head.array(), head.from() + Integer.BYTES);
-    PackFile.Slice slice = file.read(at + HEAD_BYTES, keyBytes + rowBytes);
+    PackFile.Slice slice = reader.read(at + HEAD_BYTES, keyBytes + (withContent ? rowBytes : 0));
     return new RowBytes(slice.array(), slice.from(), keyBytes, slice.from() + keyBytes, rowBytes);
-  }
-
-  private long placeOf(int row) {
-    return file.intAt(directory.getPlacesAt() + (long) row * Integer.BYTES) & 0xFFFFFFFFL;
   }
 
   private static int readInt(byte[] array, int at) {
@@ -123,7 +139,7 @@ public final class PackSection {
   }
 
   /** The row of this key, or -1; it may have gone. */
-  int find(String key, long hash) {
+  int find(byte[] key, long hash) {
     if (!filter.mayHave(hash)) {
       return -1;
     }
@@ -133,7 +149,7 @@ public final class PackSection {
         return -1;
       }
       int row = (int) (id & ROW_MASK);
-      if (at(row).isKey(key)) {
+      if (keyAt(row).isKey(key)) {
         return row;
       }
     }
@@ -146,11 +162,12 @@ public final class PackSection {
    */
   long digest(RowMarks.Frozen gone, RowDigest digest) {
     Digested known = digested;
+    PackFile reader = file.withOwnCache();
     if (!gone.hasAll(known.gone(), rows())) {
       known = new Digested(new RowMarks().freeze(), 0);
     }
     long[] sum = {known.sum()};
-    gone.forEachSince(known.gone(), rows(), row -> sum[0] += digest.of(at(row)));
+    gone.forEachSince(known.gone(), rows(), row -> sum[0] += digest.of(at(reader, row)));
     digested = new Digested(gone, sum[0]);
     return directory.getDigest() - sum[0];
   }

@@ -8,19 +8,20 @@ import java.util.Arrays;
 /** Where one packed row lies; nobody may change the array. */
 public record RowBytes(byte[] array, int keyFrom, int keyBytes, int from, int length) {
   public String key() {
-    return new String(array, keyFrom, keyBytes, StandardCharsets.US_ASCII);
+    return new String(array, keyFrom, keyBytes, StandardCharsets.UTF_8);
   }
 
-  public boolean isKey(String key) {
-    if (keyBytes != key.length()) {
-      return false;
-    }
-    for (int i = 0; i < keyBytes; i++) {
-      if (array[keyFrom + i] != key.charAt(i)) {
-        return false;
-      }
-    }
-    return true;
+  boolean isKey(byte[] key) {
+    return Arrays.equals(array, keyFrom, keyFrom + keyBytes, key, 0, key.length);
+  }
+
+  /** Its size in a file. */
+  public int storedBytes() {
+    return storedBytes(keyBytes, length);
+  }
+
+  public static int storedBytes(int keyBytes, int length) {
+    return PackSection.HEAD_BYTES + keyBytes + length;
   }
 
   /** For who keeps it longer than the array it lies in. */

@@ -3,7 +3,9 @@ package io.caxton.state.pack;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.caxton.v1.PackedSection;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 
@@ -69,6 +71,23 @@ public final class RowMarks {
       return bytes.toByteString();
     }
 
+    /** Scattered marks are stored as a bitmap, which bounds the size of a manifest. */
+    PackedSection.Builder encodeShortest(int rows, PackedSection.Builder section) {
+      int words = Math.ceilDiv(rows, Long.SIZE);
+      long changes = 0;
+      for (int i = 0; i < words; i++) {
+        changes += Long.bitCount(word(i) ^ (word(i) >> 1));
+      }
+      if (changes < (long) words * Long.BYTES) {
+        return section.setGone(encode(rows));
+      }
+      ByteBuffer bits = ByteBuffer.allocate(words * Long.BYTES);
+      for (int i = 0; i < words; i++) {
+        bits.putLong(word(i));
+      }
+      return section.setGoneBits(ByteString.copyFrom(bits.flip()));
+    }
+
     /** The first row from this one on whose mark is another; {@code rows} if there is none. */
     private int end(int from, int rows, boolean marked) {
       int row = from;
@@ -83,10 +102,16 @@ public final class RowMarks {
     }
   }
 
-  /** What {@link Frozen#encode} wrote. */
-  public static RowMarks decode(ByteString encoded) throws IOException {
+  /** The rows that a manifest lists as gone. */
+  public static RowMarks decode(PackedSection section) throws IOException {
     RowMarks marks = new RowMarks();
-    CodedInputStream in = encoded.newCodedInput();
+    ByteBuffer bits = section.getGoneBits().asReadOnlyByteBuffer();
+    for (int first = 0; bits.hasRemaining(); first += Long.SIZE) {
+      for (long word = bits.getLong(); word != 0; word &= word - 1) {
+        marks.mark(first + Long.numberOfTrailingZeros(word));
+      }
+    }
+    CodedInputStream in = section.getGone().newCodedInput();
     boolean marked = false;
     for (int row = 0; !in.isAtEnd(); marked = !marked) {
       int end = Math.addExact(row, in.readUInt32());

@@ -8,7 +8,13 @@ public interface RowOrder {
   String queue();
 
   /** Rows of one queue and kind have an order of their own. */
-  int kind();
+  int kind(boolean legacy);
+
+  /** Whether releases without secondary indexes can find this row in a pack. */
+  boolean fitsLegacy();
+
+  /** What precedes the order in the index key of each row of a group that such a release wrote. */
+  byte[] legacyKeyPrefix(PackGroup group);
 
   /** Of its kind no other has the same. */
   long order();

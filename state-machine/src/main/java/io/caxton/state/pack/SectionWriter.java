@@ -2,106 +2,131 @@ package io.caxton.state.pack;
 
 import io.caxton.state.hash.Hash64;
 import io.caxton.v1.PackedDirectory;
-import io.caxton.v1.PackedGroup;
 import io.caxton.v1.PackedSection;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes the packed rows of one fleet into a file, with all that finds them again. */
+/** Writes the rows of one {@link PackPart} to a file, followed by their indexes. */
 public final class SectionWriter {
+  /** Larger sections align their rows to eight bytes, so that offsets still fit in 32 bits. */
+  private static final long UNALIGNED_BYTES_MAX = 3L << 30;
+
+  /** Each group costs heap, so rows of many queues are collected for longer. */
+  private static final int ROWS_PER_GROUP_MIN = 64;
+
+  private final PackPart part;
   private final PackOutput out;
-  private final RowOrder order;
   private final RowDigest digest;
-  private final long rowsAt;
   private final int[] places;
   private final long[] ids;
   private final KeyFilter filter;
+  private final PackedDirectory.Builder directory = PackedDirectory.newBuilder();
   private final Map<String, Map<Integer, GroupRows>> groups = new TreeMap<>();
   private int rows;
-  private long digestSum;
-  private long keyNumberMax;
+  private int groupedRows;
 
-  private SectionWriter(PackOutput out, RowOrder order, RowDigest digest, int rowsMax) {
+  private SectionWriter(PackPart part, PackOutput out) {
+    this.part = part;
     this.out = out;
-    this.order = order;
-    this.digest = digest;
-    this.rowsAt = out.at();
-    this.places = new int[rowsMax];
-    this.ids = new long[rowsMax];
-    this.filter = KeyFilter.forKeys(rowsMax);
+    digest = new RowDigest(part.table(), (part.fleet() + '\0').getBytes(StandardCharsets.UTF_8));
+    places = new int[part.live()];
+    ids = new long[places.length];
+    filter = KeyFilter.forKeys(places.length);
+    directory
+        .setRowsAt(out.at())
+        .setPlaceShift(!part.legacy() && part.liveBytes() > UNALIGNED_BYTES_MAX ? 3 : 0);
   }
 
-  /** Those that the part has, in their order. */
-  public static PackedSection write(PackPart part, PackOutput out, RowOrder order, RowDigest digest)
+  public static PackedSection write(PackPart part, PackOutput out)
       throws IOException, InterruptedException {
-    SectionWriter writer = new SectionWriter(out, order, digest, part.live());
-    for (RowsView rows : part.rows()) {
-      for (int row = rows.nextLive(0); row >= 0; row = rows.nextLive(row + 1)) {
-        writer.add(rows.at(row));
-      }
-    }
-    return writer.finish(part.fleet());
-  }
-
-  private void add(RowBytes row) throws IOException, InterruptedException {
-    long place = out.at() - rowsAt;
-    if (place > 0xFFFFFFFFL) {
-      throw new IllegalStateException("a section of " + place + " bytes");
-    }
-    places[rows] = (int) place;
-    int keyTo = row.keyFrom() + row.keyBytes();
-    long hash = Hash64.ofAscii(row.array(), row.keyFrom(), keyTo, 0);
-    ids[rows] = (hash & -PackSection.ROWS_MAX) | rows;
-    filter.add(hash);
-    keyNumberMax = Math.max(keyNumberMax, KeyFilter.number(row.key()));
-    out.writeInt(row.keyBytes());
-    out.writeInt(row.length());
-    out.write(row.array(), row.keyFrom(), row.keyBytes());
-    out.write(row.array(), row.from(), row.length());
-    digestSum += digest.of(row);
-    order.look(row);
-    groups
-        .computeIfAbsent(order.queue(), queue -> new TreeMap<>())
-        .computeIfAbsent(order.kind(), kind -> new GroupRows())
-        .add(order, rows);
-    rows++;
-  }
-
-  private PackedSection finish(String fleet) throws IOException, InterruptedException {
-    PackedDirectory.Builder directory =
-        PackedDirectory.newBuilder().setRows(rows).setDigest(digestSum);
-    directory.setRowsAt(rowsAt).setKeyNumberMax(keyNumberMax);
     out.align();
-    directory.setPlacesAt(out.at());
-    for (int i = 0; i < rows; i++) {
-      out.writeInt(places[i]);
-    }
-    out.align();
-    directory.setIdsAt(out.at());
-    writeIds();
-    directory.setFilterAt(out.at());
-    for (long word : filter.words()) {
-      out.writeLong(word);
-    }
-    directory.setFilterBlocks(filter.words().length / KeyFilter.BLOCK_LONGS);
-    for (Map.Entry<String, Map<Integer, GroupRows>> queue : groups.entrySet()) {
-      for (Map.Entry<Integer, GroupRows> kind : queue.getValue().entrySet()) {
-        PackedGroup.Builder group = directory.addGroupsBuilder();
-        group.setQueue(queue.getKey()).setKind(kind.getKey());
-        kind.getValue().writeTo(out, group);
-      }
-    }
-    byte[] encoded = directory.build().toByteArray();
+    List<Iterator<SegmentSource.Entry>> entries = new ArrayList<>();
+    PackedDirectory.Builder directory = new SectionWriter(part, out).writeRows(entries);
+    byte[] encoded = directory.setIndex(BlockIndexWriter.write(entries, out)).build().toByteArray();
     PackedSection section =
         PackedSection.newBuilder()
-            .setFleet(fleet)
+            .setFleet(part.fleet())
+            .setTable(part.legacy() ? "" : part.table())
             .setDirectoryAt(out.at())
             .setDirectoryBytes(encoded.length)
             .build();
     out.write(encoded, 0, encoded.length);
     return section;
+  }
+
+  private PackedDirectory.Builder writeRows(List<Iterator<SegmentSource.Entry>> entries)
+      throws IOException, InterruptedException {
+    for (SegmentSource source : part.sources()) {
+      entries.add(source.copyTo(this::add, rows));
+    }
+    writeGroups();
+    out.align();
+    directory.setRows(rows).setPlacesAt(out.at());
+    for (int place : places) {
+      out.writeInt(place);
+    }
+    out.align();
+    directory.setIdsAt(out.at());
+    writeIds();
+    return directory.setFilterAt(out.at()).setFilterBlocks(filter.writeTo(out));
+  }
+
+  private void add(RowBytes row) throws IOException, InterruptedException {
+    if (directory.getPlaceShift() > 0) {
+      out.align();
+    }
+    long place = (out.at() - directory.getRowsAt()) >> directory.getPlaceShift();
+    if (place > 0xFFFFFFFFL || rows == PackSection.ROWS_MAX) {
+      throw new IllegalStateException("a section of " + place + " bytes");
+    }
+    places[rows] = (int) place;
+    long hash = Hash64.ofAscii(row.array(), row.keyFrom(), row.keyFrom() + row.keyBytes(), 0);
+    ids[rows] = (hash & -PackSection.ROWS_MAX) | rows;
+    filter.add(hash);
+
+    out.writeInt(row.keyBytes());
+    out.writeInt(row.length());
+    out.write(row.array(), row.keyFrom(), row.keyBytes());
+    out.write(row.array(), row.from(), row.length());
+    directory
+        .setKeyNumberMax(Math.max(directory.getKeyNumberMax(), KeyFilter.number(row.key())))
+        .setDigest(directory.getDigest() + digest.of(row))
+        .setRowBytes(directory.getRowBytes() + row.storedBytes());
+    if (part.order().isPresent()) {
+      group(part.order().get(), row);
+    }
+    rows++;
+  }
+
+  private void group(RowOrder order, RowBytes row) throws IOException, InterruptedException {
+    order.look(row);
+    groups
+        .computeIfAbsent(order.queue(), queue -> new TreeMap<>())
+        .computeIfAbsent(order.kind(part.legacy()), kind -> new GroupRows())
+        .add(order, rows);
+    groupedRows++;
+    if (!part.legacy()
+        && groupedRows >= Math.max(part.groupRows(), groups.size() * ROWS_PER_GROUP_MIN)) {
+      writeGroups();
+    }
+  }
+
+  private void writeGroups() throws IOException, InterruptedException {
+    for (Map.Entry<String, Map<Integer, GroupRows>> queue : groups.entrySet()) {
+      for (Map.Entry<Integer, GroupRows> kind : queue.getValue().entrySet()) {
+        kind.getValue()
+            .writeTo(
+                out, directory.addGroupsBuilder().setQueue(queue.getKey()).setKind(kind.getKey()));
+      }
+    }
+    groups.clear();
+    groupedRows = 0;
   }
 
   /** By their hashes, as unsigned numbers. */

@@ -21,7 +21,6 @@ public final class FleetQueues implements FleetPart {
 
   private FleetQueues(Fleet fleet) {
     this.fleet = fleet;
-    fleet.onTaskMoved((task, place) -> queues.get(task.getQueue()).moved(task, place));
   }
 
   public static FleetQueues of(Fleet fleet) {

@@ -14,8 +14,6 @@ public final class FleetTasks implements FleetPart {
   private final Fleet fleet;
   private final Map<String, AgentTasks> agents = new HashMap<>();
   private final List<AgentTasks> touched = new ArrayList<>();
-  private final Map<String, TaskTimer> deadlines = new HashMap<>();
-  private final Map<String, TaskTimer> expiries = new HashMap<>();
 
   private FleetTasks(Fleet fleet) {
     this.fleet = fleet;
@@ -46,19 +44,6 @@ public final class FleetTasks implements FleetPart {
 
   List<AgentTasks> touched() {
     return touched;
-  }
-
-  /**
-   * Timers of the pending tasks that have a wall deadline, and of the waiting compensations until
-   * they are held, by task id.
-   */
-  Map<String, TaskTimer> deadlines() {
-    return deadlines;
-  }
-
-  /** Timers of the pending tasks that must have started or ended by some tick, by task id. */
-  Map<String, TaskTimer> expiries() {
-    return expiries;
   }
 
   @Override

@@ -1,22 +1,45 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.order.TaskDeadline;
+import io.caxton.state.order.TaskKeys;
+import io.caxton.state.table.TableView;
 import io.caxton.v1.Queue;
-import java.util.Locale;
-import java.util.Optional;
+import io.caxton.v1.Task;
 
-/** Builds the queues of a loaded fleet, with all that is derived from its tasks. */
+/** Builds the queues of a loaded fleet. Of the tasks on disk, it reads only the running ones. */
 final class QueueRebuild {
   private QueueRebuild() {}
 
-  static void fleet(QueueStore queues, TaskIndex index, Fleet fleet, Optional<TaskLoad> tasks) {
+  static void fleet(QueueStore queues, TaskIndex index, Fleet fleet) {
     FleetQueues ofFleet = FleetQueues.of(fleet);
+    TableView<Task> tasks = fleet.tasks().freeze();
+    long counted = 0;
     for (Queue row : fleet.queues().rows().values()) {
-      ofFleet.add(row);
+      QueueState queue = ofFleet.add(row);
+      if (row.getRunningTasks() > 0) {
+        tasks.scan(prefix(TaskKeys.GRANTED, row)).forEach(task -> index.putGranted(queue, task));
+      }
+      if (row.getPendingTasks() > 0) {
+        queue.undoingTasks = tasks.count(prefix(TaskKeys.UNDOING, row));
+        queue.ready.rebuild();
+        tasks.resident().scan(prefix(TaskKeys.BLOCKED, row)).forEach(queue.lanes::rebuild);
+      }
+      counted += queue.unfinishedTasks() + queue.endedTasks();
     }
-    tasks.ifPresent(load -> load.into(index, queues));
+    if (counted != tasks.size()) {
+      throw new IllegalStateException(
+          "the queues of fleet "
+              + fleet.name()
+              + " count "
+              + counted
+              + " tasks, but it has "
+              + tasks.size());
+    }
+
+    TaskDeadline.ALL.forEach(kind -> index.timers(kind).refresh(fleet));
     for (QueueState built : ofFleet.all()) {
-      check(built, fleet.queues().get(built.name()));
+      queues.setRetention(built);
       queues.settleGate(built);
       built.idle = built.isIdle();
       queues.index(built);
@@ -24,19 +47,7 @@ final class QueueRebuild {
     ofFleet.settle();
   }
 
-  private static void check(QueueState queue, Queue stored) {
-    if (queue.pendingTasks != stored.getPendingTasks()
-        || queue.runningTasks != stored.getRunningTasks()
-        || queue.heldTasks != stored.getHeldTasks()
-        // Once dead letters were counted among the others.
-        || queue.retainedTasks() + queue.deadTasks()
-            != stored.getRetainedTasks() + stored.getDeadTasks()) {
-      throw new IllegalStateException(
-          String.format(
-              Locale.ROOT,
-              "the tasks of queue \"%s\" are not those it counted: %s",
-              queue.name(),
-              stored));
-    }
+  private static byte[] prefix(char tag, Queue queue) {
+    return TaskKeys.inQueue(tag, queue.getName()).build();
   }
 }

@@ -4,20 +4,14 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.order.EndedTasks;
 import io.caxton.state.order.KeyLanes;
 import io.caxton.state.order.QueuePolicy;
-import io.caxton.state.order.ReadyLoad;
 import io.caxton.state.order.ReadyTasks;
-import io.caxton.state.order.TaskOrder;
+import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TokenBucket;
-import io.caxton.state.pack.DiskSegment;
-import io.caxton.state.pack.PackGroup;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.time.Timer;
 import io.caxton.v1.Queue;
 import io.caxton.v1.Task;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /**
  * One queue: its policy, its totals, and its tasks in order. As a timer it is due when its oldest
@@ -37,15 +31,14 @@ public final class QueueState extends Timer {
   final QueueTotals totals;
   final ReadyTasks ready;
   final KeyLanes lanes;
-  // Pending tasks that wait for their time, by order.
-  final TreeMap<Long, TaskTimer> delayed = new TreeMap<>();
-  final EndedTasks ended = new EndedTasks();
+  final EndedTasks ended;
 
   long pendingTasks;
   long runningTasks;
   // Of the pending ones: compensations, and those of them that wait to be resolved.
   long undoingTasks;
   long heldTasks;
+  long delayedTasks;
   // The last command that told that this queue is ready: once a command is enough.
   long readyToldPosition;
   // Kept by QueueStore, as stored: what idle_since_tick of a queue says.
@@ -61,8 +54,12 @@ public final class QueueState extends Timer {
     bucket = TokenBucket.stored(stored);
     totals = new QueueTotals(stored);
     idleSinceTick = stored.getIdleSinceTick();
-    ready = new ReadyTasks(fleet.tasks()::at);
-    lanes = new KeyLanes(ready);
+    pendingTasks = stored.getPendingTasks();
+    heldTasks = stored.getHeldTasks();
+    delayedTasks = stored.getDelayedTasks();
+    ready = new ReadyTasks(fleet.tasks(), name);
+    lanes = new KeyLanes(fleet.tasks(), ready, stored.getBlockedTasks());
+    ended = new EndedTasks(fleet.tasks(), name, stored.getRetainedTasks() + stored.getDeadTasks());
     touch();
   }
 
@@ -161,9 +158,8 @@ public final class QueueState extends Timer {
     if (!ready.isEmpty()) {
       return ready.any();
     }
-    return lanes.blockedTasks() > 0
-        ? lanes.firstBlocked()
-        : fleet.tasks().get(delayed.firstEntry().getValue().taskId());
+    char index = lanes.blockedTasks() > 0 ? TaskKeys.BLOCKED : TaskKeys.DELAYED;
+    return fleet.tasks().first(TaskKeys.inQueue(index, name).build());
   }
 
   /** A task was granted. */
@@ -194,42 +190,8 @@ public final class QueueState extends Timer {
     return gate;
   }
 
-  /** All plain ready tasks of a loaded state, by priority. */
-  void loadReady(ReadyLoad[] byPriority) {
-    for (int priority = 0; priority < ReadyTasks.PRIORITIES; priority++) {
-      int tasks = byPriority[priority].size();
-      if (tasks > 0) {
-        ready.load(priority, byPriority[priority]);
-        pendingTasks += tasks;
-      }
-    }
-    touch();
-  }
-
-  /** As a load does it: what the segment has of one group of this queue. */
-  void load(DiskSegment segment, PackGroup group) {
-    int live = segment.live(group);
-    if (live == 0) {
-      return;
-    }
-    if (group.kind() == TaskOrder.ENDED) {
-      ended.add(segment, group, live);
-    } else {
-      ready.add(segment, group, live);
-      pendingTasks += live;
-    }
-    touch();
-  }
-
-  /** The packed rows of these segments are in this one now. */
-  void stored(IntPredicate segments, DiskSegment in) {
-    PackGroup[] byKind = in.section().groups(name, TaskOrder.ENDED + 1);
-    ready.stored(segments, in, byKind);
-    ended.stored(segments, in, byKind[TaskOrder.ENDED]);
-  }
-
   /** Those that died after the one of this order, the oldest death first. */
-  public NavigableMap<Long, Task> deadAfter(long order) {
+  public Iterable<Task> deadAfter(long order) {
     return ended.deadAfter(order);
   }
 
@@ -247,15 +209,6 @@ public final class QueueState extends Timer {
     return ended.nextForgottenAt(policy);
   }
 
-  /** The packed row of this task is somewhere else now. */
-  void moved(Task task, long place) {
-    if (EndedTasks.isPacked(task)) {
-      ended.moved(task.getOrder(), place);
-    } else {
-      ready.moved(task, place);
-    }
-  }
-
   void touch() {
     if (!touched) {
       touched = true;
@@ -270,7 +223,7 @@ public final class QueueState extends Timer {
     if (bucket != null) {
       bucket.into(queue);
     }
-    long readyTasks = pendingTasks - heldTasks - delayed.size() - lanes.blockedTasks();
+    long readyTasks = pendingTasks - heldTasks - delayedTasks - lanes.blockedTasks();
     return queue
         .setPendingTasks(pendingTasks)
         .setRunningTasks(runningTasks)
@@ -278,7 +231,7 @@ public final class QueueState extends Timer {
         .setHeldTasks(heldTasks)
         .setDeadTasks(ended.dead())
         .setReadyTasks(readyTasks)
-        .setDelayedTasks(delayed.size())
+        .setDelayedTasks(delayedTasks)
         .setBlockedTasks(lanes.blockedTasks())
         .setIdleSinceTick(idleSinceTick)
         .build();

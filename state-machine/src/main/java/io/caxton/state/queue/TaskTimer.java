@@ -3,7 +3,7 @@ package io.caxton.state.queue;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.time.Timer;
 
-/** A deadline of one task: the end of its grant or delay, or a deadline of its own. */
+/** The end of one task's grant. */
 public final class TaskTimer extends Timer {
   private final Fleet fleet;
   private final String taskId;

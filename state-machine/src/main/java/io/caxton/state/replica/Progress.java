@@ -144,11 +144,6 @@ public final class Progress {
     return featureLevel >= FeatureLevel.TRACES;
   }
 
-  /** Whether snapshots keep packed rows in files of their own. */
-  public boolean hasPacks() {
-    return featureLevel >= FeatureLevel.PACKS;
-  }
-
   /** Whether incidents and objectives are kept. */
   public boolean hasIncidents() {
     return featureLevel >= FeatureLevel.INCIDENTS;

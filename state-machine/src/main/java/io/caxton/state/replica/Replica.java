@@ -6,6 +6,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.TableContext;
 import io.caxton.v1.Applied;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
@@ -27,7 +28,7 @@ public final class Replica {
 
   public Replica(Limits limits) {
     this.limits = limits;
-    fleets = new Fleets(limits.packedSegmentRowsMax(), progress::hasPacks);
+    fleets = new Fleets(new TableContext(limits, progress::featureLevel));
     feed = new Feed(limits.feedChangesMax(), limits.feedBytesMax());
   }
 

@@ -99,6 +99,11 @@ final class Catalogue {
     held.add(run);
   }
 
+  /** A manifest names these files now, or the state no longer needs them. */
+  synchronized void release(List<SnapshotRun> runs) {
+    runs.forEach(run -> held.remove(run.getName()));
+  }
+
   /** The state that would have named them is gone. */
   synchronized void releaseHeld() {
     held.clear();

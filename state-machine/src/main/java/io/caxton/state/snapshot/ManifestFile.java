@@ -18,8 +18,8 @@ import java.util.zip.CRC32C;
  * change with the format's version.
  */
 public final class ManifestFile {
-  /** Since 2 a snapshot may have runs of bodies, since 3 packs. */
-  static final int VERSION = 3;
+  /** Since 2 a snapshot may have runs of bodies, since 3 packs, since 4 packs of any table. */
+  static final int VERSION = 4;
 
   static final String SUFFIX = ".manifest";
 
@@ -34,9 +34,9 @@ public final class ManifestFile {
   private ManifestFile() {}
 
   /** The lowest that knows what the snapshot has. */
-  static int versionFor(boolean hasBodies, boolean hasPacks) {
+  static int versionFor(boolean hasBodies, boolean hasPacks, boolean legacyPacks) {
     if (hasPacks) {
-      return 3;
+      return legacyPacks ? 3 : 4;
     }
     return hasBodies ? 2 : 1;
   }

@@ -2,14 +2,13 @@ package io.caxton.state.snapshot;
 
 import io.caxton.state.pack.FrozenPacks;
 import io.caxton.state.pack.PackPart;
-import io.caxton.state.pack.RowDigest;
 import io.caxton.state.pack.SectionWriter;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.snapshot.run.PagedOutput;
+import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,20 +31,33 @@ final class PackWriter {
     List<SnapshotPack> all = new ArrayList<>(packs.kept());
     files.keepForWriting(all.stream().map(SnapshotPack::getRun).toList());
     if (!packs.parts().isEmpty()) {
-      all.add(writeNew(packs, index));
+      Path temporary = files.temporaryRun(NAME);
+      all.add(writeFile(packs.parts(), temporary, index));
+      files.publish(temporary, all.getLast().getRun());
     }
     return all;
   }
 
-  private SnapshotPack writeNew(FrozenPacks packs, long index)
+  /** The file is kept until a snapshot of the state that uses it is durable. */
+  SnapshotPack compact(List<PackPart> parts) throws IOException, InterruptedException {
+    Path temporary = files.temporaryRun(NAME + "-merged");
+    SnapshotPack pack =
+        writeFile(
+            parts,
+            temporary,
+            files.catalogue().newest().map(SnapshotManifest::getIndex).orElse(0L));
+    files.publishHeld(temporary, pack.getRun());
+    return pack;
+  }
+
+  private SnapshotPack writeFile(List<PackPart> parts, Path temporary, long index)
       throws IOException, InterruptedException {
-    Path temporary = files.temporaryRun(NAME);
     SnapshotPack.Builder pack = SnapshotPack.newBuilder();
     SnapshotRun.Builder run;
     try (PagedOutput out = new PagedOutput(files.disk().create(temporary), pacer)) {
       long rows = 0;
-      for (PackPart part : packs.parts()) {
-        pack.addSections(SectionWriter.write(part, out, packs.order(), digest(packs, part)));
+      for (PackPart part : parts) {
+        pack.addSections(SectionWriter.write(part, out));
         rows += part.live();
       }
       run = out.finish().setEntries(rows);
@@ -61,11 +73,7 @@ final class PackWriter {
             index,
             run.getChecksum(),
             SnapshotFiles.RUN_SUFFIX));
-    files.publish(temporary, run.build());
-    return pack.setRun(run).build();
-  }
 
-  private static RowDigest digest(FrozenPacks packs, PackPart part) {
-    return new RowDigest(packs.table(), (part.fleet() + '\0').getBytes(StandardCharsets.UTF_8));
+    return pack.setRun(run).build();
   }
 }

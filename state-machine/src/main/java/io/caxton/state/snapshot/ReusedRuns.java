@@ -4,7 +4,6 @@ import io.caxton.state.body.BodyRun;
 import io.caxton.state.snapshot.run.Damage;
 import io.caxton.state.snapshot.run.DamagedFileException;
 import io.caxton.v1.SnapshotManifest;
-import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,8 +71,7 @@ final class ReusedRuns {
             .toList();
     List<SnapshotRun> reused =
         Stream.concat(
-                source.bodies().runs().stream().map(BodyRun::run),
-                source.packs().kept().stream().map(SnapshotPack::getRun))
+                source.bodies().runs().stream().map(BodyRun::run), source.packs().files().stream())
             .toList();
     files.keepForWriting(reused);
     for (SnapshotRun run : reused) {

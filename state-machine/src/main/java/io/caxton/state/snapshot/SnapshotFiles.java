@@ -29,8 +29,8 @@ final class SnapshotFiles {
   static final String RUN_SUFFIX = ".run";
   private static final String TEMPORARY_SUFFIX = ".tmp";
 
-  /** Of 32 KiB each. */
-  private static final int PAGES_CACHED = 512;
+  /** Of 8 KiB each; files of releases without secondary indexes have 32 KiB pages. */
+  private static final int PAGES_CACHED = 2_048;
 
   private final Path directory;
   private final Disk disk;

@@ -3,6 +3,7 @@ package io.caxton.state.snapshot;
 import io.caxton.state.body.BodyRun;
 import io.caxton.state.body.FrozenBodies;
 import io.caxton.state.pack.FrozenPacks;
+import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.PackSection;
 import io.caxton.state.snapshot.run.Damage;
 import io.caxton.state.snapshot.run.DamagedFileException;
@@ -14,6 +15,7 @@ import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -121,6 +123,7 @@ public final class SnapshotStore {
             new SnapshotWriter(files, layout, source, pacer)
                 .write(term, index, damage.isEmpty() ? parent : Optional.empty());
         files.publish(manifest);
+        catalogue.release(source.packs().compacted());
         // Until now, the parent had to keep its packs and bodies from being deleted.
         if (damage.isPresent() && !files.of(parent.get()).equals(files.of(manifest))) {
           catalogue.damaged(ManifestFile.name(parent.get()), damage.get());
@@ -205,6 +208,16 @@ public final class SnapshotStore {
     return manifest.getBodyRunsCount() > source.runs().size()
         ? Optional.of(files.mapped(manifest.getBodyRuns(source.runs().size())))
         : Optional.empty();
+  }
+
+  /** Writes one file with a section for each part. It may take long, and runs beside snapshots. */
+  public List<PackSection> compact(List<PackPart> plan, Pacer pacer)
+      throws IOException, InterruptedException {
+    try {
+      return files.sections(new PackWriter(files, pacer).compact(plan));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   /** Runs of bodies that were made one, and that one, if anything of them is wanted still. */

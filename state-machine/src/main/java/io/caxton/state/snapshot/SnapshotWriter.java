@@ -50,7 +50,9 @@ final class SnapshotWriter {
     List<SnapshotPack> packed = packs.write(source.packs(), index);
     SnapshotManifest.Builder manifest =
         SnapshotManifest.newBuilder()
-            .setVersion(ManifestFile.versionFor(!bodies.isEmpty(), !packed.isEmpty()))
+            .setVersion(
+                ManifestFile.versionFor(
+                    !bodies.isEmpty(), !packed.isEmpty(), source.packs().legacy()))
             .setTerm(term)
             .setIndex(index)
             .setHeader(source.header())

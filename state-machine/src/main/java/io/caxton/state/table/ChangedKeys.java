@@ -32,13 +32,6 @@ public final class ChangedKeys<K> {
     }
   }
 
-  /** It stays listed, whatever comes. */
-  void add(K key, int tableRows) {
-    if (!tooMany && keys.put(key, false) == null) {
-      giveUpIfMost(tableRows);
-    }
-  }
-
   private void giveUpIfMost(int tableRows) {
     if (keys.size() > KEYS_MIN && keys.size() > tableRows / 2) {
       giveUp();

@@ -17,8 +17,7 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
   // Invariant: false only if frozen equals rows.
   private boolean touched;
   private ChangedKeys<K> changed = new ChangedKeys<>();
-  // Rows of the same table that are kept in another way.
-  private int elsewhere;
+
   // Of the rows as they are serialized; a message keeps that number for whoever asks next.
   private long bytes;
 
@@ -40,7 +39,7 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
   public V put(K key, V row) {
     touched = true;
     V before = rows.put(key, row);
-    changed.put(key, before == null, rows.size() + elsewhere);
+    changed.put(key, before == null, rows.size());
     bytes += row.getSerializedSize() - (before == null ? 0 : before.getSerializedSize());
     return before;
   }
@@ -51,22 +50,9 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
     if (before != null) {
       touched = true;
       bytes -= before.getSerializedSize();
-      changed.removed(key, rows.size() + elsewhere);
+      changed.removed(key, rows.size());
     }
     return before;
-  }
-
-  void rowsElsewhere(int count) {
-    elsewhere = count;
-  }
-
-  void changedElsewhere(K key) {
-    changed.add(key, rows.size() + elsewhere);
-  }
-
-  /** The next snapshot has to write the whole table. */
-  void allChanged() {
-    changed.giveUp();
   }
 
   public int size() {

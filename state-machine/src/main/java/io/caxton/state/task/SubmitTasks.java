@@ -216,7 +216,7 @@ public final class SubmitTasks {
   }
 
   private boolean insert(QueueState queue, NewTask task, String id, long hash, int index) {
-    boolean bare = tasks.isFarBack(queue, task.getPriority()) && BareTask.is(task);
+    boolean bare = tasks.isFarBack(queue) && BareTask.is(task);
     return bare
         ? tasks.insert(queue, new BareTask(replica.progress(), queue.name(), task, id, hash, index))
         : tasks.insert(queue, toTask(queue, task, id, hash, index));

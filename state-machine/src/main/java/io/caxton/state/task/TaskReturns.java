@@ -1,11 +1,11 @@
 package io.caxton.state.task;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.order.TaskDeadline;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.FleetTasks;
 import io.caxton.state.queue.QueueState;
-import io.caxton.state.queue.TaskIndex;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Agent;
@@ -163,7 +163,7 @@ public final class TaskReturns {
     if (deadline != 0 && deadline <= replica.progress().wallMillis()) {
       return Optional.of(FailureCause.DEADLINE);
     }
-    long expiry = TaskIndex.expiryTick(task);
+    long expiry = TaskDeadline.EXPIRY.of(task);
     if (expiry == 0 || expiry > replica.progress().tick()) {
       return Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.caxton.state.task;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.order.TaskDeadline;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.QueueGate;
@@ -12,7 +13,6 @@ import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.time.TimerHeap;
 import io.caxton.v1.Task;
-import io.caxton.v1.TaskState;
 
 /** Ends what is due of tasks, one a call; each says whether there was one. */
 final class TaskSweep {
@@ -37,14 +37,7 @@ final class TaskSweep {
 
   /** Ends one thing that is due; the order is part of the replicated state. */
   boolean sweepFirst() {
-    return sweepGrant()
-        || sweepWallDeadline()
-        || sweepExpiry()
-        || sweepHold()
-        || sweepDelay(tasks.index().delays, replica.progress().tick())
-        || sweepDelay(tasks.index().dueTimes, replica.progress().wallMillis())
-        || sweepGate()
-        || sweepRetention();
+    return sweepGrant() || sweepDeadline() || sweepGate() || sweepRetention();
   }
 
   /** The grant whose lease or attempt time ended first; the attempt is charged. */
@@ -58,56 +51,37 @@ final class TaskSweep {
     return true;
   }
 
-  /** The delayed task that is due first becomes ready. */
-  private boolean sweepDelay(TimerHeap<TaskTimer> delays, long time) {
+  private boolean sweepDeadline() {
     Progress now = replica.progress();
-    if (!delays.isDue(time)) {
-      return false;
+    for (TaskDeadline kind : TaskDeadline.ALL) {
+      long time = kind.isWallClock() ? now.wallMillis() : now.tick();
+      if (tasks
+          .index()
+          .timers(kind)
+          .sweepFirst(time, (fleet, task) -> due(kind, queue(fleet, task), task))) {
+        return true;
+      }
     }
-    Task task = task(delays.first());
+    return false;
+  }
+
+  private void due(TaskDeadline kind, QueueState queue, Task task) {
+    switch (kind) {
+      case WALL_DEADLINE -> returns.endLate(queue, task, FailureCause.DEADLINE);
+      case EXPIRY -> returns.endLate(queue, task, returns.late(task).orElseThrow());
+      case HOLD -> compensations.holdOverdue(queue, task);
+      case DELAY, DUE_TIME -> endDelay(queue, task);
+    }
+  }
+
+  private void endDelay(QueueState queue, Task task) {
+    Progress now = replica.progress();
     Task.Builder ready =
         task.toBuilder().setNotBeforeTick(0).setOrder(now.nextOrder()).setRevision(now.position());
     if (TaskPhase.awaitsDueTime(task) && task.getStartTimeoutMillis() != 0) {
       ready.setStartByTick(now.tick() + task.getStartTimeoutMillis());
     }
-    tasks.replace(queue(delays.first().fleet(), task), task, ready.build());
-    return true;
-  }
-
-  /** The pending task whose wall deadline passed first is dead. */
-  private boolean sweepWallDeadline() {
-    TimerHeap<TaskTimer> deadlines = tasks.index().wallDeadlines;
-    if (!deadlines.isDue(replica.progress().wallMillis())) {
-      return false;
-    }
-    Task task = task(deadlines.first());
-    if (task.getState() != TaskState.TASK_STATE_PENDING) {
-      throw new IllegalStateException("only pending tasks wait for it: " + task.getId());
-    }
-    returns.endLate(queue(deadlines.first().fleet(), task), task, FailureCause.DEADLINE);
-    return true;
-  }
-
-  /** The waiting compensation that has taken too long is held. */
-  private boolean sweepHold() {
-    TimerHeap<TaskTimer> holds = tasks.index().holds;
-    if (!holds.isDue(replica.progress().tick())) {
-      return false;
-    }
-    Task task = task(holds.first());
-    compensations.holdOverdue(queue(holds.first().fleet(), task), task);
-    return true;
-  }
-
-  /** The pending task that should have started or ended first is dead. */
-  private boolean sweepExpiry() {
-    TimerHeap<TaskTimer> expiries = tasks.index().expiries;
-    if (!expiries.isDue(replica.progress().tick())) {
-      return false;
-    }
-    Task task = task(expiries.first());
-    returns.endLate(queue(expiries.first().fleet(), task), task, returns.late(task).orElseThrow());
-    return true;
+    tasks.replace(queue, task, ready.build());
   }
 
   /** The queue whose rate allows a grant first grants again. */

@@ -1,12 +1,12 @@
 package io.caxton.state.view;
 
 import com.google.protobuf.MessageLite;
+import io.caxton.state.hash.Hash64;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.RowDigest;
-import io.caxton.state.pack.RowsView;
 import io.caxton.state.snapshot.SourceTable;
 import io.caxton.state.table.ChangedKeys;
-import io.caxton.state.table.LayeredRows;
+import io.caxton.state.table.TableView;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -33,29 +33,20 @@ public record FrozenTable<K>(
     rows.forEach((key, row) -> visitor.accept(encode.apply(key), row));
   }
 
-  /** The same, but for packed ones. */
-  void forEachMessage(BiConsumer<byte[], MessageLite> visitor) {
-    messages().forEach((key, row) -> visitor.accept(encode.apply(key), row));
-  }
-
-  @SuppressWarnings("unchecked") // Packed rows have texts as keys.
-  private Map<K, ? extends MessageLite> messages() {
-    return rows instanceof LayeredRows<?> layered
-        ? (Map<K, ? extends MessageLite>) layered.messages()
-        : rows;
-  }
-
-  /** What the packed rows add to a digest. */
-  @SuppressWarnings("unchecked")
-  long packedDigest() {
-    long sum = 0;
-    if (rows instanceof LayeredRows<?> layered) {
-      RowDigest digest = new RowDigest(name, encode.apply((K) ""));
-      for (RowsView packed : layered.packedParts()) {
-        sum += packed.digest(digest);
-      }
+  /** What the rows add to the digest of a state. */
+  @SuppressWarnings("unchecked") // On-disk tables have text ids.
+  long digest() {
+    if (rows instanceof TableView<?> table) {
+      return table.digest(new RowDigest(name, encode.apply((K) "")));
     }
-    return sum;
+    long seed = Hash64.of(name, 0);
+    long[] sum = {0};
+    forEach(
+        (key, row) -> {
+          byte[] bytes = row.toByteArray();
+          sum[0] += Hash64.of(bytes, 0, bytes.length, Hash64.of(key, 0, key.length, seed));
+        });
+    return sum[0];
   }
 
   @Override
@@ -80,11 +71,8 @@ public record FrozenTable<K>(
 
   @Override
   public Optional<byte[]> valueBytes(K key) {
-    if (rows instanceof LayeredRows<?> layered) {
-      Optional<RowBytes> packed = layered.packed((String) key);
-      if (packed.isPresent()) {
-        return packed.map(RowBytes::toByteArray);
-      }
+    if (rows instanceof TableView<?> table) {
+      return table.bytes((String) key).map(RowBytes::toByteArray);
     }
     return Optional.ofNullable(rows.get(key)).map(MessageLite::toByteArray);
   }

@@ -30,7 +30,7 @@ public final class SnapshotView {
     this.packs = packs;
     this.changes = changes;
     this.changedSince = changedSince;
-    this.tables = Tables.ofSnapshot(state, changes, packs.areApart());
+    this.tables = Tables.ofSnapshot(state, changes);
     this.bodyStore = bodyStore;
     this.bodies = bodyStore.freeze();
   }

@@ -6,6 +6,7 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.snapshot.SnapshotSource;
+import io.caxton.state.table.TableView;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
 import io.caxton.v1.Call;
@@ -119,8 +120,8 @@ public final class State {
   }
 
   /** By id, with payloads and results. */
-  public Map<String, Task> tasks(String fleet) {
-    return fleet(fleet).rows(FleetTable.TASKS);
+  public TableView<Task> tasks(String fleet) {
+    return fleet(fleet).table(FleetTable.TASKS);
   }
 
   public Optional<Queue> queue(String fleet, String name) {

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.table.ChangedKeys;
-import io.caxton.state.table.LayeredRows;
+import io.caxton.state.table.TableView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,12 +23,11 @@ public final class Tables {
   }
 
   /**
-   * With what changed, also of fleets that are empty by now.
-   *
-   * @param packedApart packed rows are left out
+   * With what changed, also of fleets that are empty by now. Rows that are stored in packs are left
+   * out.
    */
-  static List<FrozenTable<?>> ofSnapshot(State state, Changes changes, boolean packedApart) {
-    return of(state, Optional.of(changes), packedApart);
+  static List<FrozenTable<?>> ofSnapshot(State state, Changes changes) {
+    return of(state, Optional.of(changes), true);
   }
 
   private static List<FrozenTable<?>> of(
@@ -70,7 +69,7 @@ public final class Tables {
     Map<String, V> rows = fleet.rows(table);
     return new FrozenTable<>(
         table.name(),
-        packedApart && rows instanceof LayeredRows<V> layered ? layered.messages() : rows,
+        packedApart && rows instanceof TableView<V> onDisk ? onDisk.resident() : rows,
         changed,
         Comparator.naturalOrder(),
         id -> Keys.of(prefix, id));

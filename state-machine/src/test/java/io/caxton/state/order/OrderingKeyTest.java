@@ -2,8 +2,11 @@ package io.caxton.state.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.limit.Limits;
+import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
 import io.caxton.state.result.Result;
+import io.caxton.state.table.DiskTable;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.Agent;
 import io.caxton.v1.CancelTasksRequest;
@@ -193,14 +196,13 @@ class OrderingKeyTest {
 
   @Test
   void shouldKeepTwoTasksThatOneCommandSubmittedUnderOneIndex() {
-    KeyLane lane = new KeyLane();
-    Task one = Task.newBuilder().setId("a/0").setSubmittedPosition(7).build();
-    Task other = one.toBuilder().setId("b/0").build();
-    lane.add(one);
-    lane.add(other);
+    DiskTable<Task> tasks = new Replica(Limits.BUILT_IN).fleets().add("").tasks();
+    KeyLanes lanes = new KeyLanes(tasks, new ReadyTasks(tasks, ""), 0);
+    Task one = Task.newBuilder().setId("a/0").setOrderingKey("k").setSubmittedPosition(7).build();
+    Task other = one.toBuilder().setId("b/0").setOrder(1).build();
 
-    assertThat(lane.next()).isEqualTo(one);
-    lane.remove(one);
-    assertThat(lane.next()).isEqualTo(other);
+    assertThat(lanes.write(null, one)).isEqualTo(one);
+    assertThat(lanes.write(null, other)).isNull();
+    assertThat(lanes.write(one, null)).isEqualTo(other);
   }
 }

@@ -2,6 +2,7 @@ package io.caxton.state.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
@@ -41,7 +42,7 @@ final class KeyInvariants {
           assertThat(running).as("running of %s", key).isLessThanOrEqualTo(1);
           for (int i = 0; i < tasks.size(); i++) {
             Task task = tasks.get(i);
-            if (TaskIndex.isReady(task) && (running > 0 || i > 0)) {
+            if (TaskPhase.isReady(task) && (running > 0 || i > 0)) {
               blocked.put(task.getOrder(), task.getId());
             }
           }
@@ -49,9 +50,13 @@ final class KeyInvariants {
     assertThat(queue.lanes.blockedTasks())
         .as("blocked of %s", queue.name())
         .isEqualTo(blocked.size());
-    if (!blocked.isEmpty()) {
-      assertThat(queue.lanes.firstBlocked().getId()).isEqualTo(blocked.firstEntry().getValue());
-    }
+    assertThat(
+            queue
+                .fleet()
+                .tasks()
+                .scan(TaskKeys.inQueue(TaskKeys.BLOCKED, queue.name()).build())
+                .map(Task::getId))
+        .containsExactlyElementsOf(blocked.values());
   }
 
   private static boolean runs(Task task) {

@@ -3,15 +3,19 @@ package io.caxton.state.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.order.TaskDeadline;
+import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.replica.Leftovers;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.time.TimerHeap;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,9 +26,7 @@ public final class QueueInvariants {
 
   public static void check(Replica replica, QueueStore queues, TaskStore tasks) {
     int running = 0;
-    int delayed = 0;
-    int deadlines = 0;
-    int expiries = 0;
+
     int gates = 0;
     int retentions = 0;
     for (Fleet fleet : replica.fleets().all()) {
@@ -33,22 +35,17 @@ public final class QueueInvariants {
       for (AgentTasks agent : FleetTasks.of(fleet).agents().values()) {
         running += agent.runningTasks();
       }
-      deadlines += FleetTasks.of(fleet).deadlines().size();
-      expiries += FleetTasks.of(fleet).expiries().size();
+      checkTimers(replica, fleet);
       for (QueueState queue : FleetQueues.of(fleet).all()) {
         checkRetention(fleet, queue);
         retentions += queue.ended.isEmpty() ? 0 : 1;
-        delayed += queue.delayed.size();
+
         gates += checkGate(queue);
       }
     }
     TaskIndex index = tasks.index();
     assertThat(index.grants.size()).as("grant timers").isEqualTo(running);
-    assertThat(index.delays.size() + index.dueTimes.size()).as("delay timers").isEqualTo(delayed);
-    assertThat(index.wallDeadlines.size() + index.holds.size())
-        .as("wall timers and holds")
-        .isEqualTo(deadlines);
-    assertThat(index.expiries.size()).as("expiry timers").isEqualTo(expiries);
+
     assertThat(queues.gates().size()).as("gates").isEqualTo(gates);
     assertThat(queues.retentions().size()).as("retentions").isEqualTo(retentions);
     checkHeap(index.grants);
@@ -79,8 +76,7 @@ public final class QueueInvariants {
     KeyInvariants keys = new KeyInvariants();
     Map<String, Integer> held = new HashMap<>();
     Map<String, Integer> undoing = new HashMap<>();
-    int deadlines = 0;
-    int expiries = 0;
+
     for (Task task : fleet.tasks().freeze().values()) {
       keys.add(task);
       if (TaskPhase.isDeadLetter(task)) {
@@ -98,50 +94,31 @@ public final class QueueInvariants {
         undoing.merge(task.getQueue(), TaskPhase.isCompensating(task) ? 1 : 0, Integer::sum);
         if (TaskPhase.isHeld(task)) {
           held.merge(task.getQueue(), 1, Integer::sum);
-          assertThat(FleetTasks.of(fleet).deadlines()).doesNotContainKey(task.getId());
+
           continue;
         }
         if (TaskPhase.isCompensating(task)) {
-          deadlines++;
+
           assertThat(task.getDeadlineWallMillis()).isZero();
-          assertThat(FleetTasks.of(fleet).deadlines().get(task.getId()).at())
-              .isEqualTo(task.getHoldAtTick());
         }
         if (task.getNotBeforeTick() == 0) {
           ready.merge(task.getQueue(), 1, Integer::sum);
         } else {
           delayed.merge(task.getQueue(), 1, Integer::sum);
-          TaskTimer timer = FleetQueues.of(fleet).get(task.getQueue()).delayed.get(task.getOrder());
-          assertThat(timer.isSet()).isTrue();
-          assertThat(timer.at())
-              .isEqualTo(
-                  TaskPhase.awaitsDueTime(task)
-                      ? task.getDueWallMillis()
-                      : task.getNotBeforeTick());
-          assertThat(timer.tie()).isEqualTo(task.getOrder());
-        }
-        if (task.getDeadlineWallMillis() != 0) {
-          deadlines++;
-          TaskTimer timer = FleetTasks.of(fleet).deadlines().get(task.getId());
-          assertThat(timer.isSet()).isTrue();
-          assertThat(timer.at()).isEqualTo(task.getDeadlineWallMillis());
-        }
-        if (TaskIndex.expiryTick(task) != 0) {
-          expiries++;
-          TaskTimer timer = FleetTasks.of(fleet).expiries().get(task.getId());
-          assertThat(timer.isSet()).isTrue();
-          assertThat(timer.at()).isEqualTo(TaskIndex.expiryTick(task));
         }
       }
     }
-    assertThat(FleetTasks.of(fleet).deadlines()).hasSize(deadlines);
-    assertThat(FleetTasks.of(fleet).expiries()).hasSize(expiries);
     for (QueueState queue : FleetQueues.of(fleet).all()) {
       String name = queue.name();
-      int blocked = queue.lanes.blockedTasks();
-      assertThat(queue.ready.tasks() + blocked).as("ready in %s", name).isEqualTo(of(ready, name));
-      assertThat(queue.ready.isEmpty()).isEqualTo(queue.ready.tasks() == 0);
-      assertThat(queue.delayed).as("delayed in %s", name).hasSize(of(delayed, name));
+      long grantable = count(queue, TaskKeys.PLAIN) + count(queue, TaskKeys.SPECIAL);
+      assertThat(grantable + queue.lanes.blockedTasks())
+          .as("ready in %s", name)
+          .isEqualTo(of(ready, name));
+      assertThat(queue.ready.isEmpty()).isEqualTo(grantable == 0);
+      assertThat(queue.delayedTasks)
+          .as("delayed in %s", name)
+          .isEqualTo(of(delayed, name))
+          .isEqualTo(count(queue, TaskKeys.DELAYED));
       keys.check(queue);
       assertThat(queue.pendingTasks).as("pending in %s", name).isEqualTo(of(pending, name));
       assertThat(queue.heldTasks).as("held in %s", name).isEqualTo(of(held, name));
@@ -157,6 +134,38 @@ public final class QueueInvariants {
                   + totals.dead
                   + totals.purged
                   + queue.unfinishedTasks());
+    }
+  }
+
+  private static long count(QueueState queue, char index) {
+    return queue.fleet().tasks().freeze().count(TaskKeys.inQueue(index, queue.name()).build());
+  }
+
+  private static void checkTimers(Replica replica, Fleet fleet) {
+    List<Task> waiting =
+        fleet.tasks().freeze().values().stream()
+            .filter(
+                task ->
+                    !TaskPhase.isFinished(task)
+                        && !TaskPhase.isGranted(task)
+                        && !TaskPhase.isHeld(task))
+            .toList();
+    for (TaskDeadline kind : TaskDeadline.ALL) {
+      List<Task> due =
+          waiting.stream()
+              .filter(task -> kind.of(task) != 0)
+              .sorted(Comparator.comparingLong(kind::of).thenComparingLong(Task::getOrder))
+              .toList();
+      assertThat(fleet.tasks().scan(IndexKey.of(kind.tag()).build()).toList())
+          .as("%s", kind)
+          .isEqualTo(due);
+      if (!due.isEmpty()) {
+        assertThat(
+                kind.isWallClock()
+                    ? replica.deadlines().nextWallMillis()
+                    : replica.deadlines().nextWorkTick())
+            .isLessThanOrEqualTo(kind.of(due.getFirst()));
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.caxton.state.snapshot.run;
 
+import io.caxton.state.hash.Hash64;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -9,7 +10,7 @@ public final class PageCache {
 
   private final AtomicReferenceArray<Page> pages;
   private final AtomicLong fileIds = new AtomicLong();
-  private final ReadAhead ahead = new ReadAhead();
+
   private volatile Runnable onDamage = () -> {};
 
   /**
@@ -31,10 +32,6 @@ public final class PageCache {
     onDamage.run();
   }
 
-  ReadAhead ahead() {
-    return ahead;
-  }
-
   long newFileId() {
     return fileIds.incrementAndGet();
   }
@@ -51,6 +48,6 @@ public final class PageCache {
 
   /** Neighbours of a file never meet. */
   private int slot(long fileId, int number) {
-    return (int) (fileId * 31) + number & pages.length() - 1;
+    return ((int) Hash64.mix(fileId) + number) & (pages.length() - 1);
   }
 }

@@ -18,8 +18,7 @@ public final class PagedFile implements PackFile {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  /** So many pages are fetched ahead of a reader that goes from one to the next. */
-  private static final int AHEAD_PAGES = 16;
+  private static final int OWN_CACHE_PAGES = 32;
 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -32,9 +31,6 @@ public final class PagedFile implements PackFile {
   private final PageCache cache;
   private final long id;
   private final int pageBits;
-  // Racing readers may fetch a page twice, or not ahead: no harm.
-  private volatile int lastMissed = -1;
-  private volatile int nextAhead = -1;
 
   private PagedFile(
       Path path, SnapshotRun run, RunFooter footer, RandomAccessFile in, PageCache cache) {
@@ -97,33 +93,15 @@ public final class PagedFile implements PackFile {
     if (page == null) {
       page = fetch(number);
       cache.put(id, number, page);
-      if (number == lastMissed + 1) {
-        readAhead(number + 1);
-      }
-      lastMissed = number;
-    } else if (number == nextAhead) {
-      readAhead(number + AHEAD_PAGES / 2);
     }
     return page;
   }
 
-  private void readAhead(int from) {
-    int to = Math.min(from + AHEAD_PAGES, footer.pages());
-    nextAhead = to - AHEAD_PAGES / 2;
-    cache
-        .ahead()
-        .run(
-            () -> {
-              try {
-                for (int number = from; number < to; number++) {
-                  if (cache.get(id, number) == null) {
-                    cache.put(id, number, fetch(number));
-                  }
-                }
-              } catch (UncheckedIOException damaged) {
-                // Told already; who needs the page finds it damaged, too.
-              }
-            });
+  @Override
+  public PackFile withOwnCache() {
+    PageCache own = new PageCache(OWN_CACHE_PAGES);
+    own.onDamage(cache::damaged);
+    return new PagedFile(path, run, footer, in, own);
   }
 
   private byte[] fetch(int number) {

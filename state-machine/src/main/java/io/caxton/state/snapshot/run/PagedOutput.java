@@ -11,10 +11,10 @@ import java.util.zip.CRC32C;
 
 /** Writes a file of checksummed pages from its beginning to its end. */
 public final class PagedOutput implements PackOutput, Closeable {
-  private static final int PAGE_BYTES = 32 << 10;
+  private static final int PAGE_BYTES = 8 << 10;
 
   /** Pages are written so many at a time: the kernel then keeps them in larger pieces. */
-  private static final int BUFFER_BYTES = 16 * PAGE_BYTES;
+  private static final int BUFFER_BYTES = 64 * PAGE_BYTES;
 
   /** One large sync at the end would hold up those of the log. */
   private static final int UNSYNCED_BYTES_MAX = 4 << 20;

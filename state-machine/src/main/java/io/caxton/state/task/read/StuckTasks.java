@@ -3,11 +3,10 @@ package io.caxton.state.task.read;
 import io.caxton.state.order.TaskGlance;
 import io.caxton.state.order.TaskOrder;
 import io.caxton.state.order.TaskPhase;
-import io.caxton.state.pack.DiskSegment;
 import io.caxton.state.pack.PackGroup;
 import io.caxton.state.pack.RowBytes;
-import io.caxton.state.pack.RowsView;
-import io.caxton.state.table.LayeredRows;
+import io.caxton.state.pack.SegmentView;
+import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Queue;
@@ -112,23 +111,16 @@ public final class StuckTasks {
     }
   }
 
-  @SuppressWarnings("unchecked") // Tasks are what the map has.
-  private void all(Map<String, Task> tasks) {
-    if (tasks instanceof LayeredRows<?> rows) {
-      LayeredRows<Task> layered = (LayeredRows<Task>) rows;
-      layered.messages().values().forEach(this::task);
-      TaskGlance glance = new TaskGlance();
-      for (RowsView part : layered.packedParts()) {
-        part.forEach(
-            group -> !isCounted(part, group), (number, row) -> packed(layered, row, glance));
-      }
-    } else {
-      tasks.values().forEach(this::task);
+  private void all(TableView<Task> tasks) {
+    TaskGlance glance = new TaskGlance();
+    tasks.forEachInMemory(this::task, row -> packed(row, glance));
+    for (SegmentView part : tasks.segments()) {
+      part.forEach(group -> !isCounted(part, group), (number, row) -> packed(row, glance));
     }
   }
 
   /** Of a million that wait or have ended no message is made. */
-  private void packed(LayeredRows<Task> layered, RowBytes row, TaskGlance glance) {
+  private void packed(RowBytes row, TaskGlance glance) {
     glance.at(row.array(), row.from(), row.length());
     if (glance.isFinished()) {
       return;
@@ -136,7 +128,7 @@ public final class StuckTasks {
     if (glance.isPlainReady() && isGranting(glance.queue())) {
       count(glance.queue(), 1);
     } else {
-      task(layered.parse(row));
+      task(row.parse(Task.parser()));
     }
   }
 
@@ -145,14 +137,14 @@ public final class StuckTasks {
     return queue != null && !queue.getPaused();
   }
 
-  private boolean isCounted(RowsView rows, PackGroup group) {
+  private boolean isCounted(SegmentView rows, PackGroup group) {
     if (group.kind() == TaskOrder.ENDED) {
       return true;
     }
-    if (!isGranting(group.queue())) {
+    if (group.kind() > TaskOrder.ENDED || !isGranting(group.queue())) {
       return false;
     }
-    count(group.queue(), ((DiskSegment.View) rows).live(group));
+    count(group.queue(), rows.live(group));
     return true;
   }
 

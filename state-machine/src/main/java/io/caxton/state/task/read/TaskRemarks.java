@@ -1,14 +1,13 @@
 package io.caxton.state.task.read;
 
+import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
-import io.caxton.state.queue.TaskScan;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentState;
 import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.Queue;
 import io.caxton.v1.Task;
-import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskRemark;
 import io.caxton.v1.TaskRemark.Kind;
 import io.caxton.v1.TaskState;
@@ -167,8 +166,12 @@ final class TaskRemarks {
     rate();
     // While none is blocked there is nothing to look for.
     if (!task.getOrderingKey().isEmpty() && queue.getBlockedTasks() > 0) {
-      TaskFilter sameQueue = TaskFilter.newBuilder().setQueue(task.getQueue()).build();
-      TaskScan.of(state.tasks(fleet), sameQueue).before(task).ifPresent(this::orderingKey);
+      state
+          .tasks(fleet)
+          .scan(TaskKeys.lane(task).build())
+          .findFirst()
+          .filter(first -> !first.getId().equals(task.getId()))
+          .ifPresent(this::orderingKey);
     }
     return remarks.size() > before;
   }

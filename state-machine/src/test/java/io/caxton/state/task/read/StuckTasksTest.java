@@ -168,7 +168,7 @@ class StuckTasksTest {
     }
 
     private Rows task(Task.Builder task) {
-      fleet.tasks().insert(task.getId(), task.build());
+      fleet.tasks().put(task.getId(), task.build());
       return this;
     }
 

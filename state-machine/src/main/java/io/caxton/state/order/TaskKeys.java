@@ -1,0 +1,140 @@
+package io.caxton.state.order;
+
+import io.caxton.state.table.IndexKey;
+import io.caxton.v1.LateResults;
+import io.caxton.v1.Task;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The secondary indexes of the task table. */
+public final class TaskKeys {
+  public static final int PRIORITIES = 10;
+
+  /** Ready tasks without a capability, ordering key or parked results: queue, priority, order. */
+  public static final char PLAIN = 'r';
+
+  /** All other ready tasks: queue, capability, priority, order. */
+  public static final char SPECIAL = 's';
+
+  /** Tasks that would be ready but for their ordering key: queue, order. */
+  public static final char BLOCKED = 'b';
+
+  /** Tasks that wait for a time or are suspended: queue, order. */
+  public static final char DELAYED = 'w';
+
+  /** Pending compensations: queue, order. */
+  public static final char UNDOING = 'u';
+
+  /** Running tasks: queue, order. */
+  public static final char GRANTED = 'g';
+
+  /** Dead letters: queue, order. */
+  public static final char DEAD = 'd';
+
+  /** All other finished tasks: queue, order. */
+  public static final char FINISHED = 'f';
+
+  /** Unfinished tasks: queue, ordering key, running first, submission. */
+  private static final char LANE = 'k';
+
+  private TaskKeys() {}
+
+  /** The keys of a task that does not lead its ordering key, or has none. */
+  public static List<byte[]> of(Task task) {
+    return of(task, false);
+  }
+
+  /**
+   * @param leadsLane whether no task with its ordering key is running or was submitted earlier
+   */
+  public static List<byte[]> of(Task task, boolean leadsLane) {
+    if (TaskPhase.isFinished(task)) {
+      return List.of(byOrder(TaskPhase.isDeadLetter(task) ? DEAD : FINISHED, task));
+    }
+    boolean hasLane = !task.getOrderingKey().isEmpty();
+    if (TaskPhase.isGranted(task)) {
+      return hasLane
+          ? List.of(byOrder(GRANTED, task), inLane(task))
+          : List.of(byOrder(GRANTED, task));
+    }
+    if (TaskPhase.isHeld(task)) {
+      return List.of(byOrder(UNDOING, task));
+    }
+
+    List<byte[]> keys = new ArrayList<>(4);
+    if (task.getNotBeforeTick() != 0) {
+      keys.add(byOrder(DELAYED, task));
+    } else {
+      keys.add(hasLane && !leadsLane ? byOrder(BLOCKED, task) : ready(task));
+    }
+    if (hasLane) {
+      keys.add(inLane(task));
+    }
+    if (TaskPhase.isCompensating(task)) {
+      keys.add(byOrder(UNDOING, task));
+    }
+    for (TaskDeadline deadline : TaskDeadline.ALL) {
+      long at = deadline.of(task);
+      if (at != 0) {
+        keys.add(IndexKey.timer(deadline.tag(), at, task.getOrder()));
+      }
+    }
+    return keys;
+  }
+
+  static boolean isPlain(Task task) {
+    return task.getOrderingKey().isEmpty()
+        && task.getCapability().isEmpty()
+        && task.getLateResults() != LateResults.LATE_RESULTS_PARK;
+  }
+
+  public static IndexKey inQueue(char tag, String queue) {
+    return IndexKey.of(tag).text(queue).partition();
+  }
+
+  public static IndexKey plain(String queue, int priority) {
+    return inQueue(PLAIN, queue).small(PRIORITIES - 1 - priority);
+  }
+
+  static IndexKey special(String queue, String capability) {
+    return inQueue(SPECIAL, queue).text(capability);
+  }
+
+  /** The prefix of all tasks with this task's queue and ordering key. */
+  public static IndexKey lane(Task task) {
+    return IndexKey.of(LANE).text(task.getQueue()).text(task.getOrderingKey()).partition();
+  }
+
+  /**
+   * One command may submit for several sagas or groups, each counting from 0, so ids break ties.
+   */
+  static byte[] inLane(Task task) {
+    return lane(task)
+        .small(TaskPhase.isGranted(task) ? 0 : 1)
+        .number(task.getSubmittedPosition())
+        .number(task.getSubmittedIndex())
+        .text(task.getId())
+        .build();
+  }
+
+  private static byte[] byOrder(char tag, Task task) {
+    return inQueue(tag, task.getQueue()).number(task.getOrder()).build();
+  }
+
+  private static byte[] ready(Task task) {
+    IndexKey key =
+        isPlain(task)
+            ? inQueue(PLAIN, task.getQueue())
+            : special(task.getQueue(), task.getCapability());
+    return key.small(PRIORITIES - 1 - task.getPriority()).number(task.getOrder()).build();
+  }
+
+  /** Compares the priority and order that end the keys of two ready tasks. */
+  static boolean isGrantedBefore(byte[] key, byte[] other) {
+    int rankBytes = 1 + Long.BYTES;
+    return Arrays.compareUnsigned(
+            key, key.length - rankBytes, key.length, other, other.length - rankBytes, other.length)
+        < 0;
+  }
+}

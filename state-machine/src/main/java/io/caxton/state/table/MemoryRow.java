@@ -1,0 +1,75 @@
+package io.caxton.state.table;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.caxton.state.pack.RowBytes;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/** A row on the heap, either parsed or, to save memory and garbage collection time, encoded. */
+final class MemoryRow<V extends MessageLite> {
+  private static final int ROW_OVERHEAD_BYTES = 170;
+  private static final int KEY_OVERHEAD_BYTES = 44;
+
+  final String id;
+  final List<byte[]> keys;
+  private final V message;
+  // The id in UTF-8, followed by the row.
+  private final byte[] encoded;
+  private final int length;
+
+  /** Rows are flushed in the order of writing, which is usually the order of reading too. */
+  long sequence;
+
+  /** Set by the thread that flushes the row, and read once that flush is installed. */
+  int numberInFile;
+
+  private MemoryRow(String id, List<byte[]> keys, V message, byte[] encoded, int length) {
+    this.id = id;
+    this.keys = keys;
+    this.message = message;
+    this.encoded = encoded;
+    this.length = length;
+  }
+
+  static <V extends MessageLite> MemoryRow<V> parsed(String id, List<byte[]> keys, V row) {
+    return new MemoryRow<>(id, keys, row, null, row.getSerializedSize());
+  }
+
+  static <V extends MessageLite> MemoryRow<V> encoded(String id, List<byte[]> keys, byte[] row) {
+    return new MemoryRow<>(id, keys, null, join(id, row), row.length);
+  }
+
+  private static byte[] join(String id, byte[] row) {
+    byte[] idBytes = id.getBytes(StandardCharsets.UTF_8);
+    byte[] joined = Arrays.copyOf(idBytes, idBytes.length + row.length);
+    System.arraycopy(row, 0, joined, idBytes.length, row.length);
+    return joined;
+  }
+
+  boolean isParsed() {
+    return message != null;
+  }
+
+  V value(Parser<V> parser) {
+    return isParsed() ? message : bytes().parse(parser);
+  }
+
+  RowBytes bytes() {
+    byte[] array = isParsed() ? join(id, message.toByteArray()) : encoded;
+    return new RowBytes(array, 0, array.length - length, array.length - length, length);
+  }
+
+  int storedBytes() {
+    return RowBytes.storedBytes(id.getBytes(StandardCharsets.UTF_8).length, length);
+  }
+
+  long heapBytes(int messageBytes) {
+    long bytes = ROW_OVERHEAD_BYTES + 2L * id.length() + length + (isParsed() ? messageBytes : 0);
+    for (int i = 0; i < keys.size(); i++) {
+      bytes += KEY_OVERHEAD_BYTES + keys.get(i).length;
+    }
+    return bytes;
+  }
+}
