@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PacksTest {
   private static final int TASKS = 3_000;
 
-  /** Few tasks of a queue are kept as messages, and a file of 250 rows is not a small one. */
+  /** Few tasks of a queue are kept as messages. */
   private static final Limits LIMITS =
       new Limits(9, 9, 9, 9, 9, 9_999, 16, 1 << 20, 10, ConversationLimits.BUILT_IN, 9, 1_000);
 
@@ -140,7 +140,7 @@ class PacksTest {
       submit(from, from + 10);
       List<SnapshotPack> packs = snapshot().getPacksList();
       packs.forEach(pack -> written.add(pack.getRun()));
-      assertThat(packs).filteredOn(pack -> pack.getRun().getEntries() < 250).hasSizeLessThan(8);
+      assertThat(packs).hasSizeLessThan(16);
     }
 
     // then
@@ -158,7 +158,7 @@ class PacksTest {
     for (String fleet : fleets) {
       SubmitTasksRequest.Builder submit =
           SubmitTasksRequest.newBuilder().setFleet(fleet).setCall(replica.call());
-      submit.addAllTasks(Collections.nCopies(50, NewTask.newBuilder().setQueue("q").build()));
+      submit.addAllTasks(Collections.nCopies(500, NewTask.newBuilder().setQueue("q").build()));
       replica.apply(Command.newBuilder().setSubmitTasks(submit));
     }
     SnapshotRun shared = snapshot().getPacks(0).getRun();
@@ -297,7 +297,9 @@ class PacksTest {
     SnapshotManifest after = snapshot();
 
     // then
-    assertThat(after.getPacksList()).doesNotContain(pack).hasSize(1);
+    assertThat(after.getPacksList())
+        .extracting(one -> one.getRun().getEntries())
+        .containsExactly(100L, TASKS - 100L);
     snapshot();
     snapshot();
     assertThat(directory.resolve(pack.getRun().getName())).doesNotExist();
