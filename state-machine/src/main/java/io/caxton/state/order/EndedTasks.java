@@ -126,9 +126,7 @@ public final class EndedTasks {
 
   /** Removes the oldest finished task from the table without parsing it. */
   public RowBytes removeFirstFinished() {
-    RowBytes row = finished.range.firstBytes();
-    tasks.remove(row.key());
     finished.count(0, -1);
-    return row;
+    return finished.range.removeFirst();
   }
 }

@@ -71,6 +71,7 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
   public void put(String id, V row, List<byte[]> keys) {
     remove(id);
     add(
+        id,
         hasRoomForParsed()
             ? MemoryRow.parsed(id, keys, row)
             : MemoryRow.encoded(id, keys, row.toByteArray()));
@@ -80,21 +81,20 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
   public RowBytes putEncoded(String id, byte[] row, List<byte[]> keys) {
     remove(id);
     MemoryRow<V> stored = MemoryRow.encoded(id, keys, row);
-    add(stored);
+    add(id, stored);
     return stored.bytes();
   }
 
   public boolean hasRoomForParsed() {
-    return layers.recent.parsedRows() + layers.resident.parsedRows()
-        < context.limits.readyMessagesMax();
+    return layers.parsed.size() + layers.resident.parsedRows() < context.limits.readyMessagesMax();
   }
 
-  private void add(MemoryRow<V> row) {
+  private void add(String id, MemoryRow<V> row) {
     if (!context.isLegacy() || fitsLegacyPack(row)) {
-      context.unsavedBytes += layers.recent.add(row);
+      context.unsavedBytes += (row.isParsed() ? layers.parsed : layers.encoded).add(id, row);
     } else {
-      layers.resident.add(row);
-      layers.residentChanges.put(row.id, true, layers.resident.size());
+      layers.resident.add(id, row);
+      layers.residentChanges.put(id, true, layers.resident.size());
     }
     size++;
     changed();
@@ -110,14 +110,19 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
 
   /** Returns whether the row existed. */
   public boolean remove(String id) {
-    switch (locate(id)) {
-      case null -> {
-        return false;
-      }
+    RowLocation<V> at = locate(id);
+    if (at != null) {
+      remove(at);
+    }
+    return at != null;
+  }
+
+  void remove(RowLocation<V> location) {
+    switch (location) {
       case RowLocation.InMemory<V> at -> {
         long freed = at.memtable().remove(at.row());
         if (at.memtable() == layers.resident) {
-          layers.residentChanges.removed(id, layers.resident.size());
+          layers.residentChanges.removed(at.id(), layers.resident.size());
         } else {
           context.unsavedBytes -= freed;
         }
@@ -130,9 +135,7 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
       }
     }
     size--;
-    frozen = null;
-    located = null;
-    return true;
+    changed();
   }
 
   private void changed() {
@@ -227,7 +230,8 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
 
   @Override
   public void load(String id, V row) {
-    layers.resident.add(MemoryRow.encoded(id, schema.indexKeys().apply(row), row.toByteArray()));
+    layers.resident.add(
+        id, MemoryRow.encoded(id, schema.indexKeys().apply(row), row.toByteArray()));
     size++;
     changed();
   }

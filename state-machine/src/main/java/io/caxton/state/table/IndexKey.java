@@ -50,19 +50,23 @@ public final class IndexKey {
 
   /** Sorts as an unsigned number. */
   public IndexKey number(long number) {
-    for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-      small((int) (number >>> shift));
-    }
+    reserve(Long.BYTES);
+    ByteBuffer.wrap(bytes).putLong(length, number);
+    length += Long.BYTES;
     return this;
   }
 
   /** A number from 0 to 255. */
   public IndexKey small(int number) {
-    if (length == bytes.length) {
-      bytes = Arrays.copyOf(bytes, 2 * length);
-    }
+    reserve(1);
     bytes[length++] = (byte) number;
     return this;
+  }
+
+  private void reserve(int more) {
+    if (length + more > bytes.length) {
+      bytes = Arrays.copyOf(bytes, 2 * bytes.length);
+    }
   }
 
   public byte[] build() {

@@ -58,7 +58,15 @@ public final class IndexRange<V extends MessageLite> {
 
   /** The first row without parsing it. The range must not be empty. */
   public RowBytes firstBytes() {
-    return firstLocation().bytes();
+    return find().location().bytes();
+  }
+
+  /** Removes the first row without parsing it. The range must not be empty. */
+  public RowBytes removeFirst() {
+    RowLocation<V> first = find().location();
+    RowBytes row = first.bytes();
+    table.remove(first);
+    return row;
   }
 
   private RowLocation<V> firstLocation() {

@@ -62,8 +62,9 @@ final class IndexTree<T> {
     private int search(byte[] key) {
       int low = leaf ? 0 : 1;
       int high = size;
-      while (low < high) {
-        int middle = (low + high) >>> 1;
+      // Queues add at one end and remove at the other, so both ends are tried first.
+      for (int probe = 0; low < high; probe++) {
+        int middle = probe == 0 ? high - 1 : probe == 1 ? low : (low + high) >>> 1;
         int order = Arrays.compareUnsigned(keys[middle], key);
         if (order == 0) {
           return middle;
@@ -136,7 +137,7 @@ final class IndexTree<T> {
     }
   }
 
-  /** Returns the node's upper half if it had to be split. */
+  /** Returns the node's upper part if it had to be split. */
   private Node<T> add(Node<T> node, byte[] key, T value) {
     int slot = node.search(key);
     if (!node.leaf) {
@@ -153,8 +154,10 @@ final class IndexTree<T> {
     if (node.size < FANOUT) {
       return null;
     }
-    Node<T> upper = copy(node, FANOUT / 2);
-    node.truncate(FANOUT / 2);
+    // Appending leaves nodes nearly full.
+    int kept = slot >= FANOUT - 2 ? FANOUT - 2 : FANOUT / 2;
+    Node<T> upper = copy(node, kept);
+    node.truncate(kept);
     return upper;
   }
 

@@ -9,18 +9,19 @@ import java.util.List;
 
 /** A row on the heap, either parsed or, to save memory and garbage collection time, encoded. */
 final class MemoryRow<V extends MessageLite> {
-  private static final int ROW_OVERHEAD_BYTES = 170;
+  private static final int ROW_OVERHEAD_BYTES = 150;
   private static final int KEY_OVERHEAD_BYTES = 44;
 
-  final String id;
+  // Null if the row is encoded.
+  private final String id;
   final List<byte[]> keys;
   private final V message;
   // The id in UTF-8, followed by the row.
   private final byte[] encoded;
   private final int length;
 
-  /** Rows are flushed in the order of writing, which is usually the order of reading too. */
-  long sequence;
+  /** Its position in its memtable's current log; used only by the apply thread. */
+  int numberInLog;
 
   /** Set by the thread that flushes the row, and read once that flush is installed. */
   int numberInFile;
@@ -38,7 +39,7 @@ final class MemoryRow<V extends MessageLite> {
   }
 
   static <V extends MessageLite> MemoryRow<V> encoded(String id, List<byte[]> keys, byte[] row) {
-    return new MemoryRow<>(id, keys, null, join(id, row), row.length);
+    return new MemoryRow<>(null, keys, null, join(id, row), row.length);
   }
 
   private static byte[] join(String id, byte[] row) {
@@ -46,6 +47,10 @@ final class MemoryRow<V extends MessageLite> {
     byte[] joined = Arrays.copyOf(idBytes, idBytes.length + row.length);
     System.arraycopy(row, 0, joined, idBytes.length, row.length);
     return joined;
+  }
+
+  String id() {
+    return isParsed() ? id : bytes().key();
   }
 
   boolean isParsed() {
@@ -62,11 +67,13 @@ final class MemoryRow<V extends MessageLite> {
   }
 
   int storedBytes() {
-    return RowBytes.storedBytes(id.getBytes(StandardCharsets.UTF_8).length, length);
+    return RowBytes.storedBytes(id().getBytes(StandardCharsets.UTF_8).length, length);
   }
 
   long heapBytes(int messageBytes) {
-    long bytes = ROW_OVERHEAD_BYTES + 2L * id.length() + length + (isParsed() ? messageBytes : 0);
+    long bytes =
+        ROW_OVERHEAD_BYTES
+            + (isParsed() ? (long) messageBytes + id.length() + length : encoded.length);
     for (int i = 0; i < keys.size(); i++) {
       bytes += KEY_OVERHEAD_BYTES + keys.get(i).length;
     }

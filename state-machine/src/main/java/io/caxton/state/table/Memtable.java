@@ -7,44 +7,44 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import kotlinx.collections.immutable.ExtensionsKt;
-import kotlinx.collections.immutable.PersistentMap;
 
 /** Rows on the heap, by id and by index key. Once it is sealed for a flush, it only loses rows. */
 final class Memtable<V extends MessageLite> {
   /** The rows at one moment. Safe for any thread. */
   record View<V extends MessageLite>(
-      Map<String, MemoryRow<V>> rows, IndexTree.Node<MemoryRow<V>> index, long liveBytes)
+      RowLog.View<V> rows, IndexTree.Node<MemoryRow<V>> index, long liveBytes)
       implements SegmentSource {
     @Override
     public int live() {
-      return rows.size();
+      return rows.count() - rows.removals();
     }
 
     @Override
     public Iterator<Entry> copyTo(Sink sink, int firstRow)
         throws IOException, InterruptedException {
-      List<MemoryRow<V>> sorted = new ArrayList<>(rows.values());
-      sorted.sort((a, b) -> Long.compare(a.sequence, b.sequence));
+      // Rows are usually read in the order in which they were written.
       int number = firstRow;
-      for (MemoryRow<V> row : sorted) {
+      for (MemoryRow<V> row : rows.stream().toList()) {
         row.numberInFile = number++;
         sink.add(row.bytes());
       }
-      List<Entry> entries = new ArrayList<>(sorted.size());
+      List<Entry> entries = new ArrayList<>(live());
       index.forEach(entry -> entries.add(new Entry(entry.key(), entry.value().numberInFile)));
       return entries.iterator();
     }
   }
 
-  private final PersistentMap.Builder<String, MemoryRow<V>> rows =
-      ExtensionsKt.<String, MemoryRow<V>>persistentHashMapOf().builder();
+  /**
+   * Removed rows stay in the log until they take this much heap plus half that of the live rows.
+   */
+  private static final int GARBAGE_BYTES_MIN = 256 << 10;
+
+  private RowLog<V> rows = new RowLog<>(0);
   private final IndexTree<MemoryRow<V>> index = new IndexTree<>();
   private final int messageBytes;
   // Null until it is sealed.
   private List<MemoryRow<V>> removedSinceSeal;
-  private long sequence;
+  private long garbageBytes;
   private long heapBytes;
   private int parsedRows;
 
@@ -61,11 +61,11 @@ final class Memtable<V extends MessageLite> {
   }
 
   boolean isEmpty() {
-    return rows.isEmpty();
+    return size() == 0;
   }
 
   int size() {
-    return rows.size();
+    return rows.live();
   }
 
   int parsedRows() {
@@ -77,11 +77,11 @@ final class Memtable<V extends MessageLite> {
   }
 
   /** Returns the heap that the row takes. */
-  long add(MemoryRow<V> row) {
-    if (rows.put(row.id, row) != null) {
-      throw new IllegalStateException("two rows have the id " + row.id);
+  long add(String id, MemoryRow<V> row) {
+    if (rows.isFull()) {
+      dropGarbage();
     }
-    row.sequence = sequence++;
+    rows.add(id, row);
     for (int i = 0; i < row.keys.size(); i++) {
       index.add(row.keys.get(i), row);
     }
@@ -90,14 +90,24 @@ final class Memtable<V extends MessageLite> {
 
   /** Returns the heap that the row took. */
   long remove(MemoryRow<V> row) {
-    rows.remove(row.id);
+    rows.remove(row);
     for (int i = 0; i < row.keys.size(); i++) {
       index.remove(row.keys.get(i));
     }
     if (removedSinceSeal != null) {
       removedSinceSeal.add(row);
     }
-    return count(row, -1);
+    long bytes = count(row, -1);
+    garbageBytes += bytes;
+    if (garbageBytes > GARBAGE_BYTES_MIN + heapBytes / 2 || isEmpty()) {
+      dropGarbage();
+    }
+    return bytes;
+  }
+
+  private void dropGarbage() {
+    rows = rows.compacted();
+    garbageBytes = 0;
   }
 
   private long count(MemoryRow<V> row, int sign) {
@@ -108,7 +118,7 @@ final class Memtable<V extends MessageLite> {
   }
 
   View<V> freeze() {
-    return new View<>(rows.build(), index.freeze(), heapBytes);
+    return new View<>(rows.freeze(), index.freeze(), heapBytes);
   }
 
   /** Called again if the flush fails. */

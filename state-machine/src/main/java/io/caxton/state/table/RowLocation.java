@@ -19,7 +19,7 @@ sealed interface RowLocation<V extends MessageLite> {
       implements RowLocation<V> {
     @Override
     public String id() {
-      return row.id;
+      return row.id();
     }
 
     @Override
@@ -58,12 +58,19 @@ sealed interface RowLocation<V extends MessageLite> {
         return new InMemory<>(layers.memtables.get(i), row);
       }
     }
-    byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
-    long hash = KeyFilter.hash(bytes);
+    byte[] bytes = null;
+    long hash = 0;
     long number = KeyFilter.number(id);
     for (int i = layers.segments.size() - 1; i >= 0; i--) {
       DiskSegment segment = layers.segments.get(i);
-      int row = number > segment.section().keyNumberMax() ? -1 : segment.find(bytes, hash);
+      if (number > segment.section().keyNumberMax()) {
+        continue;
+      }
+      if (bytes == null) {
+        bytes = id.getBytes(StandardCharsets.UTF_8);
+        hash = KeyFilter.hash(bytes);
+      }
+      int row = segment.find(bytes, hash);
       if (row >= 0) {
         return new OnDisk<>(segment, row);
       }

@@ -24,9 +24,13 @@ public final class TableLayers<V extends MessageLite> {
   Memtable<V> resident;
 
   ChangedKeys<String> residentChanges = new ChangedKeys<>();
-  Memtable<V> recent;
 
-  /** Includes the two above; the others are sealed. */
+  /** Parsed rows change again soon, which is cheaper in a small memtable of their own. */
+  Memtable<V> parsed;
+
+  Memtable<V> encoded;
+
+  /** Includes the three above; the others are sealed. */
   final List<Memtable<V>> memtables = new ArrayList<>();
 
   final List<DiskSegment> segments = new ArrayList<>();
@@ -38,7 +42,8 @@ public final class TableLayers<V extends MessageLite> {
     this.context = context;
     this.onMoved = onMoved;
     resident = newMemtable();
-    recent = newMemtable();
+    encoded = newMemtable();
+    parsed = newMemtable();
   }
 
   private Memtable<V> newMemtable() {
@@ -57,8 +62,9 @@ public final class TableLayers<V extends MessageLite> {
       residentChanges.giveUp();
       resident = newMemtable();
     }
-    if (!recent.isEmpty()) {
-      recent = newMemtable();
+    if (!encoded.isEmpty() || !parsed.isEmpty()) {
+      encoded = newMemtable();
+      parsed = newMemtable();
     }
     memtables.removeIf(memtable -> isSealed(memtable) && memtable.isEmpty());
     List<Memtable<V>> sealed = memtables.reversed().stream().filter(this::isSealed).toList();
@@ -71,7 +77,7 @@ public final class TableLayers<V extends MessageLite> {
   }
 
   private boolean isSealed(Memtable<V> memtable) {
-    return memtable != recent && memtable != resident;
+    return memtable != parsed && memtable != encoded && memtable != resident;
   }
 
   private void flushed(List<Memtable<V>> sealed, PackSection section) {

@@ -79,7 +79,7 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
   /** Visits the rows that are in no segment, in whichever form they have. */
   public void forEachInMemory(Consumer<V> parsed, Consumer<RowBytes> encoded) {
     for (Memtable.View<V> memtable : memtables) {
-      for (MemoryRow<V> row : memtable.rows().values()) {
+      for (MemoryRow<V> row : memtable.rows().stream().toList()) {
         if (row.isParsed()) {
           parsed.accept(row.value(parser));
         } else {
@@ -186,7 +186,7 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
   public long digest(RowDigest digest) {
     long sum = 0;
     for (Memtable.View<V> memtable : memtables) {
-      for (MemoryRow<V> row : memtable.rows().values()) {
+      for (MemoryRow<V> row : memtable.rows().stream().toList()) {
         sum += digest.of(row.bytes());
       }
     }
@@ -198,13 +198,13 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
 
   @Override
   public Set<String> keySet() {
-    return all(row -> row.id, RowBytes::key);
+    return all(MemoryRow::id, RowBytes::key);
   }
 
   @Override
   public Set<Entry<String, V>> entrySet() {
     return all(
-        row -> Map.entry(row.id, row.value(parser)),
+        row -> Map.entry(row.id(), row.value(parser)),
         row -> Map.entry(row.key(), row.parse(parser)));
   }
 
@@ -215,7 +215,7 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
         // Unlike flatMap, concat does not buffer a whole segment when it is iterated.
         Stream<T> rows = Stream.empty();
         for (Memtable.View<V> memtable : memtables) {
-          rows = Stream.concat(rows, memtable.rows().values().stream().map(inMemory));
+          rows = Stream.concat(rows, memtable.rows().stream().map(inMemory));
         }
         for (SegmentView segment : segments) {
           rows = Stream.concat(rows, segment.rows().map(onDisk));

@@ -201,7 +201,7 @@ class DiskTableTest {
   @Test
   void shouldRecordScatteredDeletionsInOneBitForEachRow() throws IOException {
     for (int i = 0; i < 6_400; i++) {
-      put("r" + i, "a", i, 0);
+      put("r" + i, "a", 2L * i, 0);
     }
     install(table.layers().beginFlush());
     for (int i = 0; i < 6_400; i += 2) {
