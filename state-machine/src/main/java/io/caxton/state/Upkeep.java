@@ -33,7 +33,9 @@ final class Upkeep {
    */
   int sweep(Sweep sweep) {
     int items = 0;
-    while (items < sweep.getItemsMax() && (sweepFirst() || forgetFirst(sweep))) {
+    while (items < sweep.getItemsMax()
+        && !replica.work().isReached()
+        && (sweepFirst() || forgetFirst(sweep))) {
       items++;
     }
     return items;

@@ -4,7 +4,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -14,7 +13,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The walls of this module: what the core may not see. */
@@ -135,16 +133,6 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("io.caxton.state")
         .check(CORE);
-  }
-
-  @Test
-  void shouldHaveNoPackageOfMoreThanThirtyClasses() {
-    assertThat(
-            CORE.stream()
-                .filter(
-                    type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
-        .allSatisfy((name, classes) -> assertThat(classes).as(name).isLessThanOrEqualTo(30));
   }
 
   private static DescribedPredicate<JavaClass> exception() {

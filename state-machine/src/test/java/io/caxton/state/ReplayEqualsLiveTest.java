@@ -2,6 +2,7 @@ package io.caxton.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.result.Result;
 import io.caxton.state.snapshot.SourceTable;
 import io.caxton.state.task.read.StuckTasks;
@@ -10,6 +11,7 @@ import io.caxton.state.testing.history.RandomHistory;
 import io.caxton.state.view.FrozenTable;
 import io.caxton.state.view.State;
 import io.caxton.v1.Command;
+import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.Record;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.StateHeader;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplayEqualsLiveTest {
   private static final int RECORDS = 1_500;
   private static final int RECORDS_BETWEEN_LOADS = 50;
+  private static final int RECORDS_BETWEEN_SNAPSHOTS = 10;
 
   @TempDir Path directory;
 
@@ -56,7 +59,7 @@ class ReplayEqualsLiveTest {
     SnapshotChain chain = new SnapshotChain(directory.resolve("seed" + seed), RandomHistory.LIMITS);
 
     for (int i = 1; i <= RECORDS; i++) {
-      Record record = history.next(live.freeze());
+      Record record = withUpgrade(history.next(live.freeze()), i);
       List<Result> results = apply(live, record);
       assertThat(apply(replayed, record)).isEqualTo(results);
       assertThat(apply(reloaded, record)).isEqualTo(results);
@@ -69,17 +72,37 @@ class ReplayEqualsLiveTest {
       Invariants.check(live);
       assertThat(reloaded.nextDeadlineTick()).isEqualTo(live.nextDeadlineTick());
       assertThat(reloaded.nextScheduleWallMillis()).isEqualTo(live.nextScheduleWallMillis());
+      assertThat(chained.nextDeadlineTick()).isEqualTo(live.nextDeadlineTick());
+      assertThat(chained.nextDeadlineWallMillis()).isEqualTo(live.nextDeadlineWallMillis());
+      if (i % RECORDS_BETWEEN_SNAPSHOTS == 0) {
+        chained = chain.next(chained, random);
+      }
       if (i % RECORDS_BETWEEN_LOADS == 0) {
         reloaded = Rows.of(reloaded.freeze()).load();
         Invariants.check(reloaded);
-        chained = chain.next(chained, random);
+
         Invariants.check(chained);
         assertThat(reloaded.freeze().digest()).isEqualTo(live.freeze().digest());
         assertThat(chained.freeze().digest()).isEqualTo(live.freeze().digest());
       }
     }
     assertThat(replayed.freeze().digest()).isEqualTo(live.freeze().digest());
+    assertThat(chain.tableCompactions()).isPositive();
+    checkNoneIsStuck(chained, history.next(live.freeze()));
     checkNoneIsStuck(live, history.next(live.freeze()));
+  }
+
+  /** Random upgrades alone may never reach the levels that store rows on disk. */
+  private static Record withUpgrade(Record record, int number) {
+    if (number != RECORDS / 5 && number != RECORDS / 2) {
+      return record;
+    }
+    int level = number == RECORDS / 2 ? FeatureLevel.NEWEST : FeatureLevel.PACKS;
+    return record.toBuilder()
+        .addCommands(
+            Command.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)))
+        .build();
   }
 
   /** Once all that is due has been swept, nothing is left that nothing will move on. */

@@ -18,6 +18,7 @@ final class SnapshotChain {
   private final SnapshotStore store;
   private final Limits limits;
   private long index;
+  private int tableCompactions;
   // A compaction that is written, and installed only after more records.
   private Runnable installCompaction = () -> {};
 
@@ -51,6 +52,7 @@ final class SnapshotChain {
       if (!plan.isEmpty()) {
         List<PackSection> sections = store.compact(plan, Pacer.UNLIMITED);
         installCompaction = () -> machine.compacted(plan, sections);
+        tableCompactions += view.packs().legacy() ? 0 : 1;
       }
       return machine;
     } catch (IOException e) {
@@ -58,6 +60,11 @@ final class SnapshotChain {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** The number of compactions at feature level 9 or higher. */
+  int tableCompactions() {
+    return tableCompactions;
   }
 
   private StateMachine load() throws IOException {

@@ -199,7 +199,7 @@ final class Catalogue {
                   10),
               List.of(
                   new Patch(
-                      STATE + "order.ReadyTasks", "add", 1, TaskBugs.ReturnedIsNotReady.class))),
+                      STATE + "order.TaskKeys", "ready", 1, TaskBugs.ReturnedIsNotReady.class))),
           new Entry(
               new SeededBug(
                   "stuck-after-leader-change",

@@ -1,11 +1,11 @@
 package io.caxton.jepsen.bug;
 
+import io.caxton.state.order.TaskKeys;
 import io.caxton.v1.Completion;
 import io.caxton.v1.Schedule;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.List;
-import java.util.TreeMap;
 import net.bytebuddy.asm.Advice;
 
 /** Ordering keys, dead letters, late results and schedules. */
@@ -14,47 +14,31 @@ import net.bytebuddy.asm.Advice;
 final class QueueBugs {
   private QueueBugs() {}
 
-  /** Of {@code KeyLane.next}: while the first waits for its time, the one behind it may go. */
+  /** Of {@code TaskKeys.inLane}: a delayed task sorts behind the others of its key. */
   static final class PassWaiting {
     @Advice.OnMethodExit
-    static void exit(
-        @Advice.FieldValue("pending") TreeMap<?, Task> pending,
-        @Advice.FieldValue("running") String running,
-        @Advice.Return(readOnly = false) Task next) {
-      if (next == null && running.isEmpty()) {
-        for (Task task : pending.values()) {
-          if (next == null && task.getNotBeforeTick() == 0) {
-            next = task;
-          }
-        }
+    static void exit(@Advice.Argument(0) Task task, @Advice.Return byte[] key) {
+      if (task.getNotBeforeTick() != 0) {
+        key[TaskKeys.lane(task).build().length] = Byte.MAX_VALUE;
       }
     }
   }
 
-  /** Of {@code KeyLane.next}: whether one runs is not looked at. */
+  /** Of {@code TaskKeys.inLane}: a running task sorts behind the others of its key. */
   static final class PassRunning {
     @Advice.OnMethodExit
-    static void exit(
-        @Advice.FieldValue("pending") TreeMap<?, Task> pending,
-        @Advice.Return(readOnly = false) Task next) {
-      Task first = pending.isEmpty() ? null : pending.firstEntry().getValue();
-      next = first != null && first.getNotBeforeTick() == 0 ? first : null;
+    static void exit(@Advice.Argument(0) Task task, @Advice.Return byte[] key) {
+      if (task.getState() == TaskState.TASK_STATE_RUNNING) {
+        key[TaskKeys.lane(task).build().length] = Byte.MAX_VALUE;
+      }
     }
   }
 
-  /** Of {@code KeyLane.run}: that two of a key run is no fault. */
+  /** Of {@code KeyLanes.requireOneRunning}: the assertion is skipped. */
   static final class RunBeside {
-    @Advice.OnMethodEnter
-    static void enter(@Advice.FieldValue(value = "running", readOnly = false) String running) {
-      running = "";
-    }
-  }
-
-  /** Of {@code KeyLane.isEmpty}: it does not know of all that run, so it has to stay. */
-  static final class NeverEmpty {
-    @Advice.OnMethodExit
-    static void exit(@Advice.Return(readOnly = false) boolean empty) {
-      empty = false;
+    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+    static boolean enter() {
+      return true;
     }
   }
 

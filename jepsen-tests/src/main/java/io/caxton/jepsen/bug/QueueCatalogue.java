@@ -5,7 +5,7 @@ import java.util.List;
 /** Seeded bugs of what a queue promises beyond its single tasks. */
 final class QueueCatalogue {
   private static final String STATE = "io.caxton.state.";
-  private static final String LANE = STATE + "order.KeyLane";
+  private static final String KEYS = STATE + "order.TaskKeys";
 
   static final List<Catalogue.Entry> ENTRIES =
       List.of(
@@ -17,7 +17,7 @@ final class QueueCatalogue {
                   "keys",
                   List.of("pause"),
                   10),
-              List.of(new Patch(LANE, "next", 0, QueueBugs.PassWaiting.class))),
+              List.of(new Patch(KEYS, "inLane", 1, QueueBugs.PassWaiting.class))),
           new Catalogue.Entry(
               new SeededBug(
                   "two-of-a-key",
@@ -27,9 +27,12 @@ final class QueueCatalogue {
                   List.of("pause"),
                   10),
               List.of(
-                  new Patch(LANE, "next", 0, QueueBugs.PassRunning.class),
-                  new Patch(LANE, "run", 1, QueueBugs.RunBeside.class),
-                  new Patch(LANE, "isEmpty", 0, QueueBugs.NeverEmpty.class))),
+                  new Patch(KEYS, "inLane", 1, QueueBugs.PassRunning.class),
+                  new Patch(
+                      STATE + "order.KeyLanes",
+                      "requireOneRunning",
+                      2,
+                      QueueBugs.RunBeside.class))),
           new Catalogue.Entry(
               new SeededBug(
                   "late-result-taken",

@@ -1,5 +1,6 @@
 package io.caxton.jepsen.bug;
 
+import io.caxton.state.order.TaskKeys;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Refusal;
@@ -72,11 +73,13 @@ final class TaskBugs {
     }
   }
 
-  /** Of {@code ReadyTasks.add}: some tasks that come back to their queue are not put into it. */
+  /** Of {@code TaskKeys.ready}: some tasks that come back to their queue are not put into it. */
   static final class ReturnedIsNotReady {
-    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-    static boolean enter(@Advice.Argument(0) Task task) {
-      return task.getAttempt() > 0 && Sample.hits(task.getId(), 3);
+    @Advice.OnMethodExit
+    static void exit(@Advice.Argument(0) Task task, @Advice.Return byte[] key) {
+      if (key[0] == TaskKeys.PLAIN && task.getAttempt() > 0 && Sample.hits(task.getId(), 3)) {
+        key[0] = '?';
+      }
     }
   }
 }

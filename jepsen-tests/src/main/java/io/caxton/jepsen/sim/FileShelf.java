@@ -27,6 +27,7 @@ final class FileShelf implements Shelf {
   private final Limits limits;
   private final Path directory;
   private final SnapshotStore store;
+  private int tableCompactions;
 
   FileShelf(Limits limits) {
     this.limits = limits;
@@ -54,6 +55,7 @@ final class FileShelf implements Shelf {
       List<PackPart> plan = machine.planCompaction(Long.MAX_VALUE);
       if (!plan.isEmpty()) {
         machine.compacted(plan, store.compact(plan, Pacer.UNLIMITED));
+        tableCompactions += view.packs().legacy() ? 0 : 1;
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -61,6 +63,11 @@ final class FileShelf implements Shelf {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
     }
+  }
+
+  /** The number of compactions at feature level 9 or higher. */
+  int tableCompactions() {
+    return tableCompactions;
   }
 
   /** Always from the newest: an older one is what is left after damage. */

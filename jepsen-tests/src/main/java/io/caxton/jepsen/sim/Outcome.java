@@ -30,8 +30,9 @@ public record Outcome(
       long leaderChanges,
       long restarts,
       long snapshotsLoaded,
-      long remembered) {
-    static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, 0, 0);
+      long remembered,
+      long tableCompactions) {
+    static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     Counts plus(Counts other) {
       return new Counts(
@@ -42,7 +43,8 @@ public record Outcome(
           leaderChanges + other.leaderChanges,
           restarts + other.restarts,
           snapshotsLoaded + other.snapshotsLoaded,
-          remembered + other.remembered);
+          remembered + other.remembered,
+          tableCompactions + other.tableCompactions);
     }
   }
 }

@@ -3,10 +3,12 @@ package io.caxton.jepsen.sim;
 import io.caxton.server.propose.LeaderClock;
 import io.caxton.state.Commands;
 import io.caxton.state.Fingerprint;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.result.Result;
 import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NoOp;
+import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.Record;
 import io.caxton.v1.Sweep;
 import java.util.ArrayDeque;
@@ -78,6 +80,18 @@ final class SimLeader {
       propose(sweep(random.nextInt(3) == 0 ? 1 + random.nextInt(3) : 1_000));
     } else if (random.nextInt(8) == 0) {
       propose(Command.newBuilder().setNoOp(NoOp.getDefaultInstance()).build());
+    }
+  }
+
+  /** Raises the feature level, sometimes through an intermediate one. */
+  void upgrade() {
+    if (replica.machine().featureLevel() < FeatureLevel.NEWEST) {
+      int level =
+          random.nextInt(3) == 0 ? 1 + random.nextInt(FeatureLevel.NEWEST) : FeatureLevel.NEWEST;
+      propose(
+          Command.newBuilder()
+              .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level))
+              .build());
     }
   }
 

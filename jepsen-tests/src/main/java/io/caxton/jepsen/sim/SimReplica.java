@@ -39,6 +39,10 @@ final class SimReplica implements AutoCloseable {
     return applied;
   }
 
+  int tableCompactions() {
+    return shelf instanceof FileShelf files ? files.tableCompactions() : 0;
+  }
+
   int snapshotsLoaded() {
     return snapshotsLoaded;
   }

@@ -27,7 +27,12 @@ public final class Simulation {
   private static final Limits SMALL =
       new Limits(4, 4, 3, 5, 9, 30, 128, 1L << 20, 0, ConversationLimits.BUILT_IN, 500, 8);
 
+  /** From level 3 on, a full fleet evicts idle agents and queues, which the model does not know. */
+  private static final Limits SMALL_UPGRADED =
+      new Limits(4, 50, 3, 50, 9, 30, 128, 1L << 20, 0, ConversationLimits.BUILT_IN, 500, 8);
+
   private final Random random;
+  private final boolean upgrades;
   private final Trace trace;
   private final Scheduler scheduler = new Scheduler();
   private final Ledger ledger = new Ledger();
@@ -47,8 +52,9 @@ public final class Simulation {
     random = new Random(seed);
     boolean memory = Math.floorMod(seed, MEMORY_ONE_OF) == MEMORY_ONE_OF - 1;
     trace = new Trace(printed);
-    limits = random.nextInt(3) == 0 ? SMALL : LARGE;
-    boolean files = random.nextInt(100) == 0;
+    upgrades = random.nextInt(4) > 0;
+    limits = random.nextInt(3) == 0 ? (upgrades ? SMALL_UPGRADED : SMALL) : LARGE;
+    boolean files = random.nextInt(8) == 0;
     commandsMax = 30 + random.nextInt(random.nextInt(8) == 0 ? 1_500 : 200);
     for (int i = 0; i < REPLICAS; i++) {
       Shelf shelf = files || memory ? new FileShelf(limits) : new MemoryShelf(limits);
@@ -100,7 +106,8 @@ public final class Simulation {
             leaderChanges,
             restarts,
             snapshots,
-            referee.remembered()));
+            referee.remembered(),
+            replicas.stream().mapToInt(SimReplica::tableCompactions).sum()));
   }
 
   private long trueWallMillis() {
@@ -115,6 +122,10 @@ public final class Simulation {
     clients.forEach(client -> every(1, 30, client::act));
     replicas.forEach(replica -> every(1, 100, () -> follow(replica)));
     every(20, 500, this::disturb);
+    if (upgrades) {
+      every(1, 400, () -> leader.ifPresent(SimLeader::upgrade));
+    }
+    every(200, 1_200, () -> replicas.getLast().takeSnapshot(false));
     while (referee.commands() < commandsMax && trace.step() < STEPS_MAX) {
       step();
     }

@@ -64,6 +64,7 @@ class SimulationTest {
     assertThat(counts.leaderChanges()).isGreaterThan(FIXED);
     assertThat(counts.restarts()).isGreaterThan(FIXED);
     assertThat(counts.snapshotsLoaded()).isGreaterThan(FIXED);
+    assertThat(counts.tableCompactions()).isGreaterThan(5);
     assertThat(counts.remembered()).isGreaterThan(FIXED);
   }
 }

@@ -197,6 +197,11 @@ public final class Engine implements Replicated {
     }
   }
 
+  /** Whether changed rows fill the heap faster than snapshots write them. */
+  public boolean isSnapshotBehind() {
+    return snapshots.isBehind();
+  }
+
   @Override
   public void apply(LogPosition at, Record record, Optional<Proposal> proposal) {
     ResultSink sink = proposal.isPresent() ? (Batch) proposal.get() : NOBODY;

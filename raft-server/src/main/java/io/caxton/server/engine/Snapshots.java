@@ -103,6 +103,10 @@ public final class Snapshots {
     this.stateLock = stateLock;
   }
 
+  boolean isBehind() {
+    return bodyMemory.hurries();
+  }
+
   Optional<SnapshotFile> newest() {
     return store.newest().map(m -> new SnapshotFile(at(m), store.file(m)));
   }

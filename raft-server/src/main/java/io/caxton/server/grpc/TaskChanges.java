@@ -10,6 +10,7 @@ import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.task.read.ChangeableTasks;
+import io.caxton.state.view.State;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.ChangeTasksResponse;
@@ -66,10 +67,16 @@ final class TaskChanges {
             request.toBuilder().clearPage().clearCall().build(),
             request.getPage(),
             ReadOptions.getDefaultInstance(),
-            state -> TasksService.stripped(ChangeableTasks.list(state, request)),
+            state -> find(state, request),
             (PinnedLists.Slice<Task> slice) -> slice,
             gone)
         .thenCompose(slice -> change(request, slice));
+  }
+
+  /** A change reads whole tasks, so their payloads count towards the size of its page. */
+  private static List<Task> find(State state, ChangeTasksRequest request) {
+    List<Task> tasks = ChangeableTasks.list(state, request);
+    return request.getPreview() ? TasksService.stripped(tasks) : tasks;
   }
 
   private CompletableFuture<ChangeTasksResponse> change(

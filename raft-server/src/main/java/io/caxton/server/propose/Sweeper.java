@@ -5,6 +5,8 @@ import io.caxton.state.frame.Priority;
 import io.caxton.v1.Command;
 import io.caxton.v1.NoOp;
 import io.caxton.v1.Sweep;
+import io.caxton.v1.Swept;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,7 @@ public final class Sweeper {
   private final Proposer proposer;
   private final LeaderClock clock;
   private final Deadlines deadlines;
+  private final BooleanSupplier snapshotBehind;
   private final LongSupplier quorumSilenceMillis;
   private final long silenceMillisMax;
   private final Sweep leftovers;
@@ -51,12 +54,14 @@ public final class Sweeper {
       Proposer proposer,
       LeaderClock clock,
       Deadlines deadlines,
+      BooleanSupplier snapshotBehind,
       LongSupplier quorumSilenceMillis,
       long silenceMillisMax,
       Sweep leftovers) {
     this.proposer = proposer;
     this.clock = clock;
     this.deadlines = deadlines;
+    this.snapshotBehind = snapshotBehind;
     this.quorumSilenceMillis = quorumSilenceMillis;
     this.silenceMillisMax = silenceMillisMax;
     this.leftovers = leftovers.toBuilder().setItemsMax(ITEMS_MAX).build();
@@ -102,6 +107,16 @@ public final class Sweeper {
         || looked.wallMillis() + millis >= deadlines.nextDeadlineWallMillis();
   }
 
+  /**
+   * A full batch is followed by the next without waiting for the timer. Only one is in flight, so
+   * other writes are applied between them.
+   */
+  private boolean continuesAfter(Swept swept) {
+    return swept.getItems() == ITEMS_MAX
+        && !snapshotBehind.getAsBoolean()
+        && quorumSilenceMillis.getAsLong() <= silenceMillisMax;
+  }
+
   private void propose(Command command) {
     underWay = true;
     proposer
@@ -109,6 +124,10 @@ public final class Sweeper {
         .whenComplete(
             Fatal.guard(
                 (result, failure) -> {
+                  if (failure == null && continuesAfter(result.reply().getSweep())) {
+                    propose(command);
+                    return;
+                  }
                   underWay = false;
                   if (failure != null) {
                     LOG.debug(

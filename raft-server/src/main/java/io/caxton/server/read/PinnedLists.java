@@ -8,6 +8,7 @@ import io.caxton.v1.Page;
 import io.caxton.v1.ReadInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.RandomAccess;
 import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -106,11 +107,17 @@ public final class PinnedLists {
   public synchronized void forgetOld() {
     long now = nanoTime.getAsLong();
     lists.values().removeIf(pinned -> now - pinned.usedNanos() > KEPT_NANOS);
-    long items = lists.values().stream().mapToLong(pinned -> pinned.items().size()).sum();
+    long items = lists.values().stream().mapToLong(PinnedLists::weight).sum();
     // The newest stays, however long it is: else nobody could read it.
     while (lists.size() > LISTS_MAX || (items > ITEMS_MAX && lists.size() > 1)) {
-      items -= lists.pollFirstEntry().getValue().items().size();
+      items -= weight(lists.pollFirstEntry().getValue());
     }
+  }
+
+  /** A list that reads its items on demand holds few of them, but it does retain its state. */
+  private static int weight(Pinned pinned) {
+    int items = pinned.items().size();
+    return pinned.items() instanceof RandomAccess ? items : Math.min(items, ITEMS_MAX / 4);
   }
 
   private static int size(Page page) {

@@ -3,7 +3,10 @@ package io.caxton.server.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
+import io.caxton.state.result.Result;
+import io.caxton.v1.Reply;
 import io.caxton.v1.Sweep;
+import io.caxton.v1.Swept;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +29,7 @@ class SweeperTest {
           new MetricRegistry());
   private long nextLeftoverTick = Long.MAX_VALUE;
   private long silenceMillis;
+  private boolean snapshotBehind;
   private final Sweeper sweeper =
       new Sweeper(
           proposer,
@@ -52,6 +56,7 @@ class SweeperTest {
               return nextLeftoverTick;
             }
           },
+          () -> snapshotBehind,
           () -> silenceMillis,
           500,
           KEPT);
@@ -85,6 +90,36 @@ class SweeperTest {
     sweeper.lookForLeftovers();
 
     assertThat(proposed()).isEmpty();
+  }
+
+  @Test
+  void shouldContinueAfterAFullSweepOnly() {
+    nextLeftoverTick = 0;
+    sweeper.lookForLeftovers();
+
+    applyLast(Sweeper.ITEMS_MAX);
+    applyLast(Sweeper.ITEMS_MAX - 1);
+
+    assertThat(proposed()).hasSize(2);
+  }
+
+  @Test
+  void shouldWaitForTheTimerWhileTheSnapshotIsBehind() {
+    nextLeftoverTick = 0;
+    snapshotBehind = true;
+    sweeper.lookForLeftovers();
+
+    applyLast(Sweeper.ITEMS_MAX);
+
+    assertThat(proposed()).hasSize(1);
+  }
+
+  private void applyLast(int items) {
+    FakeConsensus.Entry entry = consensus.log.getLast();
+    Reply reply = Reply.newBuilder().setSweep(Swept.newBuilder().setItems(items)).build();
+    ((Batch) entry.proposal())
+        .accept(0, new Result(1, false, reply, List.of(), List.of(), List.of()));
+    entry.applied().complete(null);
   }
 
   private List<Sweep> proposed() {

@@ -173,7 +173,10 @@ public final class BudgetStore implements TaskFollower {
     long room = free(budget);
     Optional<StoredWait> next = waits.first(fleet, what);
     for (int woken = 0;
-        woken < WOKEN_MAX && next.isPresent() && next.get().getAmount() <= room;
+        woken < WOKEN_MAX
+            && !replica.work().isReached()
+            && next.isPresent()
+            && next.get().getAmount() <= room;
         woken++) {
       room -= next.get().getAmount();
       waits.wake(fleet, what);

@@ -1,5 +1,6 @@
 package io.caxton.state.deadletter;
 
+import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.label.Labels;
@@ -77,21 +78,22 @@ final class DeadLetters {
     long last = 0;
     long next = 0;
     for (Task task : queue.deadAfter(filter.getAfterOrder())) {
-      if (chosen.size() == max || lookedAt == LOOKED_AT_MAX) {
+      if (chosen.size() == max || lookedAt == LOOKED_AT_MAX || replica.work().isReached()) {
         next = last;
         break;
       }
       lookedAt++;
+      replica.work().count(task.getSerializedSize());
       last = task.getOrder();
       if (meets(task, filter)) {
-        chosen.add(task);
+        chosen.add(Feed.strip(task));
       }
     }
     List<DeadResult> results = new ArrayList<>(chosen.size());
     for (Task task : chosen) {
       // What ends may push out the oldest of those that are kept, and so one that was chosen.
       if (queue.hasDeadLetter(task)) {
-        results.add(one.apply(queue, task));
+        results.add(one.apply(queue, queue.fleet().tasks().get(task.getId())));
       }
     }
     return new Done(results, next);

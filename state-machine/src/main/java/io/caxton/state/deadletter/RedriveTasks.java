@@ -1,10 +1,12 @@
 package io.caxton.state.deadletter;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.queue.TimeOuts;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.v1.DeadResult;
 import io.caxton.v1.RedriveTasksRequest;
@@ -17,6 +19,9 @@ import java.util.Optional;
 
 /** Submits dead letters again, each as a new task with all attempts before it. */
 final class RedriveTasks {
+  /** New tasks stay on the heap until a snapshot. Only a selection by id can reach this size. */
+  private static final int BYTES_MAX = 64 << 20;
+
   private final Replica replica;
   private final TaskStore tasks;
   private final DeadLetters letters;
@@ -29,11 +34,19 @@ final class RedriveTasks {
 
   Reply apply(RedriveTasksRequest request) {
     int[] index = {0};
+    long[] bytes = {0};
+    boolean limited = replica.progress().featureLevel() >= FeatureLevel.TABLES;
     DeadLetters.Done done =
         letters.forEach(
             request.getFleet(),
             request.getSelection(),
-            (queue, task) -> redrive(queue, task, index[0]++));
+            (queue, task) -> {
+              bytes[0] += task.getSerializedSize();
+              return limited && bytes[0] > BYTES_MAX
+                  ? DeadLetters.refused(
+                      task.getId(), Refusals.limit("bytes redriven by one call", BYTES_MAX))
+                  : redrive(queue, task, index[0]++);
+            });
     return Reply.newBuilder()
         .setRedriveTasks(
             RedriveTasksResponse.newBuilder()

@@ -79,7 +79,11 @@ public final class KeyLanes {
 
   /** Returns the task if it can be granted now. */
   private Task put(Task task, boolean leads) {
-    tasks.put(task.getId(), task, TaskKeys.of(task, leads));
+    if (leads) {
+      tasks.put(task.getId(), task, TaskKeys.of(task, true));
+    } else {
+      tasks.putEncoded(task.getId(), task.toByteArray(), TaskKeys.of(task));
+    }
     if (!TaskPhase.isReady(task)) {
       return null;
     }

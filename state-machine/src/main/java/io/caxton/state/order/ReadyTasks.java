@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  * capability has its own index range, so a claim never reads a task that the agent cannot run.
  */
 public final class ReadyTasks {
+  /** A metric reads one row per capability while commands wait. */
+  private static final int HEADS_READ_MAX = 1_000;
+
   private final DiskTable<Task> tasks;
   private final String queue;
   private final IndexRange<Task> plain;
@@ -106,7 +109,8 @@ public final class ReadyTasks {
         IntStream.range(0, plain.isEmpty() ? 0 : TaskKeys.PRIORITIES)
             .mapToObj(priority -> tasks.first(TaskKeys.plain(queue, priority).build()))
             .filter(Objects::nonNull);
-    return Stream.concat(byPriority, special.values().stream().map(IndexRange::first))
+    return Stream.concat(
+            byPriority, special.values().stream().limit(HEADS_READ_MAX).map(IndexRange::first))
         .mapToLong(Task::getSubmittedWallMillis)
         .min()
         .orElse(Long.MAX_VALUE);

@@ -1,6 +1,7 @@
 package io.caxton.state.order;
 
 import io.caxton.state.table.IndexKey;
+import io.caxton.v1.Charge;
 import io.caxton.v1.LateResults;
 import io.caxton.v1.Task;
 import java.util.ArrayList;
@@ -34,6 +35,11 @@ public final class TaskKeys {
 
   /** All other finished tasks: queue, order. */
   public static final char FINISHED = 'f';
+
+  /** Waiting tasks, once for each budget that they need: budget, amount, order, charge. */
+  public static final char CHARGED = 'c';
+
+  private static final String WAITS_FOR_BUDGET = "budget ";
 
   /** Unfinished tasks: queue, ordering key, running first, submission. */
   private static final char LANE = 'k';
@@ -80,7 +86,30 @@ public final class TaskKeys {
         keys.add(IndexKey.timer(deadline.tag(), at, task.getOrder()));
       }
     }
+    addCharges(task, keys);
     return keys;
+  }
+
+  private static void addCharges(Task task, List<byte[]> keys) {
+    for (int i = 0; i < task.getChargesCount(); i++) {
+      Charge charge = task.getCharges(i);
+      keys.add(
+          charged(charge.getKey() + ' ' + charge.getUnit(), charge.getAmount())
+              .number(task.getOrder())
+              .small(i)
+              .build());
+    }
+    if (task.getAttempt() > 0 && task.getWaitsFor().startsWith(WAITS_FOR_BUDGET)) {
+      // The amount that a suspended run needs is not in its task, so it sorts last.
+      keys.add(
+          charged(task.getWaitsFor().substring(WAITS_FOR_BUDGET.length()), -1)
+              .number(task.getOrder())
+              .build());
+    }
+  }
+
+  public static IndexKey charged(String budgetId, long amount) {
+    return IndexKey.of(CHARGED).partition().text(budgetId).number(amount);
   }
 
   static boolean isPlain(Task task) {

@@ -6,7 +6,7 @@ import io.caxton.state.pack.RowOrder;
 
 /** How packed tasks are ordered in their files: as they are claimed, or forgotten. */
 public final class TaskOrder implements RowOrder {
-  /** Lower kinds are the priorities of plain ready tasks, and higher kinds are all other tasks. */
+  /** Lower kinds are the priorities of plain ready tasks, and higher kinds have one state each. */
   public static final int ENDED = TaskKeys.PRIORITIES;
 
   private final TaskGlance glance = new TaskGlance();
@@ -23,7 +23,7 @@ public final class TaskOrder implements RowOrder {
 
   @Override
   public int kind(boolean legacy) {
-    if (!legacy && !fitsLegacy()) {
+    if (!legacy && !glance.isPlainReady()) {
       return ENDED + 1 + glance.stateNumber();
     }
     return glance.isFinished() ? ENDED : glance.priority();

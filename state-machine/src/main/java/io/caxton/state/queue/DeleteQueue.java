@@ -32,7 +32,7 @@ final class DeleteQueue {
           Refusals.inUse(
               "queue", queue.name(), "has " + queue.unfinishedTasks() + " unfinished tasks"));
     }
-    for (int i = 0; i < TASKS_MAX && queue.endedTasks() > 0; i++) {
+    for (int i = 0; i < TASKS_MAX && !replica.work().isReached() && queue.endedTasks() > 0; i++) {
       tasks.forgetOldest(queue);
     }
     if (queue.endedTasks() == 0) {

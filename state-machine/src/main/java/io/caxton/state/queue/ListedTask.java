@@ -10,13 +10,15 @@ import java.util.function.Supplier;
  * the row, of which a message is made only when its page is asked for.
  */
 record ListedTask(
-    long submittedPosition, int submittedIndex, Task message, Supplier<RowBytes> row) {
+    long submittedPosition, int submittedIndex, long order, Task message, Supplier<RowBytes> row) {
   static final Comparator<ListedTask> BY_SUBMISSION =
       Comparator.comparingLong(ListedTask::submittedPosition)
-          .thenComparingInt(ListedTask::submittedIndex);
+          .thenComparingInt(ListedTask::submittedIndex)
+          .thenComparingLong(ListedTask::order);
 
   static ListedTask of(Task task) {
-    return new ListedTask(task.getSubmittedPosition(), task.getSubmittedIndex(), task, null);
+    return new ListedTask(
+        task.getSubmittedPosition(), task.getSubmittedIndex(), task.getOrder(), task, null);
   }
 
   Task task() {

@@ -35,7 +35,10 @@ public final class PurgeQueue {
     int max = request.getTasksMax() == 0 ? TASKS_MAX : request.getTasksMax();
     int purged = 0;
     // What may have to be undone is cancelled, which may put a compensation into this very queue.
-    while (purged < max && queue.pendingTasks() > 0 && queue.undoingTasks() == 0) {
+    while (purged < max
+        && !replica.work().isReached()
+        && queue.pendingTasks() > 0
+        && queue.undoingTasks() == 0) {
       purge(queue, queue.firstPending());
       purged++;
     }

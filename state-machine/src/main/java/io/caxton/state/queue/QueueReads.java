@@ -20,13 +20,15 @@ public final class QueueReads {
     return queues;
   }
 
-  /** What is in the queue, with its oldest age; goes through all tasks of the fleet. */
+  /** What is in the queue, with its oldest age. */
   public static QueueStats stats(State state, String fleet, Queue queue) {
     TaskFilter filter = TaskFilter.newBuilder().setQueue(queue.getName()).build();
     long oldest =
-        TaskScan.of(
-                state.tasks(fleet),
-                filter.toBuilder().addStates(TaskState.TASK_STATE_PENDING).build())
+        new TaskScan(
+                state,
+                fleet,
+                filter.toBuilder().addStates(TaskState.TASK_STATE_PENDING).build(),
+                false)
             .oldestSubmittedWallMillis();
     return QueueStats.newBuilder()
         .setQueue(queue)

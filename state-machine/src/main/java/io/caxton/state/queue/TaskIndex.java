@@ -16,6 +16,9 @@ import java.util.Map;
 
 /** Writes task rows, and keeps the counts, timers and grants on the heap in step with them. */
 public final class TaskIndex {
+  /** Below level 9, only encoded rows can leave the heap. */
+  private static final int PARSED_BYTES_MAX = 4 << 10;
+
   private final Replica replica;
   private final QueueStore queues;
 
@@ -53,6 +56,9 @@ public final class TaskIndex {
     boolean wasOpen = queue.isOpen(replica.progress());
     replica.fleets().touch(queue.fleet());
     queue.touch();
+    if (before != null) {
+      replica.work().count(before.getSerializedSize());
+    }
     boolean hasLane = !(after != null ? after : before).getOrderingKey().isEmpty();
     Task ready = hasLane ? writeInLane(queue, before, after) : writeRow(queue, before, after);
 
@@ -74,7 +80,11 @@ public final class TaskIndex {
     if (after != null) {
       replica.feed().add(queue.fleet().name(), after);
     }
-    return queue.lanes.write(before, after);
+    Task opened = queue.lanes.write(before, after);
+    if (opened != null) {
+      replica.work().count(opened.getSerializedSize());
+    }
+    return opened;
   }
 
   /** Returns the new row if it is ready, or null. */
@@ -82,7 +92,7 @@ public final class TaskIndex {
     DiskTable<Task> tasks = queue.fleet().tasks();
     if (after == null) {
       tasks.remove(before.getId());
-    } else if (TaskPhase.isFinished(after) || (!TaskPhase.isGranted(after) && isFarBack(queue))) {
+    } else if (isStoredEncoded(queue, after)) {
       replica
           .feed()
           .add(
@@ -100,6 +110,12 @@ public final class TaskIndex {
     }
     queue.ready.added(after);
     return after;
+  }
+
+  private boolean isStoredEncoded(QueueState queue, Task task) {
+    return TaskPhase.isFinished(task)
+        || (!TaskPhase.isGranted(task)
+            && (isFarBack(queue) || task.getSerializedSize() > PARSED_BYTES_MAX));
   }
 
   /** Whether a task that joins the queue now is unlikely to be read soon. */

@@ -18,12 +18,17 @@ public final class TaskReads {
    * message is made each time one is asked for.
    */
   public static List<Task> list(State state, String fleet, TaskFilter filter) {
-    return new SubmittedTasks(() -> TaskScan.of(state, fleet, filter));
+    return new SubmittedTasks(() -> new TaskScan(state, fleet, filter, false));
+  }
+
+  /** As {@link #list}, but only dead letters. */
+  public static List<Task> deadLetters(State state, String fleet, TaskFilter filter) {
+    return new SubmittedTasks(() -> new TaskScan(state, fleet, filter, true));
   }
 
   /** How many match, by state in the order of the states' numbers, zeros left out. */
   public static List<StateCount> count(State frozen, String fleet, TaskFilter filter) {
-    long[] counts = TaskScan.of(frozen, fleet, filter).count();
+    long[] counts = new TaskScan(frozen, fleet, filter, false).count();
     List<StateCount> byState = new ArrayList<>();
     for (TaskState taskState : TaskState.values()) {
       if (taskState != TaskState.UNRECOGNIZED && counts[taskState.getNumber()] > 0) {

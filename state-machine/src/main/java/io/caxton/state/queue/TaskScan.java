@@ -1,15 +1,19 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.order.TaskGlance;
+import io.caxton.state.order.TaskKeys;
+import io.caxton.state.order.TaskPhase;
 import io.caxton.state.pack.PackGroup;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.SegmentView;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
+import io.caxton.v1.Queue;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -19,27 +23,21 @@ import java.util.function.Supplier;
  */
 public final class TaskScan {
   private final TableView<Task> tasks;
+  private final Map<String, Queue> queues;
   private final TaskFilter filter;
+  private final boolean deadLettersOnly;
   // None that was submitted later matches.
   private final long submittedWallMillisMax;
   private final TaskGlance glance = new TaskGlance();
 
-  private TaskScan(TableView<Task> tasks, TaskFilter filter, long submittedWallMillisMax) {
-    this.tasks = tasks;
+  /** A task's age counts up to the state's wall time. */
+  TaskScan(State state, String fleet, TaskFilter filter, boolean deadLettersOnly) {
+    tasks = state.tasks(fleet);
+    queues = state.queues(fleet);
     this.filter = filter;
-    this.submittedWallMillisMax = submittedWallMillisMax;
-  }
-
-  /** Those of the fleet; their age counts up to the state's wall time. */
-  static TaskScan of(State state, String fleet, TaskFilter filter) {
+    this.deadLettersOnly = deadLettersOnly;
     long age = filter.getAgeMinMillis();
-    return new TaskScan(
-        state.tasks(fleet), filter, age == 0 ? Long.MAX_VALUE : state.wallMillis() - age);
-  }
-
-  /** Of any age. */
-  static TaskScan of(TableView<Task> tasks, TaskFilter filter) {
-    return new TaskScan(tasks, filter, Long.MAX_VALUE);
+    submittedWallMillisMax = age == 0 ? Long.MAX_VALUE : state.wallMillis() - age;
   }
 
   /**
@@ -61,6 +59,7 @@ public final class TaskScan {
 
   private boolean matches(Task task) {
     return task.getSubmittedWallMillis() <= submittedWallMillisMax
+        && (!deadLettersOnly || TaskPhase.isDeadLetter(task))
         && TaskReads.matches(task, filter);
   }
 
@@ -83,20 +82,26 @@ public final class TaskScan {
 
   /** As {@link #into}, and gives how many match. */
   long countInto(FirstTasks first) {
-    into(first);
-    return Arrays.stream(count()).sum();
+    long count = Arrays.stream(count()).sum();
+    if (count > 0) {
+      into(first);
+    }
+    return count;
   }
 
   private ListedTask listed(Supplier<RowBytes> row) {
-    return new ListedTask(glance.submittedPosition(), glance.submittedIndex(), null, row);
+    return new ListedTask(
+        glance.submittedPosition(), glance.submittedIndex(), glance.order(), null, row);
   }
 
   private boolean restMatches(RowBytes row) {
-    return glanceTells() || TaskReads.matches(row.parse(Task.parser()), filter);
+    return glanceTells()
+        || (row.key().startsWith(filter.getIdPrefix()) && matches(row.parse(Task.parser())));
   }
 
   private boolean glanceTells() {
-    return filter.getAgentId().isEmpty()
+    return !deadLettersOnly
+        && filter.getAgentId().isEmpty()
         && filter.getIdPrefix().isEmpty()
         && filter.getLabelsCount() == 0;
   }
@@ -106,7 +111,29 @@ public final class TaskScan {
     long[] counts = new long[TaskState.values().length];
     inMemory(task -> counts[task.getStateValue()]++, row -> counts[glance.stateNumber()]++);
     tasks.segments().forEach(rows -> count(rows, counts));
+    if (queuesCountPending()) {
+      counts[TaskState.TASK_STATE_PENDING_VALUE] = pendingInQueues();
+    }
     return counts;
+  }
+
+  private boolean queuesCountPending() {
+    return glanceTells()
+        && filter.getAgeMinMillis() == 0
+        && (filter.getStatesCount() == 0
+            || filter.getStatesList().contains(TaskState.TASK_STATE_PENDING));
+  }
+
+  /** A queue's pending count includes compensations, which have their own state. */
+  private long pendingInQueues() {
+    return queues.values().stream()
+        .filter(queue -> queue.getPendingTasks() > 0)
+        .filter(queue -> filter.getQueue().isEmpty() || filter.getQueue().equals(queue.getName()))
+        .mapToLong(
+            queue ->
+                queue.getPendingTasks()
+                    - tasks.count(TaskKeys.inQueue(TaskKeys.UNDOING, queue.getName()).build()))
+        .sum();
   }
 
   private void count(SegmentView rows, long[] counts) {
@@ -126,7 +153,10 @@ public final class TaskScan {
         || group.submittedWallMillisMax() > submittedWallMillisMax) {
       return false;
     }
-    counts[group.onlyState().getAsInt()] += rows.live(group);
+    int state = group.onlyState().getAsInt();
+    if (state != TaskState.TASK_STATE_PENDING_VALUE || !queuesCountPending()) {
+      counts[state] += rows.live(group);
+    }
     return true;
   }
 

@@ -191,6 +191,7 @@ public final class TaskStore {
       return;
     }
     RowBytes bytes = queue.ended.removeFirstFinished();
+    replica.work().count(bytes.length());
     queues.setRetention(queue);
     replica.fleets().touch(queue.fleet());
     queue.touch();

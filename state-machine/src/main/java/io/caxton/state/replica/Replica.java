@@ -19,6 +19,7 @@ import java.util.function.Function;
 public final class Replica {
   private final Limits limits;
   private final Progress progress = new Progress();
+  private final WorkLimit work = new WorkLimit(progress);
   private final CommandOutput output = new CommandOutput();
   private final Deadlines deadlines = new Deadlines();
   private final Fleets fleets;
@@ -38,6 +39,10 @@ public final class Replica {
 
   public Progress progress() {
     return progress;
+  }
+
+  public WorkLimit work() {
+    return work;
   }
 
   public CommandOutput output() {

@@ -87,6 +87,7 @@ final class ClaimTasks {
     while (left > 0
         && !budget.isSpent()
         && overdue < OVERDUE_MAX
+        && !replica.work().isReached()
         && queue.isOpen(replica.progress())) {
       Task task = queue.firstReady(capabilities);
       if (task == null) {

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 final class AgentModel {
   final String id;
   long epoch;
+  boolean hasPredecessor;
   AgentState state = AgentState.AGENT_STATE_UNSPECIFIED;
   int leaseMillis;
 

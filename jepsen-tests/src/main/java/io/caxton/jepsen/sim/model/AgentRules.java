@@ -1,5 +1,6 @@
 package io.caxton.jepsen.sim.model;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.AgentState;
 import io.caxton.v1.Capability;
 import io.caxton.v1.DeregisterAgentRequest;
@@ -57,6 +58,7 @@ final class AgentRules {
       fleet.agents.put(agent.id, agent);
     }
     runningAt(fleet, agent.id).forEach(task -> model.returns.charge(task, "agent_restarted"));
+    agent.hasPredecessor = agent.epoch > 0 && model.featureLevel >= FeatureLevel.UPKEEP;
     agent.epoch++;
     agent.registered = request.getCapabilitiesList();
     agent.capabilities.clear();
@@ -82,6 +84,7 @@ final class AgentRules {
   private String renew(FleetModel fleet, Renewal renewal) {
     Optional<ErrorReason> refusal = refusal(fleet, renewal.getAgentId(), renewal.getEpoch());
     if (refusal.isPresent()) {
+      refundTakeover(fleet, renewal);
       return refusal.get().name();
     }
     AgentModel agent = fleet.agents.get(renewal.getAgentId());
@@ -93,6 +96,23 @@ final class AgentRules {
             held.stream().filter(grant -> !isHeld(fleet, agent, grant)).toList(),
             grant -> Summary.held(grant.getTaskId(), grant.getFence()));
     return Summary.renewed(agent.leaseMillis, agent.state, missing, lost);
+  }
+
+  /** A replaced instance that still renews did not crash, so its tasks get their attempt back. */
+  private static void refundTakeover(FleetModel fleet, Renewal renewal) {
+    AgentModel agent = fleet.agents.get(renewal.getAgentId());
+    if (agent == null || !agent.hasPredecessor || renewal.getEpoch() != agent.epoch - 1) {
+      return;
+    }
+    for (HeldGrant grant : renewal.getHeldGrantsList()) {
+      TaskModel task = fleet.tasks.get(grant.getTaskId());
+      if (task != null
+          && !task.isFinished()
+          && task.failures.remove(
+              new TaskModel.Failed("agent_restarted", agent.id, grant.getFence()))) {
+        task.charged--;
+      }
+    }
   }
 
   private String missing(FleetModel fleet, AgentModel agent, List<HeldGrant> held) {

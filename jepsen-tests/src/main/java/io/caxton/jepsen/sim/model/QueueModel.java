@@ -1,5 +1,6 @@
 package io.caxton.jepsen.sim.model;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.Queue;
 import io.caxton.v1.RetryPolicy;
 import java.util.Comparator;
@@ -68,11 +69,11 @@ final class QueueModel {
   }
 
   /** The task's policy, field by field, else the queue's, else the built-in one. */
-  RetryPolicy retryOf(TaskModel task) {
-    return overlay(overlay(RETRY, defaults.getRetry()), task.submitted.getRetry());
+  RetryPolicy retryOf(TaskModel task, int level) {
+    return overlay(overlay(RETRY, defaults.getRetry(), level), task.submitted.getRetry(), level);
   }
 
-  private static RetryPolicy overlay(RetryPolicy base, RetryPolicy over) {
+  private static RetryPolicy overlay(RetryPolicy base, RetryPolicy over, int level) {
     RetryPolicy.Builder policy = base.toBuilder();
     if (over.getAttemptsMax() != 0) {
       policy.setAttemptsMax(over.getAttemptsMax());
@@ -82,6 +83,9 @@ final class QueueModel {
     }
     if (over.getBackoffMaxMillis() != 0) {
       policy.setBackoffMaxMillis(over.getBackoffMaxMillis());
+    } else if (level >= FeatureLevel.TIMING) {
+      policy.setBackoffMaxMillis(
+          Math.max(base.getBackoffMaxMillis(), over.getBackoffInitialMillis()));
     }
     if (over.getBackoffPercent() != 0) {
       policy.setBackoffPercent(over.getBackoffPercent());

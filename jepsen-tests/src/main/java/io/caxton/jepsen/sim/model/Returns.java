@@ -51,7 +51,7 @@ final class Returns {
 
   TaskState charge(TaskModel task, String cause) {
     task.charged++;
-    if (task.charged >= task.queue.retryOf(task).getAttemptsMax()) {
+    if (task.charged >= task.queue.retryOf(task, model.featureLevel).getAttemptsMax()) {
       return die(task, cause);
     }
     String late = task.tooLate(model.tick, model.wallMillis);
@@ -77,7 +77,7 @@ final class Returns {
 
   /** Exponential; up to the jitter's share of it is taken off, which only the core computes. */
   private void backOff(TaskModel task) {
-    RetryPolicy policy = task.queue.retryOf(task);
+    RetryPolicy policy = task.queue.retryOf(task, model.featureLevel);
     double exact = policy.getBackoffInitialMillis();
     for (int i = 1; i < task.charged; i++) {
       exact = Math.min(policy.getBackoffMaxMillis(), exact * policy.getBackoffPercent() / 100);

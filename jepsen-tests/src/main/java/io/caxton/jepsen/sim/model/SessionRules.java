@@ -1,5 +1,6 @@
 package io.caxton.jepsen.sim.model;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.KeepSessionRequest;
@@ -12,6 +13,7 @@ final class SessionRules {
   private static final int TIMEOUT_MILLIS = 600_000;
 
   private final Model model;
+  private long lastId;
 
   SessionRules(Model model) {
     this.model = model;
@@ -27,7 +29,11 @@ final class SessionRules {
     }
     int timeoutMillis =
         request.getTimeoutMillis() == 0 ? TIMEOUT_MILLIS : request.getTimeoutMillis();
-    SessionModel session = new SessionModel(model.position, timeoutMillis);
+    lastId =
+        model.featureLevel < FeatureLevel.UPKEEP
+            ? model.position
+            : Math.max(lastId + 1, model.wallMillis * 1_000);
+    SessionModel session = new SessionModel(lastId, timeoutMillis);
     session.use(model.tick);
     model.sessions.put(session.id, session);
     return Summary.opened(session.id, timeoutMillis);

@@ -53,6 +53,7 @@ public record LeaderWork(
             proposer,
             clock,
             engine.live(),
+            engine::isSnapshotBehind,
             () -> consensus.status().quorumSilenceMillis(),
             config.get(Settings.ELECTION_TIMEOUT_MAX_MILLIS),
             leftovers(config));

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks now and then for tasks that nothing will ever move on, in a view and on a thread of its
- * own: a second of one core for some million tasks. Every node looks at its own state.
+ * own. Every node looks at its own state.
  */
 public final class StuckTaskWatch {
   private static final Logger LOG = LoggerFactory.getLogger(StuckTaskWatch.class);

@@ -1,6 +1,5 @@
 package io.caxton.state.task.read;
 
-import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.TaskReads;
 import io.caxton.state.view.State;
 import io.caxton.v1.ChangeTasksRequest;
@@ -44,9 +43,9 @@ public final class ChangeableTasks {
       return List.of();
     }
     TaskFilter filter = request.getFilter().toBuilder().clearStates().addAllStates(states).build();
-    List<Task> tasks = TaskReads.list(state, request.getFleet(), filter);
+
     return request.getChange() == TaskChange.TASK_CHANGE_REDRIVE
-        ? tasks.stream().filter(TaskPhase::isDeadLetter).toList()
-        : tasks;
+        ? TaskReads.deadLetters(state, request.getFleet(), filter)
+        : TaskReads.list(state, request.getFleet(), filter);
   }
 }

@@ -1,11 +1,11 @@
 package io.caxton.state.task.read;
 
-import io.caxton.state.order.TaskGlance;
-import io.caxton.state.order.TaskOrder;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.state.order.TaskDeadline;
+import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
-import io.caxton.state.pack.PackGroup;
-import io.caxton.state.pack.RowBytes;
-import io.caxton.state.pack.SegmentView;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
@@ -13,21 +13,34 @@ import io.caxton.v1.Queue;
 import io.caxton.v1.Task;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The invariant of tasks, looked at in a view: every unfinished one has a live lease, a timer, or
- * is ready in a queue that gives tasks; only a held compensation waits for a person. Goes through
- * all tasks.
+ * is ready in a queue that gives tasks; only a held compensation waits for a person. Waiting tasks
+ * are found through indexes, so the cost does not grow with their number.
  */
 public final class StuckTasks {
   /** So long after its time a timer counts as forgotten: no sweep takes that long. */
   static final long OVERDUE_MILLIS = 60_000;
 
   private static final int EXAMPLES_MAX = 10;
+
+  /** The most rows that are read from one index of a fleet. Counts stop there. */
+  private static final int READ_MAX = 10_000;
+
+  /** In a larger fleet, only the sum of all queues' counts is verified. */
+  private static final int RECOUNTED_MAX = 100_000;
+
+  /** Every unfinished task that is not held is in exactly one of these indexes. */
+  private static final List<Character> UNFINISHED =
+      List.of(
+          TaskKeys.PLAIN, TaskKeys.SPECIAL, TaskKeys.BLOCKED, TaskKeys.DELAYED, TaskKeys.GRANTED);
 
   /** Why nothing will move a task on. */
   public enum Cause {
@@ -62,7 +75,10 @@ public final class StuckTasks {
     }
   }
 
-  /** One task that is stuck; for MISCOUNTED the name of a queue instead of a task's id. */
+  /**
+   * One task that is stuck; for MISCOUNTED the name of a queue, or "*" for all, instead of a task's
+   * id.
+   */
   public record Stuck(String fleet, String id, Cause cause) {}
 
   /** What was found; some of those that are a fault as examples. */
@@ -77,6 +93,8 @@ public final class StuckTasks {
     }
   }
 
+  private record KeyRange(byte[] from, byte[] to) {}
+
   private final State state;
   private final Map<Cause, Long> counts = new EnumMap<>(Cause.class);
   private final List<Stuck> examples = new ArrayList<>();
@@ -84,7 +102,7 @@ public final class StuckTasks {
   private String fleet = "";
   private Map<String, Agent> agents = Map.of();
   private Map<String, Queue> queues = Map.of();
-  private Map<String, long[]> unfinishedOf = new HashMap<>();
+  private final Set<String> reported = new HashSet<>();
 
   private StuckTasks(State state) {
     this.state = state;
@@ -100,86 +118,91 @@ public final class StuckTasks {
     fleet = name;
     agents = state.agents(name);
     queues = state.queues(name);
-    unfinishedOf = new HashMap<>();
-    all(state.tasks(name));
+    reported.clear();
+    TableView<Task> tasks = state.tasks(name);
     for (Queue queue : queues.values()) {
-      long counted = queue.getPendingTasks() + queue.getRunningTasks();
-      long[] there = unfinishedOf.getOrDefault(queue.getName(), new long[1]);
-      if (counted != there[0]) {
-        stuck(queue.getName(), Cause.MISCOUNTED);
+      unfinished += queue.getPendingTasks() + queue.getRunningTasks();
+      add(Cause.HELD, queue.getHeldTasks());
+      add(
+          Cause.QUEUE_PAUSED,
+          queue.getPaused() ? queue.getReadyTasks() + queue.getBlockedTasks() : 0);
+      if (queue.getRunningTasks() > 0) {
+        tasks
+            .scan(TaskKeys.inQueue(TaskKeys.GRANTED, queue.getName()).build())
+            .forEach(this::granted);
       }
     }
+    TaskDeadline.ALL.forEach(kind -> overdue(tasks, kind));
+    unfitCharges(tasks);
+    recount(tasks);
   }
 
-  private void all(TableView<Task> tasks) {
-    TaskGlance glance = new TaskGlance();
-    tasks.forEachInMemory(this::task, row -> packed(row, glance));
-    for (SegmentView part : tasks.segments()) {
-      part.forEach(group -> !isCounted(part, group), (number, row) -> packed(row, glance));
+  private void overdue(TableView<Task> tasks, TaskDeadline kind) {
+    long now = kind.isWallClock() ? state.wallMillis() : state.tick();
+    byte[] index = IndexKey.of(kind.tag()).partition().build();
+    tasks
+        .scan(index, index, IndexKey.timer(kind.tag(), Math.max(0, now - OVERDUE_MILLIS), 0), false)
+        .limit(READ_MAX)
+        .forEach(task -> waiting(task, Cause.OVERDUE));
+  }
+
+  /**
+   * Skips the amounts that fit each budget. The remaining charges are too large or have no budget.
+   */
+  private void unfitCharges(TableView<Task> tasks) {
+    byte[] index = IndexKey.of(TaskKeys.CHARGED).partition().build();
+    FleetView view = state.fleet(fleet);
+    List<KeyRange> gaps = new ArrayList<>();
+    byte[] from = index;
+    for (var budget : new TreeMap<>(view.rows(FleetTable.BUDGETS)).entrySet()) {
+      gaps.add(new KeyRange(from, TaskKeys.charged(budget.getKey(), 0).build()));
+      long tooLarge = Math.max(-1, UnfitCharge.availableAtBest(budget.getValue())) + 1;
+      from = TaskKeys.charged(budget.getKey(), tooLarge).build();
+    }
+    gaps.add(new KeyRange(from, IndexKey.after(index)));
+    gaps.stream()
+        .flatMap(gap -> tasks.scan(index, gap.from(), gap.to(), false))
+        .limit(READ_MAX)
+        .filter(task -> UnfitCharge.of(view, task).isPresent())
+        .forEach(task -> waiting(task, Cause.NEVER_FITS_BUDGET));
+  }
+
+  private void recount(TableView<Task> tasks) {
+    long total = 0;
+    boolean miscounted = false;
+    for (Queue queue : queues.values()) {
+      long counted = queue.getPendingTasks() + queue.getRunningTasks();
+      total += counted + queue.getRetainedTasks() + queue.getDeadTasks();
+      if (tasks.size() <= RECOUNTED_MAX
+          && counted != queue.getHeldTasks() + indexed(tasks, queue)) {
+        stuck(queue.getName(), Cause.MISCOUNTED);
+        miscounted = true;
+      }
+    }
+    if (total != tasks.size() && !miscounted) {
+      stuck("*", Cause.MISCOUNTED);
+    }
+    if (total != tasks.size() || miscounted) {
+      tasks.values().stream()
+          .limit(RECOUNTED_MAX)
+          .filter(task -> !TaskPhase.isFinished(task) && !queues.containsKey(task.getQueue()))
+          .forEach(task -> stuck(task.getId(), Cause.NO_QUEUE));
     }
   }
 
-  /** Of a million that wait or have ended no message is made. */
-  private void packed(RowBytes row, TaskGlance glance) {
-    glance.at(row.array(), row.from(), row.length());
-    if (glance.isFinished()) {
-      return;
-    }
-    if (glance.isPlainReady() && isGranting(glance.queue())) {
-      count(glance.queue(), 1);
-    } else {
-      task(row.parse(Task.parser()));
-    }
+  private static long indexed(TableView<Task> tasks, Queue queue) {
+    return UNFINISHED.stream()
+        .mapToLong(tag -> tasks.count(TaskKeys.inQueue(tag, queue.getName()).build()))
+        .sum();
   }
 
-  private boolean isGranting(String name) {
-    Queue queue = queues.get(name);
-    return queue != null && !queue.getPaused();
-  }
-
-  private boolean isCounted(SegmentView rows, PackGroup group) {
-    if (group.kind() == TaskOrder.ENDED) {
-      return true;
-    }
-    if (group.kind() > TaskOrder.ENDED || !isGranting(group.queue())) {
-      return false;
-    }
-    count(group.queue(), rows.live(group));
-    return true;
-  }
-
-  private void task(Task task) {
-    if (TaskPhase.isFinished(task)) {
-      return;
-    }
-    count(task.getQueue(), 1);
-    if (!queues.containsKey(task.getQueue())) {
-      stuck(task.getId(), Cause.NO_QUEUE);
-    }
-    if (TaskPhase.isHeld(task)) {
-      stuck(task.getId(), Cause.HELD);
-    } else if (TaskPhase.isGranted(task)) {
-      granted(task);
-    } else {
-      pending(task);
-    }
-  }
-
-  private void pending(Task task) {
-    boolean delayOverdue =
-        TaskPhase.awaitsDueTime(task)
-            ? isPast(task.getDueWallMillis(), state.wallMillis())
-            : isPast(task.getNotBeforeTick(), state.tick());
-    if (delayOverdue
-        || (task.getAttempt() == 0 && isPast(task.getStartByTick(), state.tick()))
-        || isPast(task.getEndByTick(), state.tick())
-        || isPast(task.getHoldAtTick(), state.tick())
-        || isPast(task.getDeadlineWallMillis(), state.wallMillis())) {
-      stuck(task.getId(), Cause.OVERDUE);
-    } else if (UnfitCharge.of(state.fleet(fleet), task).isPresent()) {
-      stuck(task.getId(), Cause.NEVER_FITS_BUDGET);
-    } else if (task.getNotBeforeTick() == 0 && isPaused(task.getQueue())) {
-      stuck(task.getId(), Cause.QUEUE_PAUSED);
+  /** A task counts for one cause only. */
+  private void waiting(Task task, Cause cause) {
+    if (reported.add(task.getId())) {
+      stuck(task.getId(), cause);
+      if (TaskPhase.isReady(task) && isPaused(task.getQueue())) {
+        add(Cause.QUEUE_PAUSED, -1);
+      }
     }
   }
 
@@ -204,13 +227,13 @@ public final class StuckTasks {
     return due != 0 && now - due > OVERDUE_MILLIS;
   }
 
-  private void count(String queue, long tasks) {
-    unfinished += tasks;
-    unfinishedOf.computeIfAbsent(queue, name -> new long[1])[0] += tasks;
+  private void add(Cause cause, long tasks) {
+    counts.merge(cause, tasks, Long::sum);
+    counts.remove(cause, 0L);
   }
 
   private void stuck(String id, Cause cause) {
-    counts.merge(cause, 1L, Long::sum);
+    add(cause, 1);
     if (cause.isFault() && examples.size() < EXAMPLES_MAX) {
       examples.add(new Stuck(fleet, id, cause));
     }

@@ -42,7 +42,7 @@ record UnfitCharge(String budgetId, long amount, Budget budget) {
   }
 
   /** Reservations may be returned, but only a reset returns what was spent. */
-  private static long availableAtBest(Budget budget) {
+  static long availableAtBest(Budget budget) {
     boolean resets =
         budget.getPeriodMillis() != 0
             || budget.getCalendar() != CalendarPeriod.CALENDAR_PERIOD_UNSPECIFIED;

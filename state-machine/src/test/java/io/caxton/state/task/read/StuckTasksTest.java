@@ -168,7 +168,7 @@ class StuckTasksTest {
     }
 
     private Rows task(Task.Builder task) {
-      fleet.tasks().put(task.getId(), task.build());
+      fleet.tasks().put(task.getId(), task.setOrder(fleet.tasks().size() + 1).build());
       return this;
     }
 
