@@ -69,6 +69,7 @@ public final class Queues {
             .setRatePeriodMillis(queue.getRatePeriodMillis())
             .setDeadRetentionMillis(queue.getDeadRetentionMillis())
             .setDeadTasksMax(queue.getDeadTasksMax())
+            .setKeepPayload(queue.getKeepPayload())
             .setCriticalityValue(queue.getCriticalityValue());
     if (queue.hasRetry()) {
       settings.setRetry(queue.getRetry());

@@ -19,7 +19,7 @@ public final class Invariants {
     Replica replica = stores.replica;
     QueueInvariants.check(replica, stores.queues, stores.tasks);
     AgentInvariants.check(replica, stores.agents);
-    SagaInvariants.check(replica, stores.sagas);
+    SagaInvariants.check(replica);
     ScheduleInvariants.check(replica, stores.schedules);
     MailInvariants.check(replica, stores.conversations, stores.obligations);
     MemoryInvariants.check(replica, stores.uploads, stores.recoveries);

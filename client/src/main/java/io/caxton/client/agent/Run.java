@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface Run {
   /**
-   * Records the intent, makes the call, records its result: at most 256 KiB unless the client has a
+   * Records the intent, makes the call, records its result: at most 1 MiB unless the client has a
    * store.
    *
    * @throws EffectFailed if the call threw as often as the policy allows, now or in an earlier

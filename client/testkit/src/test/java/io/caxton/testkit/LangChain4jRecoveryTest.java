@@ -215,7 +215,7 @@ class LangChain4jRecoveryTest extends RunTestBase {
   @Test
   void shouldNotTellTheModelThatAToolFailedWhenItsResultIsTooLarge() {
     LangChain4jProgram program = new LangChain4jProgram("custom", "custom");
-    program.custom = () -> called("x").toStringUtf8().repeat(300_000);
+    program.custom = () -> called("x").toStringUtf8().repeat((1 << 20) + 1);
     agent("q", task -> count(program.recorded(task.recorded())));
 
     assertThat(ended(submit(task("q", ""))).getFailuresList().toString()).contains("needs a store");

@@ -128,7 +128,7 @@ class AttemptEndingsTest extends AttemptTestBase {
         }
       }
       case "large" -> {
-        return ByteString.copyFrom(new byte[70_000]);
+        return ByteString.copyFrom(new byte[(1 << 20) + 1]);
       }
       default -> {}
     }

@@ -167,7 +167,7 @@ final class TaskSamples {
                         .addCompletions(Completion.newBuilder().setTaskId(DEAD).setFence(1)))
             .list("completions")
             .malformed("completions[0].task_id", "")
-            .malformed("completions[0].result", ByteString.copyFrom(new byte[(64 << 10) + 1])),
+            .malformed("completions[0].result", ByteString.copyFrom(new byte[(1 << 20) + 1])),
         "completions[0]");
   }
 

@@ -9,6 +9,7 @@ import io.caxton.server.schedule.TimeZones;
 import io.caxton.state.budget.BudgetRoom;
 import io.caxton.state.budget.ZoneOffsetsCodec;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
 import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.Command;
 import io.caxton.v1.ListBudgetsRequest;
@@ -16,8 +17,6 @@ import io.caxton.v1.ListBudgetsResponse;
 import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.PutBudgetResponse;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
-import java.util.TreeMap;
 
 /** Budgets over gRPC. */
 final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
@@ -61,15 +60,14 @@ final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
 
   @Override
   public void listBudgets(ListBudgetsRequest request, StreamObserver<ListBudgetsResponse> call) {
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
         state ->
-            List.copyOf(
-                new TreeMap<>(state.fleet(request.getFleet()).rows(FleetTable.BUDGETS)).values()),
+            state.fleet(request.getFleet()).table(FleetTable.BUDGETS).scan(RowKeys.byId().build()),
         slice ->
             ListBudgetsResponse.newBuilder()
                 .setInfo(slice.info())

@@ -11,20 +11,20 @@ import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.TaskGroup;
 import io.caxton.v1.TaskOutcome;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
+import java.util.stream.Stream;
 
 /** Groups over gRPC. */
 final class GroupsService extends GroupsGrpc.GroupsImplBase {
   private final Reads reads;
 
   GroupsService(Reads reads) {
-    this.reads = reads;
+    this.reads = reads.prompt();
   }
 
   @Override
   public void getGroup(GetGroupRequest request, StreamObserver<GetGroupResponse> call) {
     GetGroupResponse.Builder response = GetGroupResponse.newBuilder();
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),
@@ -39,7 +39,7 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
                 .build());
   }
 
-  private static List<TaskOutcome> outcomes(
+  private static Stream<TaskOutcome> outcomes(
       FleetView fleet, String id, GetGroupResponse.Builder firstPage) {
     TaskGroup group = fleet.rows(FleetTable.GROUPS).get(id);
     if (group == null) {
@@ -51,7 +51,6 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
             task ->
                 fleet
                     .rows(FleetTable.GROUP_OUTCOMES)
-                    .getOrDefault(task, TaskOutcome.newBuilder().setTaskId(task).build()))
-        .toList();
+                    .getOrDefault(task, TaskOutcome.newBuilder().setTaskId(task).build()));
   }
 }

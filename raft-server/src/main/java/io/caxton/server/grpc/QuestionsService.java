@@ -3,7 +3,8 @@ package io.caxton.server.grpc;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.state.fleet.FleetTable;
-import io.caxton.state.question.QuestionStore;
+import io.caxton.state.index.RowKeys;
+import io.caxton.state.table.IndexKey;
 import io.caxton.v1.GetQuestionRequest;
 import io.caxton.v1.GetQuestionResponse;
 import io.caxton.v1.ListQuestionsRequest;
@@ -11,7 +12,6 @@ import io.caxton.v1.ListQuestionsResponse;
 import io.caxton.v1.Question;
 import io.caxton.v1.QuestionsGrpc;
 import io.grpc.stub.StreamObserver;
-import java.util.Comparator;
 
 /** Questions over gRPC. */
 final class QuestionsService extends QuestionsGrpc.QuestionsImplBase {
@@ -24,25 +24,32 @@ final class QuestionsService extends QuestionsGrpc.QuestionsImplBase {
   @Override
   public void listQuestions(
       ListQuestionsRequest request, StreamObserver<ListQuestionsResponse> call) {
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
         state ->
-            state.fleet(request.getFleet()).rows(FleetTable.QUESTIONS).values().stream()
-                .filter(question -> request.getAll() || QuestionStore.isOpen(question))
+            state
+                .fleet(request.getFleet())
+                .table(FleetTable.QUESTIONS)
+                .scan(index(request).build())
                 .filter(
-                    question -> !request.hasTo() || request.getTo().equals(question.getDebtor()))
-                .sorted(Comparator.comparingLong(Question::getOrder))
-                .toList(),
+                    question -> !request.hasTo() || request.getTo().equals(question.getDebtor())),
         slice ->
             ListQuestionsResponse.newBuilder()
                 .setInfo(slice.info())
                 .addAllQuestions(slice.items())
                 .setNextPageToken(slice.nextToken())
                 .build());
+  }
+
+  private static IndexKey index(ListQuestionsRequest request) {
+    if (request.getAll()) {
+      return RowKeys.byAge();
+    }
+    return request.hasTo() ? RowKeys.openFor(request.getTo()) : RowKeys.open();
   }
 
   @Override

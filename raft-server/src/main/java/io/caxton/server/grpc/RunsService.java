@@ -14,7 +14,7 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunsGrpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs over gRPC. */
 final class RunsService extends RunsGrpc.RunsImplBase {
@@ -28,22 +28,23 @@ final class RunsService extends RunsGrpc.RunsImplBase {
 
   @Override
   public void listEffects(ListEffectsRequest request, StreamObserver<ListEffectsResponse> call) {
-    reads.answerPage(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        state -> effects(state, request),
-        slice ->
-            ListEffectsResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllEffects(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+    (RunReads.isOfOneRun(request) ? reads.prompt() : reads)
+        .answerStream(
+            call,
+            request,
+            request.toBuilder().clearPage().clearRead().build(),
+            request.getPage(),
+            request.getRead(),
+            state -> effects(state, request),
+            slice ->
+                ListEffectsResponse.newBuilder()
+                    .setInfo(slice.info())
+                    .addAllEffects(slice.items())
+                    .setNextPageToken(slice.nextToken())
+                    .build());
   }
 
-  private static List<RecordedEffect> effects(State state, ListEffectsRequest request) {
+  private static Stream<RecordedEffect> effects(State state, ListEffectsRequest request) {
     if (request.hasTaskId() && state.task(request.getFleet(), request.getTaskId()).isEmpty()) {
       throw RefusedException.notFound("task", request.getTaskId());
     }

@@ -36,7 +36,7 @@ final class SagasService extends SagasGrpc.SagasImplBase {
 
   @Override
   public void listSagas(ListSagasRequest request, StreamObserver<ListSagasResponse> call) {
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),

@@ -3,11 +3,13 @@ package io.caxton.server.metrics;
 import io.caxton.state.agent.Objectives;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
-import io.caxton.state.question.QuestionStore;
+import io.caxton.state.index.RowKeys;
+import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentState;
 import io.caxton.v1.Obligation;
+import io.caxton.v1.Question;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
@@ -57,14 +59,17 @@ public final class AgentMetrics implements MultiCollector {
       Collection<Obligation> questions = state.obligations(fleet).values();
       Labels labels = Labels.of("fleet", fleet);
       slow.dataPoint(point(slow(state, fleet), labels));
+      TableView<Question> asked = state.fleet(fleet).table(FleetTable.QUESTIONS);
+      byte[] open = RowKeys.open().build();
       LongSummaryStatistics ages =
           LongStream.concat(
                   questions.stream().mapToLong(one -> state.tick() - one.getSinceTick()),
-                  state.fleet(fleet).rows(FleetTable.QUESTIONS).values().stream()
-                      .filter(QuestionStore::isOpen)
+                  asked
+                      .scan(open)
+                      .limit(1)
                       .mapToLong(one -> state.wallMillis() - one.getAskedWallMillis()))
               .summaryStatistics();
-      owed.dataPoint(point((double) ages.getCount(), labels));
+      owed.dataPoint(point((double) (questions.size() + asked.count(open)), labels));
       longest.dataPoint(point(Math.max(0, ages.getMax()) / 1e3, labels));
     }
     return MetricSnapshots.of(agents.build(), slow.build(), owed.build(), longest.build());

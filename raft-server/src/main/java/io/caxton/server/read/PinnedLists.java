@@ -28,11 +28,11 @@ public final class PinnedLists {
 
   /**
    * One page: as many items as were asked for, fewer if one answer does not take them. The token is
-   * empty after the last. {@code total} is the length of the whole list.
+   * empty after the last. {@code total} is {@link Listing#size}.
    */
   public record Slice<T>(List<T> items, ReadInfo info, String nextToken, int total) {}
 
-  private record Pinned(Message query, List<?> items, ReadInfo info, long usedNanos) {}
+  private record Pinned(Message query, Listing<?> items, ReadInfo info, long usedNanos) {}
 
   private final LongSupplier nanoTime;
   // The one that was used last comes last.
@@ -50,6 +50,11 @@ public final class PinnedLists {
    */
   public <T extends MessageLite> Slice<T> first(
       Message query, List<T> items, ReadInfo info, Page page) {
+    return first(query, new Listing.OfList<>(items), info, page);
+  }
+
+  public <T extends MessageLite> Slice<T> first(
+      Message query, Listing<T> items, ReadInfo info, Page page) {
     int size = size(page);
     String id = UUID.randomUUID().toString();
     return slice(id, new Pinned(query, items, info, nanoTime.getAsLong()), 0, size);
@@ -65,11 +70,8 @@ public final class PinnedLists {
       forgetOld();
       pinned = lists.get(id);
     }
-    if (pinned == null || from < 0 || from > pinned.items().size()) {
-      throw RefusedException.of(
-          ErrorReason.PAGE_EXPIRED,
-          "page.token: this node no longer holds the listing for this token; start "
-              + "again from the first page");
+    if (pinned == null || from < 0 || !pinned.items().reaches(from)) {
+      throw expired();
     }
     if (!pinned.query().equals(query)) {
       throw RefusedException.invalid(
@@ -83,24 +85,31 @@ public final class PinnedLists {
     return slice(id, used, from, size(page));
   }
 
+  static RefusedException expired() {
+    return RefusedException.of(
+        ErrorReason.PAGE_EXPIRED,
+        "page.token: this node no longer holds the listing for this token; start "
+            + "again from the first page");
+  }
+
   public static boolean isFirst(Page page) {
     return page.getToken().isEmpty();
   }
 
   @SuppressWarnings("unchecked")
   private <T extends MessageLite> Slice<T> slice(String id, Pinned pinned, int from, int size) {
-    List<T> items = (List<T>) pinned.items();
-    List<T> page = AnswerBudget.fitting(items.subList(from, Math.min(items.size(), from + size)));
-    int to = from + page.size();
+    Listing<T> items = (Listing<T>) pinned.items();
+    Listing.Part<T> page = items.read(from, size);
+    int to = from + page.items().size();
     synchronized (this) {
       lists.remove(id);
-      if (to < items.size()) {
+      if (page.more()) {
         lists.put(id, pinned);
         forgetOld();
       }
     }
-    String token = to < items.size() ? id + "." + to : "";
-    return new Slice<>(page, pinned.info(), token, items.size());
+    String token = page.more() ? id + "." + to : "";
+    return new Slice<>(page.items(), pinned.info(), token, items.size());
   }
 
   /** To be called now and then: a list holds on to the state that it is of. */

@@ -12,6 +12,8 @@ import io.caxton.server.grpc.stream.WatchHub;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.CloseConversationRequest;
+import io.caxton.v1.CompleteTasksRequest;
+import io.caxton.v1.Completion;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.SubmitTasksRequest;
@@ -161,6 +163,21 @@ class GrpcServerTest {
           .hasMessageContaining("UNAVAILABLE")
           .hasMessageEndingWith("about to be raised, so retry shortly");
     }
+  }
+
+  @Test
+  void shouldKeepTheLowerResultLimitUntilTheLevelRises() {
+    CompleteTasksRequest request =
+        CompleteTasksRequest.newBuilder()
+            .addCompletions(
+                Completion.newBuilder().setResult(ByteString.copyFrom(new byte[(64 << 10) + 1])))
+            .build();
+
+    assertThatThrownBy(() -> TasksGrpc.newBlockingStub(plain).completeTasks(request))
+        .hasMessageContainingAll("INVALID_ARGUMENT", "completions[0].result", "at most 65536");
+    risesTo.set(FeatureLevel.NEWEST);
+    assertThatThrownBy(() -> TasksGrpc.newBlockingStub(plain).completeTasks(request))
+        .hasMessageContaining("UNAVAILABLE");
   }
 
   @Test

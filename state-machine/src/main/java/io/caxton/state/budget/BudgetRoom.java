@@ -98,7 +98,7 @@ public final class BudgetRoom implements Room {
   private Reply put(Fleet fleet, PutBudgetRequest request) {
     Charge limit = request.getLimit();
     Budget before = budgets.rows.get(fleet, BudgetStore.id(limit));
-    if (before == null && fleet.rows(FleetTable.BUDGETS).size() >= BUDGETS_MAX) {
+    if (before == null && fleet.table(FleetTable.BUDGETS).size() >= BUDGETS_MAX) {
       return Refusals.reply(Refusals.limit("budgets", BUDGETS_MAX));
     }
     Budget.Builder budget =

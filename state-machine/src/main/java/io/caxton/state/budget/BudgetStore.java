@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 
 /**
  * Reserves and settles. Invariant: a budget's reserved amount is that of all grants and intents.
@@ -38,14 +37,7 @@ public final class BudgetStore implements TaskFollower {
   public BudgetStore(Replica replica, Waits waits) {
     this.replica = replica;
     this.waits = waits;
-    rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.BUDGETS,
-            BudgetStore::id,
-            BudgetStore::id,
-            BudgetStore::due,
-            Budget::getOrder);
+    rows = new IndexedRows<>(replica, FleetTable.BUDGETS, BudgetStore::id);
   }
 
   static String id(String key, String unit) {
@@ -58,13 +50,6 @@ public final class BudgetStore implements TaskFollower {
 
   private static String id(Budget budget) {
     return id(budget.getKey(), budget.getUnit());
-  }
-
-  private static long due(Budget budget) {
-    return LongStream.of(budget.getLookWallMillis(), budget.getPeriodEndWallMillis())
-        .filter(at -> at != 0)
-        .min()
-        .orElse(0);
   }
 
   private static long free(Budget budget) {

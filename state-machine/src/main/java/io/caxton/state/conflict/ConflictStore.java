@@ -2,6 +2,7 @@ package io.caxton.state.conflict;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Conflict;
@@ -10,7 +11,6 @@ import java.util.Optional;
 
 /** The conflicts of all fleets. */
 public final class ConflictStore {
-  private static final long DECIDED_MILLIS = 7 * 86_400_000L;
 
   private final Replica replica;
   private final IndexedRows<Conflict> rows;
@@ -18,14 +18,7 @@ public final class ConflictStore {
 
   public ConflictStore(Replica replica) {
     this.replica = replica;
-    rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.CONFLICTS,
-            Conflict::getId,
-            Conflict::getId,
-            row -> row.getOpen() ? 0 : row.getWallMillis() + DECIDED_MILLIS,
-            Conflict::getOrder);
+    rows = new IndexedRows<>(replica, FleetTable.CONFLICTS, Conflict::getId);
   }
 
   /** Rises with each new conflict; only its difference within one command means something. */
@@ -57,12 +50,10 @@ public final class ConflictStore {
   }
 
   public void valueDeleted(Fleet fleet, String name) {
-    rows.below(fleet, name + '/')
+    rows.scan(fleet, RowKeys.byId().textPrefix(name + '/'))
         .filter(
             row ->
-                row.getOpen()
-                    && row.getKind() == ConflictKind.CONFLICT_KIND_FIELD
-                    && row.getSubject().equals(name))
+                row.getKind() == ConflictKind.CONFLICT_KIND_FIELD && row.getSubject().equals(name))
         .toList()
         .forEach(row -> decide(fleet, row, "the deletion of its value", ""));
   }

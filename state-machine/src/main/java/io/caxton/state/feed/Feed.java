@@ -111,7 +111,9 @@ public final class Feed {
   private void add(String fleet, boolean removed, MessageLite resource) {
     makeRoom();
     if (resource instanceof Task task) {
-      boolean large = task.getPayload().size() + task.getResult().size() > CONTENT_BYTES_MAX;
+      boolean large =
+          task.getParkedCount() > 0
+              || task.getPayload().size() + task.getResult().size() > CONTENT_BYTES_MAX;
       ring.add(position, fleet, removed, large ? strip(task) : task);
     } else {
       ring.add(position, fleet, removed, resource, bytesOf(resource));

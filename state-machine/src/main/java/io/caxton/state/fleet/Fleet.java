@@ -86,8 +86,8 @@ public final class Fleet {
     return table(FleetTable.TASKS);
   }
 
-  public Table<String, Saga> sagas() {
-    return rows(FleetTable.SAGAS);
+  public DiskTable<Saga> sagas() {
+    return table(FleetTable.SAGAS);
   }
 
   /** By agent id. */

@@ -3,6 +3,9 @@ package io.caxton.state.fleet;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.index.RowKeys;
+import io.caxton.state.index.SagaKeys;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskOrder;
 import io.caxton.state.pack.RowOrder;
@@ -57,7 +60,8 @@ public final class FleetTable<V extends Message> {
   public static final FleetTable<Task> TASKS =
       new FleetTable<>("tasks", Task.parser(), 400)
           .onDisk(TaskKeys::of, Optional.of(TaskOrder::new));
-  public static final FleetTable<Saga> SAGAS = new FleetTable<>("sagas", Saga.parser(), 1_200);
+  public static final FleetTable<Saga> SAGAS =
+      new FleetTable<>("sagas", Saga.parser(), 1_200).onDisk(SagaKeys::of);
 
   /** By agent id. */
   public static final FleetTable<Journal> JOURNALS =
@@ -86,19 +90,19 @@ public final class FleetTable<V extends Message> {
       new FleetTable<>("schedules", Schedule.parser(), 1_200);
 
   public static final FleetTable<StoredRun> RUNS =
-      new FleetTable<>("runs", StoredRun.parser(), 500);
+      new FleetTable<>("runs", StoredRun.parser(), 500).onDisk(HistoryKeys::of);
   public static final FleetTable<RecordedEffect> EFFECTS =
-      new FleetTable<>("effects", RecordedEffect.parser(), 600);
+      new FleetTable<>("effects", RecordedEffect.parser(), 600).onDisk(HistoryKeys::of);
   public static final FleetTable<StoredWait> WAITS =
-      new FleetTable<>("waits", StoredWait.parser(), 500);
+      new FleetTable<>("waits", StoredWait.parser(), 500).onDisk(RowKeys::of);
   public static final FleetTable<Question> QUESTIONS =
-      new FleetTable<>("questions", Question.parser(), 1000);
+      new FleetTable<>("questions", Question.parser(), 1000).onDisk(RowKeys::of);
   public static final FleetTable<TaskGroup> GROUPS =
-      new FleetTable<>("groups", TaskGroup.parser(), 500);
+      new FleetTable<>("groups", TaskGroup.parser(), 500).onDisk(RowKeys::of);
   public static final FleetTable<TaskOutcome> GROUP_OUTCOMES =
-      new FleetTable<>("group_outcomes", TaskOutcome.parser(), 250);
+      new FleetTable<>("group_outcomes", TaskOutcome.parser(), 250).onDisk(outcome -> List.of());
   public static final FleetTable<Budget> BUDGETS =
-      new FleetTable<>("budgets", Budget.parser(), 500);
+      new FleetTable<>("budgets", Budget.parser(), 500).onDisk(RowKeys::of);
 
   public static final FleetTable<SharedValue> VALUES =
       new FleetTable<>("values", SharedValue.parser(), 700);
@@ -108,9 +112,9 @@ public final class FleetTable<V extends Message> {
       new FleetTable<>("cells", SharedCell.parser(), 600);
 
   public static final FleetTable<StoredWriter> WRITERS =
-      new FleetTable<>("writers", StoredWriter.parser(), 400);
+      new FleetTable<>("writers", StoredWriter.parser(), 400).onDisk(RowKeys::of);
   public static final FleetTable<Conflict> CONFLICTS =
-      new FleetTable<>("conflicts", Conflict.parser(), 1_200);
+      new FleetTable<>("conflicts", Conflict.parser(), 1_200).onDisk(RowKeys::of);
 
   public static final List<FleetTable<?>> ALL = List.copyOf(DECLARED);
 

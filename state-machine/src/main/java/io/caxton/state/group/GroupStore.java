@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskFollower;
@@ -51,14 +52,7 @@ public final class GroupStore implements TaskFollower {
     this.submits = submits;
     this.waits = waits;
     this.mail = mail;
-    rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.GROUPS,
-            TaskGroup::getId,
-            row -> row.getRunId() + ' ' + row.getId(),
-            TaskGroup::getDueWallMillis,
-            TaskGroup::getOrder);
+    rows = new IndexedRows<>(replica, FleetTable.GROUPS, TaskGroup::getId);
   }
 
   /** The ids of its tasks. */
@@ -144,7 +138,7 @@ public final class GroupStore implements TaskFollower {
   }
 
   private void count(Fleet fleet, TaskGroup before, TaskOutcome outcome) {
-    fleet.rows(FleetTable.GROUP_OUTCOMES).put(outcome.getTaskId(), outcome);
+    fleet.table(FleetTable.GROUP_OUTCOMES).put(outcome.getTaskId(), outcome);
     TaskGroup.Builder group =
         outcome.getState() == TaskState.TASK_STATE_COMPLETED
             ? before.toBuilder().setCompleted(before.getCompleted() + 1)
@@ -173,7 +167,8 @@ public final class GroupStore implements TaskFollower {
 
   private void cancelRest(Fleet fleet, TaskGroup group) {
     for (String id : members(group)) {
-      Task task = fleet.rows(FleetTable.GROUP_OUTCOMES).contains(id) ? null : fleet.tasks().get(id);
+      Task task =
+          fleet.table(FleetTable.GROUP_OUTCOMES).contains(id) ? null : fleet.tasks().get(id);
       if (task != null && !TaskPhase.isFinished(task) && task.getGroupId().equals(group.getId())) {
         tasks.cancel(FleetQueues.of(fleet).get(task.getQueue()), task);
       }
@@ -182,7 +177,7 @@ public final class GroupStore implements TaskFollower {
 
   /** The run has ended: what it has handed out is not needed any more. */
   public void withdraw(Fleet fleet, String runId) {
-    for (TaskGroup group : rows.below(fleet, runId + ' ').toList()) {
+    for (TaskGroup group : rows.scan(fleet, RowKeys.ownedBy(runId)).toList()) {
       cancelRest(fleet, group);
       forget(fleet, group);
     }
@@ -202,10 +197,10 @@ public final class GroupStore implements TaskFollower {
 
   private void forget(Fleet fleet, TaskGroup group) {
     rows.remove(fleet, group);
-    members(group).forEach(fleet.rows(FleetTable.GROUP_OUTCOMES)::remove);
+    members(group).forEach(fleet.table(FleetTable.GROUP_OUTCOMES)::remove);
   }
 
   public Stream<TaskGroup> ofRun(Fleet fleet, String runId) {
-    return rows.below(fleet, runId + ' ');
+    return rows.scan(fleet, RowKeys.ownedBy(runId));
   }
 }

@@ -64,6 +64,10 @@ public final class QueuePolicy {
     return row.getCriticality();
   }
 
+  public boolean keepsPayload() {
+    return row.getKeepPayload();
+  }
+
   public boolean isPaused() {
     return row.getPaused();
   }
@@ -102,6 +106,7 @@ public final class QueuePolicy {
             .setDeadRetentionMillis(row.getDeadRetentionMillis())
             .setDeadTasksMax(row.getDeadTasksMax())
             .setCriticality(row.getCriticality())
+            .setKeepPayload(row.getKeepPayload())
             .setPaused(row.getPaused())
             .setDraining(row.getDraining());
     if (row.hasRetry()) {

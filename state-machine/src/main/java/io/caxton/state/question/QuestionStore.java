@@ -3,6 +3,7 @@ package io.caxton.state.question;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
@@ -39,14 +40,7 @@ public final class QuestionStore {
     this.waits = waits;
     this.mail = mail;
     this.submits = submits;
-    rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.QUESTIONS,
-            Question::getId,
-            row -> row.getRunId() + ' ' + row.getId(),
-            Question::getDueWallMillis,
-            Question::getOrder);
+    rows = new IndexedRows<>(replica, FleetTable.QUESTIONS, Question::getId);
   }
 
   /** Of what it permits, in hex; empty if that is nothing. */
@@ -122,7 +116,8 @@ public final class QuestionStore {
 
   /** The run has ended: nobody needs its answers any more. */
   public void withdraw(Fleet fleet, String runId) {
-    for (Question open : rows.below(fleet, runId + ' ').filter(QuestionStore::isOpen).toList()) {
+    for (Question open :
+        rows.scan(fleet, RowKeys.ownedBy(runId)).filter(QuestionStore::isOpen).toList()) {
       end(fleet, open.toBuilder(), QuestionState.QUESTION_STATE_WITHDRAWN);
     }
   }
@@ -134,7 +129,7 @@ public final class QuestionStore {
     NewQuestion asked = row.getAsked();
     Question.Builder question = row.toBuilder();
     if (!isOpen(row)) {
-      if (fleet.rows(FleetTable.RUNS).contains(row.getRunId())) {
+      if (fleet.table(FleetTable.RUNS).contains(row.getRunId())) {
         rows.put(fleet, question.setDueWallMillis(now + RETENTION_MILLIS).build());
       } else {
         rows.remove(fleet, row);
@@ -185,6 +180,6 @@ public final class QuestionStore {
   }
 
   public Stream<Question> ofRun(Fleet fleet, String runId) {
-    return rows.below(fleet, runId + ' ');
+    return rows.scan(fleet, RowKeys.ownedBy(runId));
   }
 }

@@ -8,6 +8,9 @@ public interface TaskFollower {
   /** The task has ended, or was purged; perhaps it is forgotten already. */
   default void taskEnded(Fleet fleet, Task task) {}
 
+  /** A finished task or dead letter was deleted. Tasks without a run may go unreported. */
+  default void taskDeleted(Fleet fleet, Task task) {}
+
   /** A compensation is held, or is not any more. */
   default void holdChanged(Fleet fleet, Task compensation) {}
 

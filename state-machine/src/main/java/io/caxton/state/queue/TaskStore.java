@@ -1,6 +1,7 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.pack.RowBytes;
@@ -94,6 +95,9 @@ public final class TaskStore {
         ends
             ? compensations.seal(queue.fleet(), withoutProgress(changed))
             : asleepIfWaiting(changed);
+    if (queue.policy().keepsPayload() && TaskPhase.isFinished(after)) {
+      after = after.toBuilder().setPayload(before.getPayload()).build();
+    }
     if (TaskPhase.isGranted(after) && !TaskPhase.isGranted(before)) {
       queue.spendRate(replica.progress().tick());
     }
@@ -180,8 +184,12 @@ public final class TaskStore {
 
   /** Removes a finished task or a dead letter permanently. */
   public void forgetEnded(QueueState queue, Task task) {
-
     drop(queue, task);
+    deleted(queue.fleet(), task);
+  }
+
+  private void deleted(Fleet fleet, Task task) {
+    followers.forEach(follower -> follower.taskDeleted(fleet, task));
   }
 
   /** Forgets the ended task of the queue that is forgotten next. */
@@ -197,6 +205,9 @@ public final class TaskStore {
     queue.touch();
     queues.settle(queue);
     replica.feed().addRemoved(queue.fleet().name(), bytes);
+    if (!queue.fleet().table(FleetTable.RUNS).isEmpty()) {
+      deleted(queue.fleet(), bytes.parse(Task.parser()));
+    }
   }
 
   private void drop(QueueState queue, Task task) {

@@ -2,6 +2,7 @@ package io.caxton.state.run;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.group.GroupStore;
+import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.replica.Replica;
@@ -69,18 +70,11 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
     if (!isDone(target) && !isFailed(target)) {
       return rejected(key, "its outcome is unknown");
     }
-    List<RecordedEffect> all = runs.effects.of(fleet, runId);
+    List<RecordedEffect> outer = runs.effects.enclosing(fleet, runId, key);
     long since = target.getEndedPosition();
-    List<RecordedEffect> later =
-        all.stream()
-            .filter(
-                effect ->
-                    key.startsWith(effect.getKey() + '/')
-                        ? isDone(effect) && effect.getEndedPosition() > since
-                        : effect.getBegunPosition() > since)
-            .toList();
+
     Optional<String> dependent =
-        later.stream()
+        later(fleet, target, outer)
             .filter(effect -> !isFailed(effect))
             .map(effect -> "effect '" + effect.getKey() + "'")
             .findFirst()
@@ -98,7 +92,7 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
                 () ->
                     groups
                         .ofRun(fleet, runId)
-                        .filter(group -> !precedes(fleet, group, since, all))
+                        .filter(group -> !precedes(fleet, group, since))
                         .map(group -> "group " + group.getId())
                         .findFirst());
     if (dependent.isPresent()) {
@@ -107,10 +101,10 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
     DiscardEffectResponse.Builder response =
         DiscardEffectResponse.newBuilder().setApplied(replica.applied());
     // Enclosing effects that failed because of the result also get their tries back.
-    Stream<RecordedEffect> enclosing =
-        all.stream().filter(effect -> isFailed(effect) && key.startsWith(effect.getKey() + '/'));
+    Stream<RecordedEffect> enclosing = outer.stream().filter(DiscardEffect::isFailed);
     for (RecordedEffect effect :
-        Stream.concat(Stream.of(target), Stream.concat(later.stream(), enclosing)).toList()) {
+        Stream.concat(Stream.of(target), Stream.concat(later(fleet, target, outer), enclosing))
+            .toList()) {
       runs.effects.rows.put(
           fleet,
           effect.toBuilder()
@@ -125,20 +119,29 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
     return Reply.newBuilder().setDiscardEffect(response).build();
   }
 
+  /** The effects that began after the target ended, or that enclose it and have completed since. */
+  private Stream<RecordedEffect> later(
+      Fleet fleet, RecordedEffect target, List<RecordedEffect> outer) {
+    long since = target.getEndedPosition();
+    return runs.effects.matching(
+        fleet,
+        target.getRunId(),
+        key ->
+            outer.stream()
+                .filter(effect -> effect.getIndex() == HistoryKeys.index(key))
+                .findFirst()
+                .map(effect -> isDone(effect) && effect.getEndedPosition() > since)
+                .orElse(HistoryKeys.begunPosition(key) > since));
+  }
+
   /** A group has no position. Its first task dates it, or else the effect that it was made in. */
-  private static boolean precedes(
-      Fleet fleet, TaskGroup group, long position, List<RecordedEffect> effects) {
+  private boolean precedes(Fleet fleet, TaskGroup group, long position) {
+    String key = group.getId().substring(group.getRunId().length() + 1);
     Task first = fleet.tasks().get(GroupStore.members(group).getFirst());
     return first != null
         ? first.getSubmittedPosition() <= position
-        : effects.stream()
-            .anyMatch(
-                effect ->
-                    isDone(effect)
-                        && effect.getEndedPosition() <= position
-                        && group
-                            .getId()
-                            .startsWith(effect.getRunId() + '/' + effect.getKey() + '/'));
+        : runs.effects.enclosing(fleet, group.getRunId(), key).stream()
+            .anyMatch(effect -> isDone(effect) && effect.getEndedPosition() <= position);
   }
 
   private static Reply rejected(String key, String why) {

@@ -3,9 +3,13 @@ package io.caxton.state.run;
 import io.caxton.state.budget.BudgetStore;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.IndexKey;
+import io.caxton.state.table.TableView;
 import io.caxton.v1.Agent;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.EffectState;
@@ -15,7 +19,11 @@ import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredRun;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Intents and results of calls. A try begins only for who knows of all tries before it. */
 final class EffectStore {
@@ -27,23 +35,40 @@ final class EffectStore {
     this.replica = replica;
     this.budgets = budgets;
     rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.EFFECTS,
-            row -> id(row.getRunId(), row.getIndex()),
-            row -> row.getRunId() + ' ' + row.getKey());
+        new IndexedRows<>(replica, FleetTable.EFFECTS, row -> id(row.getRunId(), row.getIndex()));
   }
 
   static String id(String runId, int index) {
     return runId + ' ' + index;
   }
 
-  List<RecordedEffect> of(Fleet fleet, String runId) {
-    return rows.below(fleet, runId + ' ').toList();
+  /** The effects inside which this key is nested, without their results and outermost first. */
+  List<RecordedEffect> enclosing(Fleet fleet, String runId, String key) {
+    return IntStream.range(0, key.length())
+        .filter(i -> key.charAt(i) == '/')
+        .mapToObj(i -> find(fleet, runId, key.substring(0, i)))
+        .filter(Objects::nonNull)
+        .map(EffectStore::withoutResult)
+        .toList();
+  }
+
+  /**
+   * Reads only the effects whose {@link HistoryKeys#effect} keys match, and omits their results.
+   */
+  Stream<RecordedEffect> matching(Fleet fleet, String runId, Predicate<byte[]> matches) {
+    TableView<RecordedEffect> view = fleet.table(FleetTable.EFFECTS).freeze();
+    byte[] prefix = RowKeys.ownedBy(runId).build();
+    return view.keys(prefix, prefix, IndexKey.after(prefix), false)
+        .filter(matches)
+        .map(key -> withoutResult(view.get(id(runId, HistoryKeys.index(key)))));
+  }
+
+  static RecordedEffect withoutResult(RecordedEffect effect) {
+    return effect.toBuilder().clearResult().build();
   }
 
   RecordedEffect find(Fleet fleet, String runId, String key) {
-    return rows.named(fleet, runId + ' ' + key);
+    return rows.first(fleet, HistoryKeys.effect(runId, key));
   }
 
   RunResult.Builder begin(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {

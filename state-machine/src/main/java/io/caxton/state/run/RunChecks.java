@@ -5,6 +5,7 @@ import io.caxton.state.check.ChargeChecks;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
+import io.caxton.state.check.ResultLimits;
 import io.caxton.state.group.GroupRoom;
 import io.caxton.state.question.QuestionChecks;
 import io.caxton.v1.AdvanceRunsRequest;
@@ -89,7 +90,7 @@ final class RunChecks {
         end.getStateValue(),
         EffectState.EFFECT_STATE_DONE_VALUE,
         EffectState.EFFECT_STATE_UNKNOWN_VALUE);
-    checks.bytesMax(path, "result", end.getResult().size(), BODY_BYTES_MAX);
+    checks.bytesMax(path, "result", end.getResult().size(), ResultLimits.BYTES_MAX);
     checks.textMax(path, "failure", end.getFailure(), FAILURE_BYTES_MAX);
     checks.textMax(path, "settled", end.getSettled(), SETTLED_BYTES_MAX);
     ChargeChecks.charges(checks, path, "spent", end.getSpentList());

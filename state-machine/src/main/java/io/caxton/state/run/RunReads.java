@@ -2,17 +2,17 @@ package io.caxton.state.run;
 
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.table.TableView;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Lists of effects. */
@@ -20,40 +20,50 @@ public final class RunReads {
   private RunReads() {}
 
   /** Run by run, the oldest first. An intent of somebody who has lost the work shows as unknown. */
-  public static List<RecordedEffect> effects(FleetView fleet, ListEffectsRequest request) {
-    List<RecordedEffect> effects = new ArrayList<>();
-    for (StoredRun run : runs(fleet, request)) {
-      for (int i = 0; i < run.getEffects(); i++) {
-        RecordedEffect stored = fleet.rows(FleetTable.EFFECTS).get(EffectStore.id(run.getId(), i));
-        RecordedEffect.Builder effect =
-            EffectStore.isBegun(stored) && !isHeld(fleet, run.getSubject(), stored)
-                ? EffectStore.unknown(stored)
-                : stored.toBuilder();
-        if (!request.hasRunId() && !request.hasTaskId()) {
-          effect.clearResult();
-        }
-        if (!request.getUnknown() || effect.getUnknowns() > 0) {
-          effects.add(effect.setSubject(run.getSubject()).build());
-        }
-      }
+  public static Stream<RecordedEffect> effects(FleetView fleet, ListEffectsRequest request) {
+    if (!isOfOneRun(request)) {
+      return fleet
+          .table(FleetTable.RUNS)
+          .scan(RowKeys.byAge().build())
+          .flatMap(
+              run -> effects(fleet, run, request.getUnknown()).map(EffectStore::withoutResult));
     }
-    return effects;
+    String runId =
+        request.hasRunId()
+            ? request.getRunId()
+            : fleet
+                .rows(FleetTable.TASKS)
+                .getOrDefault(request.getTaskId(), Task.getDefaultInstance())
+                .getRunId();
+    StoredRun run = fleet.rows(FleetTable.RUNS).get(runId);
+    return run == null ? Stream.empty() : effects(fleet, run, request.getUnknown());
   }
 
-  private static List<StoredRun> runs(FleetView fleet, ListEffectsRequest request) {
-    Map<String, StoredRun> all = fleet.rows(FleetTable.RUNS);
-    if (!request.hasRunId() && !request.hasTaskId()) {
-      return all.values().stream().sorted(Comparator.comparingLong(StoredRun::getOrder)).toList();
-    }
-    return Stream.ofNullable(
-            all.get(
-                request.hasRunId()
-                    ? request.getRunId()
-                    : fleet
-                        .rows(FleetTable.TASKS)
-                        .getOrDefault(request.getTaskId(), Task.getDefaultInstance())
-                        .getRunId()))
-        .toList();
+  private static Stream<RecordedEffect> effects(
+      FleetView fleet, StoredRun run, boolean onlyUnknown) {
+    TableView<RecordedEffect> table = fleet.table(FleetTable.EFFECTS);
+    IntStream indexes =
+        onlyUnknown
+            ? Stream.of(HistoryKeys.intents(run.getId()), HistoryKeys.unsuccessful(run.getId()))
+                .flatMap(prefix -> table.scan(prefix.build()))
+                .mapToInt(RecordedEffect::getIndex)
+                .distinct()
+                .sorted()
+            : IntStream.range(0, run.getEffects());
+    // An iterator over a sorted stream would read all the results before it returned the first.
+    return IntStream.of(indexes.toArray())
+        .mapToObj(i -> table.get(EffectStore.id(run.getId(), i)))
+        .map(
+            stored ->
+                EffectStore.isBegun(stored) && !isHeld(fleet, run.getSubject(), stored)
+                    ? EffectStore.unknown(stored)
+                    : stored.toBuilder())
+        .filter(effect -> !onlyUnknown || effect.getUnknowns() > 0)
+        .map(effect -> effect.setSubject(run.getSubject()).build());
+  }
+
+  public static boolean isOfOneRun(ListEffectsRequest request) {
+    return request.hasRunId() || request.hasTaskId();
   }
 
   private static boolean isHeld(FleetView fleet, String subject, RecordedEffect effect) {

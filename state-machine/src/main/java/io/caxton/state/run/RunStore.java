@@ -5,6 +5,8 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
@@ -13,10 +15,12 @@ import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredRunOrBuilder;
 import io.caxton.v1.Task;
 import java.util.HexFormat;
 import java.util.NavigableMap;
@@ -34,6 +38,11 @@ public final class RunStore implements TaskFollower {
   /** Dead letters and messages may go without a word: so often a run looks for its subject. */
   private static final long LOOK_MILLIS = 86_400_000;
 
+  /** Runs that lose their tasks within this interval are deleted by the same sweep. */
+  private static final long DELETE_INTERVAL_MILLIS = 1_000;
+
+  private record Ended(Fleet fleet, StoredRun row) {}
+
   private final Replica replica;
   private final Waits waits;
   private final QuestionStore questions;
@@ -41,7 +50,9 @@ public final class RunStore implements TaskFollower {
   final IndexedRows<StoredRun> rows;
   final EffectStore effects;
   final RunParts parts;
-  private final NavigableMap<Long, IndexedRows.Found<StoredRun>> ended = new TreeMap<>();
+
+  // Only below FeatureLevel.TABLES, where finished runs share ENDED_BYTES_MAX of the heap.
+  private final NavigableMap<Long, Ended> ended = new TreeMap<>();
   private long endedBytes;
 
   public RunStore(
@@ -54,14 +65,7 @@ public final class RunStore implements TaskFollower {
     this.waits = waits;
     this.questions = questions;
     this.groups = groups;
-    rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.RUNS,
-            StoredRun::getId,
-            StoredRun::getId,
-            StoredRun::getDueWallMillis,
-            StoredRun::getOrder);
+    rows = new IndexedRows<>(replica, FleetTable.RUNS, StoredRun::getId);
     effects = new EffectStore(replica, budgets);
     parts = new RunParts(replica.bodies());
   }
@@ -155,12 +159,17 @@ public final class RunStore implements TaskFollower {
 
   private void forgive(Fleet fleet, String runId) {
     effects
-        .of(fleet, runId)
+        .rows
+        .scan(fleet, HistoryKeys.unsuccessful(runId))
+        .filter(effect -> effect.getFailures() > 0)
         .forEach(effect -> effects.rows.put(fleet, effect.toBuilder().clearFailures().build()));
   }
 
   private void abandonIntents(Fleet fleet, String runId) {
-    effects.of(fleet, runId).forEach(effect -> effects.abandon(fleet, effect));
+    effects
+        .rows
+        .scan(fleet, HistoryKeys.intents(runId))
+        .forEach(effect -> effects.abandon(fleet, effect));
   }
 
   private void end(Fleet fleet, StoredRun.Builder run) {
@@ -171,17 +180,47 @@ public final class RunStore implements TaskFollower {
     abandonIntents(fleet, run.getId());
     questions.withdraw(fleet, run.getId());
     groups.withdraw(fleet, run.getId());
-    keep(
-        fleet,
-        rows.put(
-            fleet,
-            run.setEndedOrder(now.nextOrder())
-                .setDueWallMillis(now.wallMillis() + RETENTION_MILLIS)
-                .build()));
+    run.setEndedOrder(now.nextOrder()).setDueWallMillis(now.wallMillis() + RETENTION_MILLIS);
+    if (isOnDisk()) {
+      if (!Waits.isMessage(run.getSubject())) {
+        run.setDueWallMillis(hasTask(fleet, run) ? 0 : nextDeletion());
+      }
+      rows.put(fleet, run.build());
+      return;
+    }
+    keep(fleet, rows.put(fleet, run.build()));
     while (endedBytes > ENDED_BYTES_MAX) {
-      IndexedRows.Found<StoredRun> oldest = ended.firstEntry().getValue();
+      Ended oldest = ended.firstEntry().getValue();
       forget(oldest.fleet(), oldest.row());
     }
+  }
+
+  /** A sweep deletes the history, because one command may remove many tasks with long runs. */
+  @Override
+  public void taskDeleted(Fleet fleet, Task task) {
+    if (isOnDisk() && !task.getRunId().isEmpty()) {
+      replica.afterwards(
+          () -> {
+            StoredRun run = rows.get(fleet, task.getRunId());
+            // A redrive passes the run on to another task.
+            if (run != null && !hasTask(fleet, run)) {
+              rows.put(fleet, run.toBuilder().setDueWallMillis(nextDeletion()).build());
+            }
+          });
+    }
+  }
+
+  private boolean isOnDisk() {
+    return replica.progress().featureLevel() >= FeatureLevel.TABLES;
+  }
+
+  private long nextDeletion() {
+    return (replica.progress().wallMillis() / DELETE_INTERVAL_MILLIS + 1) * DELETE_INTERVAL_MILLIS;
+  }
+
+  private static boolean hasTask(Fleet fleet, StoredRunOrBuilder run) {
+    Task task = fleet.tasks().get(run.getSubject());
+    return task != null && task.getRunId().equals(run.getId());
   }
 
   private static long bytes(StoredRun run) {
@@ -189,14 +228,18 @@ public final class RunStore implements TaskFollower {
   }
 
   private void keep(Fleet fleet, StoredRun run) {
-    ended.put(run.getEndedOrder(), new IndexedRows.Found<>(fleet, run));
+    ended.put(run.getEndedOrder(), new Ended(fleet, run));
     endedBytes += bytes(run);
   }
 
   private void forget(Fleet fleet, StoredRun run) {
-    ended.remove(run.getEndedOrder());
-    endedBytes -= bytes(run);
-    effects.of(fleet, run.getId()).forEach(effect -> effects.rows.remove(fleet, effect));
+    if (ended.remove(run.getEndedOrder()) != null) {
+      endedBytes -= bytes(run);
+    }
+    for (int i = 0; i < run.getEffects(); i++) {
+      fleet.table(FleetTable.EFFECTS).remove(EffectStore.id(run.getId(), i));
+    }
+
     replica.bodies().forget(run.getOrder());
     rows.remove(fleet, run);
   }
@@ -225,16 +268,15 @@ public final class RunStore implements TaskFollower {
   }
 
   void rebuild(Fleet fleet) {
-    waits.rebuild(fleet);
     rows.rebuild(fleet);
-    effects.rows.rebuild(fleet);
-    for (StoredRun run : fleet.rows(FleetTable.RUNS).rows().values()) {
-      if (run.getEndedOrder() != 0) {
-        keep(fleet, run);
-      }
-      if (run.getParts() > 0) {
-        replica.bodies().restore(run.getOrder(), 1, run.getParts(), run.getPartsBytes());
-      }
+    if (!isOnDisk()) {
+      rows.scan(fleet, RowKeys.byAge())
+          .filter(run -> run.getEndedOrder() != 0)
+          .forEach(run -> keep(fleet, run));
     }
+    rows.scan(fleet, IndexKey.of('B'))
+        .forEach(
+            run ->
+                replica.bodies().restore(run.getOrder(), 1, run.getParts(), run.getPartsBytes()));
   }
 }

@@ -1,40 +1,39 @@
 package io.caxton.state.saga;
 
 import io.caxton.state.feed.Feed;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
+import io.caxton.state.index.SagaKeys;
 import io.caxton.state.label.Labels;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.view.State;
 import io.caxton.v1.ListSagasRequest;
 import io.caxton.v1.Saga;
-import io.caxton.v1.SagaStepState;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.util.stream.Stream;
 
 /** Lists of sagas. */
 public final class SagaReads {
   private SagaReads() {}
 
   /** The matching sagas without payloads, sorted by id; page and read options are not looked at. */
-  public static List<Saga> list(State state, ListSagasRequest request) {
-    List<Saga> sagas = new ArrayList<>();
-    for (Saga saga : state.sagas(request.getFleet()).values()) {
-      if (matches(saga, request)) {
-        sagas.add(Feed.strip(saga));
-      }
+  public static Stream<Saga> list(State state, ListSagasRequest request) {
+    return state
+        .fleet(request.getFleet())
+        .table(FleetTable.SAGAS)
+        .scan(index(request).textPrefix(request.getIdPrefix()).build())
+        .filter(saga -> matches(saga, request))
+        .map(Feed::strip);
+  }
+
+  private static IndexKey index(ListSagasRequest request) {
+    if (request.getHeld()) {
+      return SagaKeys.held();
     }
-    sagas.sort(Comparator.comparing(Saga::getId));
-    return sagas;
+    return request.getStatesCount() == 1 ? SagaKeys.inState(request.getStates(0)) : RowKeys.byId();
   }
 
   private static boolean matches(Saga saga, ListSagasRequest request) {
     return (request.getStatesCount() == 0 || request.getStatesList().contains(saga.getState()))
-        && saga.getId().startsWith(request.getIdPrefix())
-        && (!request.getHeld() || isHeld(saga))
         && Labels.match(saga.getLabelsList(), request.getLabelsList());
-  }
-
-  private static boolean isHeld(Saga saga) {
-    return saga.getStepsList().stream()
-        .anyMatch(step -> step.getState() == SagaStepState.SAGA_STEP_STATE_HELD);
   }
 }

@@ -1,44 +1,40 @@
 package io.caxton.state.saga;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.CompensationStore;
 import io.caxton.state.queue.TaskFollower;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
-import io.caxton.state.time.TimerHeap;
+import io.caxton.state.replica.StoredTimers;
+import io.caxton.state.table.IndexKey;
 import io.caxton.v1.Saga;
 import io.caxton.v1.SagaState;
 import io.caxton.v1.SagaStep;
 import io.caxton.v1.SagaStepState;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
-import java.util.Comparator;
 
 /**
  * The one way to change sagas. While a saga is unfinished exactly one task of it is: the step that
  * runs, or the compensation of the step that is undone.
  */
 public final class SagaStore implements TaskFollower {
-  /** Unfinished ones of a fleet. */
-  static final int UNFINISHED_MAX = 100_000;
-
-  /** Ended ones of a fleet that are kept ... */
+  /** Finished sagas that a fleet retains. */
   static final int FINISHED_MAX = 10_000;
-
-  /** ... and for how long, in milliseconds of tick. */
-  static final long RETENTION_MILLIS = 3_600_000;
 
   private final Replica replica;
   private final CompensationStore compensations;
 
   /** By the tick at which the fleet's oldest ended saga is forgotten; tie: that saga's order. */
-  private final TimerHeap<FleetSagas> timers;
+  private final StoredTimers<Saga> timers;
 
   public SagaStore(Replica replica, TaskStore tasks) {
     this.replica = replica;
     compensations = tasks.compensations();
-    timers = replica.deadlines().upkeep();
+    timers = new StoredTimers<>(replica.deadlines().upkeep(), FleetTable.SAGAS, RowKeys.DUE);
     tasks.follow(this);
   }
 
@@ -184,64 +180,42 @@ public final class SagaStore implements TaskFollower {
         step.getCompensationBuilder().clearPayload();
       }
     }
-    Saga finished =
-        put(
-            fleet,
-            saga.setState(state)
-                .setFinishedTick(replica.progress().tick())
-                .setOrder(replica.progress().nextOrder()));
-    FleetSagas.of(fleet).finished().addLast(finished);
-    while (FleetSagas.of(fleet).finished().size() > FINISHED_MAX) {
-      forgetOldest(FleetSagas.of(fleet));
+    put(
+        fleet,
+        saga.setState(state)
+            .setFinishedTick(replica.progress().tick())
+            .setOrder(replica.progress().nextOrder()));
+    FleetSagas.of(fleet).finished++;
+    while (FleetSagas.of(fleet).finished > FINISHED_MAX) {
+      forget(fleet, fleet.sagas().range(RowKeys.DUE).first());
     }
-    setTimer(FleetSagas.of(fleet));
+    timers.refresh(fleet);
   }
 
-  private Saga put(Fleet fleet, Saga.Builder builder) {
+  private void put(Fleet fleet, Saga.Builder builder) {
     Saga saga = builder.setRevision(replica.progress().position()).build();
     replica.fleets().touch(fleet);
     fleet.sagas().put(saga.getId(), saga);
     replica.feed().add(fleet.name(), saga);
-    return saga;
   }
 
-  private void forgetOldest(FleetSagas sagas) {
-    Saga oldest = sagas.finished().removeFirst();
-    replica.fleets().touch(sagas.fleet());
-    sagas.fleet().sagas().remove(oldest.getId());
-    replica.feed().addRemoved(sagas.fleet().name(), oldest);
-  }
-
-  TimerHeap<FleetSagas> timers() {
-    return timers;
+  private void forget(Fleet fleet, Saga saga) {
+    FleetSagas.of(fleet).finished--;
+    replica.fleets().touch(fleet);
+    fleet.sagas().remove(saga.getId());
+    replica.feed().addRemoved(fleet.name(), saga);
+    timers.refresh(fleet);
   }
 
   /** Forgets the ended one whose retention ended first; false if none is due. */
   boolean sweepFirst() {
-    if (!timers.isDue(replica.progress().tick())) {
-      return false;
-    }
-    FleetSagas sagas = timers.first();
-    forgetOldest(sagas);
-    setTimer(sagas);
-    return true;
-  }
-
-  private void setTimer(FleetSagas sagas) {
-    Saga oldest = sagas.finished().peekFirst();
-    if (oldest == null) {
-      timers.clear(sagas);
-    } else {
-      timers.set(sagas, oldest.getFinishedTick() + RETENTION_MILLIS, oldest.getOrder());
-    }
+    return timers.sweepFirst(replica.progress().tick(), this::forget);
   }
 
   /** After a load. */
   void rebuild(Fleet fleet) {
-    fleet.sagas().rows().values().stream()
-        .filter(SagaStore::isFinished)
-        .sorted(Comparator.comparingLong(Saga::getOrder))
-        .forEach(FleetSagas.of(fleet).finished()::addLast);
-    setTimer(FleetSagas.of(fleet));
+    FleetSagas.of(fleet).finished =
+        (int) fleet.sagas().freeze().count(IndexKey.of(RowKeys.DUE).build());
+    timers.refresh(fleet);
   }
 }

@@ -3,6 +3,7 @@ package io.caxton.state.saga;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.hash.Hash64;
 import io.caxton.state.label.Labels;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.QueueDefaults;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.QueueStore;
@@ -25,6 +26,9 @@ import java.util.TreeSet;
 
 /** Begins a saga, and all queues that it names: later nothing can refuse a step of it. */
 final class SubmitSaga {
+  private static final int UNFINISHED_MAX = 10_000_000;
+  private static final int UNFINISHED_ON_HEAP_MAX = 100_000;
+
   private final Replica replica;
   private final QueueStore queues;
   private final SagaStore sagas;
@@ -73,8 +77,12 @@ final class SubmitSaga {
     if (fleet == null) {
       return replica.checkFleets();
     }
-    if (FleetSagas.of(fleet).unfinished() >= SagaStore.UNFINISHED_MAX) {
-      return Optional.of(Refusals.limit("unfinished sagas of a fleet", SagaStore.UNFINISHED_MAX));
+    int max =
+        replica.progress().featureLevel() >= FeatureLevel.TABLES
+            ? UNFINISHED_MAX
+            : UNFINISHED_ON_HEAP_MAX;
+    if (fleet.sagas().size() - FleetSagas.of(fleet).finished >= max) {
+      return Optional.of(Refusals.limit("unfinished sagas of a fleet", max));
     }
     return missing == 0 ? Optional.empty() : queues.check(fleet, missing - 1);
   }

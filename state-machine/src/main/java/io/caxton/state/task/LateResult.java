@@ -1,6 +1,8 @@
 package io.caxton.state.task;
 
+import io.caxton.state.check.ResultLimits;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskStore;
@@ -53,6 +55,13 @@ final class LateResult {
     }
     if (task.getParkedCount() >= PARKED_MAX) {
       return ItemResults.of(Refusals.limit("parked results of a task", PARKED_MAX));
+    }
+    // The whole task has to fit in one response.
+    int bytes = task.getParkedList().stream().mapToInt(earlier -> earlier.getResult().size()).sum();
+    if (replica.progress().featureLevel() >= FeatureLevel.TABLES
+        && bytes + completion.getResult().size() > ResultLimits.BYTES_MAX) {
+      return ItemResults.of(
+          Refusals.limit("bytes of a task's parked results", ResultLimits.BYTES_MAX));
     }
     Task after =
         task.toBuilder()

@@ -7,6 +7,7 @@ import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.PageChecks;
 import io.caxton.state.check.Path;
+import io.caxton.state.check.ResultLimits;
 import io.caxton.state.check.WallTimes;
 import io.caxton.state.queue.QueueChecks;
 import io.caxton.v1.CancelTasksRequest;
@@ -34,7 +35,7 @@ public final class TaskChecks {
   private static final int PAYLOAD_BYTES_MAX = 1 << 20;
   // The id of its compensation is longer by a few characters.
   private static final int UNDOABLE_ID_CHARACTERS_MAX = 240;
-  private static final int RESULT_BYTES_MAX = 64 << 10;
+
   private static final int MESSAGE_BYTES_MAX = 1 << 10;
   private static final int PROGRESS_BYTES_MAX = 1 << 10;
   private static final int PRIORITY_MAX = 9;
@@ -176,7 +177,7 @@ public final class TaskChecks {
 
   public static void completion(Checks checks, Path item, Completion completion) {
     CommonChecks.taskId(checks, item, completion.getTaskId());
-    checks.bytesMax(item, "result", completion.getResult().size(), RESULT_BYTES_MAX);
+    checks.bytesMax(item, "result", completion.getResult().size(), ResultLimits.BYTES_MAX);
   }
 
   static void check(Checks checks, FailTasksRequest request) {

@@ -28,14 +28,7 @@ public final class Writers {
 
   Writers(Replica replica) {
     this.replica = replica;
-    rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.WRITERS,
-            StoredWriter::getWriter,
-            StoredWriter::getWriter,
-            StoredWriter::getForgetWallMillis,
-            StoredWriter::getOrder);
+    rows = new IndexedRows<>(replica, FleetTable.WRITERS, StoredWriter::getWriter);
   }
 
   /** Never without a writer. */

@@ -5,13 +5,13 @@ import io.caxton.state.fleet.AgentLoad;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.snapshot.SnapshotSource;
 import io.caxton.state.table.TableView;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
 import io.caxton.v1.Call;
 import io.caxton.v1.Checkpoint;
-import io.caxton.v1.Conflict;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Journal;
@@ -156,9 +156,8 @@ public final class State {
   /** Of all fleets. */
   public long openConflicts() {
     return fleets.values().stream()
-        .flatMap(fleet -> fleet.rows(FleetTable.CONFLICTS).values().stream())
-        .filter(Conflict::getOpen)
-        .count();
+        .mapToLong(fleet -> fleet.table(FleetTable.CONFLICTS).count(RowKeys.open().build()))
+        .sum();
   }
 
   public Optional<Journal> journal(String fleet, String agentId) {

@@ -4,6 +4,7 @@ import io.caxton.state.conversation.FleetMail;
 import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskFollower;
@@ -14,7 +15,6 @@ import io.caxton.state.replica.Replica;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -24,7 +24,6 @@ import java.util.function.UnaryOperator;
  * between.
  */
 public final class Waits implements TaskFollower {
-  private static final HexFormat SORTABLE = HexFormat.of();
 
   private final Replica replica;
   private final TaskStore tasks;
@@ -35,24 +34,11 @@ public final class Waits implements TaskFollower {
     this.replica = replica;
     this.tasks = tasks;
     this.inboxes = inboxes;
-    rows =
-        new IndexedRows<>(
-            replica,
-            FleetTable.WAITS,
-            StoredWait::getSubject,
-            row ->
-                row.getWhat()
-                    + ' '
-                    + SORTABLE.toHexDigits(row.getAmount())
-                    + SORTABLE.toHexDigits(row.getOrder()));
+    rows = new IndexedRows<>(replica, FleetTable.WAITS, StoredWait::getSubject);
   }
 
   public static boolean isMessage(String subject) {
     return subject.indexOf('#') >= 0;
-  }
-
-  public void rebuild(Fleet fleet) {
-    rows.rebuild(fleet);
   }
 
   /** In place of what it waited for before. */
@@ -71,7 +57,7 @@ public final class Waits implements TaskFollower {
 
   /** The smallest amount first, then who came first. */
   public Optional<StoredWait> first(Fleet fleet, String what) {
-    return rows.below(fleet, what + ' ').findFirst();
+    return Optional.ofNullable(rows.first(fleet, RowKeys.ownedBy(what)));
   }
 
   /** Wakes the first; a question or a group has no second. */

@@ -177,7 +177,7 @@ class ConversationBoundsTest {
     of(COMMIT, "acks[0].seq").allows(1L).refuses(0L, -1L);
     of(COMMIT, "acks").refusesAt("acks[1].seq", List.of(ID, ID));
     of(COMMIT, "completions[0].task_id").allows(x(256)).refuses("", x(257), "a b");
-    of(COMMIT, "completions[0].result").allows(bytes(64 << 10)).refuses(bytes((64 << 10) + 1));
+    of(COMMIT, "completions[0].result").allows(bytes(1 << 20)).refuses(bytes((1 << 20) + 1));
     Completion done = Completion.newBuilder().setTaskId("t").build();
     of(COMMIT, "completions").refusesAt("completions[1].task_id", List.of(done, done));
     of(COMMIT, "tasks[0].id").allows("", x(256)).refuses(x(257), "a b");

@@ -78,8 +78,8 @@ class TaskBoundsTest {
     of(Samples.EXTEND, "extensions[0].progress").allows("", x(1_024)).refuses(x(1_025));
     items(Samples.COMPLETE, "completions", Completion.newBuilder().setTaskId("t").build());
     of(Samples.COMPLETE, "completions[0].result")
-        .allows(bytes(64 << 10))
-        .refuses(bytes((64 << 10) + 1));
+        .allows(bytes(1 << 20))
+        .refuses(bytes((1 << 20) + 1));
     items(Samples.FAIL, "failures", Failure.newBuilder().setTaskId("t").build());
     of(Samples.FAIL, "failures[0].message")
         .allows(x(1_024), "é".repeat(512), "\uD83D\uDE00".repeat(256))

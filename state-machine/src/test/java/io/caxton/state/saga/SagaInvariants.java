@@ -3,8 +3,11 @@ package io.caxton.state.saga;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.index.RowKeys;
+import io.caxton.state.index.SagaKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.table.IndexKey;
 import io.caxton.v1.Saga;
 import io.caxton.v1.SagaState;
 import io.caxton.v1.SagaStep;
@@ -15,24 +18,27 @@ import io.caxton.v1.Task;
 public final class SagaInvariants {
   private SagaInvariants() {}
 
-  public static void check(Replica replica, SagaStore store) {
-    int timers = 0;
+  public static void check(Replica replica) {
+
     for (Fleet fleet : replica.fleets().all()) {
       FleetSagas sagas = FleetSagas.of(fleet);
-      long finished = fleet.sagas().rows().values().stream().filter(SagaStore::isFinished).count();
-      assertThat(sagas.finished()).hasSize((int) finished);
-      assertThat(sagas.isSet()).isEqualTo(finished > 0);
-      timers += sagas.isSet() ? 1 : 0;
-      for (Saga saga : fleet.sagas().rows().values()) {
+      long finished =
+          fleet.sagas().freeze().values().stream().filter(SagaStore::isFinished).count();
+      assertThat(sagas.finished).isEqualTo(finished);
+      assertThat(fleet.sagas().freeze().count(IndexKey.of(RowKeys.DUE).build()))
+          .as("saga timers")
+          .isEqualTo(finished);
+      for (Saga saga : fleet.sagas().freeze().values()) {
         if (SagaStore.isFinished(saga)) {
           ended(saga);
+          assertThat(replica.deadlines().nextTick())
+              .isLessThanOrEqualTo(saga.getFinishedTick() + SagaKeys.RETENTION_MILLIS);
         } else {
           unfinished(fleet, saga);
         }
       }
       tasks(fleet);
     }
-    assertThat(store.timers().size()).as("saga timers").isEqualTo(timers);
   }
 
   private static void ended(Saga saga) {

@@ -189,7 +189,7 @@ class SagaTest {
   }
 
   private java.util.List<String> list(ListSagasRequest.Builder request) {
-    return SagaReads.list(sagas.replica.machine.freeze(), request.build()).stream()
+    return SagaReads.list(sagas.replica.machine.freeze(), request.build())
         .map(Saga::getId)
         .toList();
   }

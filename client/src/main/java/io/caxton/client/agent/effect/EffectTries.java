@@ -1,6 +1,7 @@
 package io.caxton.client.agent.effect;
 
 import com.google.protobuf.ByteString;
+import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
@@ -12,6 +13,7 @@ import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
 import io.caxton.v1.QuestionState;
@@ -33,7 +35,11 @@ import java.util.concurrent.locks.LockSupport;
 /** Takes one effect from where the cluster has it to its end. */
 final class EffectTries {
   private static final int FAILURE_CHARACTERS_MAX = 340;
-  private static final int RESULT_BYTES_MAX = 256 << 10;
+  private static final int RESULT_BYTES_MAX = 1 << 20;
+
+  /** What a cluster accepts at every feature level. */
+  private static final int SMALL_RESULT_BYTES_MAX = 256 << 10;
+
   private static final long PAUSE_MILLIS_MAX = 60_000;
   private static final int STORE_TRIES_MAX = 30;
   private static final String FAILED_BY = "failed, says ";
@@ -259,7 +265,7 @@ final class EffectTries {
     if (call instanceof AdapterCall adapter) {
       failureDetail = Optional.of(adapter.encodeFailure(thrown));
       ByteString slim = slim(failureDetail.get());
-      end.setResult(slim.size() > RESULT_BYTES_MAX ? ByteString.EMPTY : slim);
+      end.setResult(slim.size() > SMALL_RESULT_BYTES_MAX ? ByteString.EMPTY : slim);
       if (adapter.isRejection(thrown)) {
         return failed(end, FAILED_BY + "the tool: " + thrown);
       }
@@ -281,22 +287,35 @@ final class EffectTries {
   private RecordedEffect done(EndEffect.Builder end, ByteString given) {
     ByteString slim = slim(given);
     if (slim.size() > RESULT_BYTES_MAX) {
-      String why =
-          FAILED_BY
-              + "the library: its result has "
-              + slim.size()
-              + " bytes, and above "
-              + RESULT_BYTES_MAX
-              + " the client needs a store";
-      if (call instanceof AdapterCall) {
-        // The call succeeded. A model that was told otherwise would make it again.
-        run.abort(parent, new EffectFailed(key, why));
-      }
-      return failed(end, why);
+      return tooLarge(end, slim.size(), RESULT_BYTES_MAX);
     }
-    RecordedEffect effect = end(end.setState(EffectState.EFFECT_STATE_DONE).setResult(slim));
+    RecordedEffect effect;
+    try {
+      effect = end(end.setState(EffectState.EFFECT_STATE_DONE).setResult(slim));
+    } catch (CaxtonException rejected) {
+      if (rejected.reason() != ErrorReason.INVALID_ARGUMENT
+          || slim.size() <= SMALL_RESULT_BYTES_MAX) {
+        throw rejected;
+      }
+      return tooLarge(end.clearResult(), slim.size(), SMALL_RESULT_BYTES_MAX);
+    }
     result = Optional.of(run.references().asRead(given));
     return effect;
+  }
+
+  private RecordedEffect tooLarge(EndEffect.Builder end, int bytes, int bytesMax) {
+    String why =
+        FAILED_BY
+            + "the library: its result has "
+            + bytes
+            + " bytes, and above "
+            + bytesMax
+            + " the client needs a store";
+    if (call instanceof AdapterCall) {
+      // The call succeeded. A model that was told otherwise would make it again.
+      run.abort(parent, new EffectFailed(key, why));
+    }
+    return failed(end, why);
   }
 
   /** It is paid for: a store that fails is waited for, unless the cluster can keep the result. */
@@ -305,7 +324,7 @@ final class EffectTries {
       try {
         return run.references().slim(given);
       } catch (UncheckedIOException notStored) {
-        if (given.size() <= RESULT_BYTES_MAX && !run.references().isLookAlike(given)) {
+        if (given.size() <= SMALL_RESULT_BYTES_MAX && !run.references().isLookAlike(given)) {
           return given;
         }
         if (++storeFailures == STORE_TRIES_MAX || run.isStopped()) {

@@ -76,7 +76,7 @@ public final class Step {
     return this;
   }
 
-  /** The result of the task that is handled, at most 64 KiB; a task without one ends with none. */
+  /** The result of the task that is handled, at most 1 MiB; a task without one ends with none. */
   public Step result(ByteString taskResult) {
     result = taskResult;
     return this;

@@ -3,6 +3,7 @@ package io.caxton.server.grpc.apart;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.RowKeys;
 import io.caxton.v1.Conflict;
 import io.caxton.v1.ConflictsGrpc;
 import io.caxton.v1.GetConflictRequest;
@@ -10,7 +11,6 @@ import io.caxton.v1.GetConflictResponse;
 import io.caxton.v1.ListConflictsRequest;
 import io.caxton.v1.ListConflictsResponse;
 import io.grpc.stub.StreamObserver;
-import java.util.Comparator;
 
 /** Conflicts over gRPC. */
 public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase {
@@ -39,21 +39,19 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase {
   @Override
   public void listConflicts(
       ListConflictsRequest request, StreamObserver<ListConflictsResponse> call) {
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
         state ->
-            state.fleet(request.getFleet()).rows(FleetTable.CONFLICTS).values().stream()
-                .filter(
-                    one ->
-                        (request.getAll() || one.getOpen())
-                            && one.getId().startsWith(request.getIdPrefix()))
-                .sorted(Comparator.comparingLong(Conflict::getOrder))
-                .map(one -> one.toBuilder().clearStep().build())
-                .toList(),
+            state
+                .fleet(request.getFleet())
+                .table(FleetTable.CONFLICTS)
+                .scan((request.getAll() ? RowKeys.byAge() : RowKeys.open()).build())
+                .filter(one -> one.getId().startsWith(request.getIdPrefix()))
+                .map(one -> one.toBuilder().clearStep().build()),
         slice ->
             ListConflictsResponse.newBuilder()
                 .setInfo(slice.info())

@@ -8,6 +8,7 @@ import io.caxton.server.error.RefusedException;
 import io.caxton.server.read.PinnedLists;
 import io.caxton.server.read.ReadBarrier;
 import io.caxton.server.read.ReadThreads;
+import io.caxton.server.read.StreamListing;
 import io.caxton.state.request.ReadChecks;
 import io.caxton.state.view.State;
 import io.caxton.v1.ErrorReason;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The way of every read: form; barrier, position or stale; then a view; then the answer. */
 public final class Reads {
@@ -187,6 +189,37 @@ public final class Reads {
             (state, info) -> answer.apply(lists.first(query, list.apply(state), info, page)),
             gone)
         : pages.run(() -> answer.apply(lists.next(query, page)), gone);
+  }
+
+  /** As {@link #answerPage}, for a scan of an on-disk table that is read one page at a time. */
+  public <T extends MessageLite, R> void answerStream(
+      StreamObserver<R> call,
+      Message request,
+      Message query,
+      Page page,
+      ReadOptions options,
+      Function<State, Stream<T>> scan,
+      Function<PinnedLists.Slice<T>, R> answer) {
+    CompletableFuture<Void> gone = UnaryReplies.gone(call);
+    UnaryReplies.send(
+        call,
+        () -> {
+          check(request);
+          return PinnedLists.isFirst(page)
+              ? scan(
+                  options,
+                  (state, info) ->
+                      answer.apply(
+                          lists.first(
+                              query, new StreamListing<>(() -> scan.apply(state)), info, page)),
+                  gone)
+              : scans.run(() -> answer.apply(lists.next(query, page)), gone);
+        });
+  }
+
+  /** For lists that a resuming run needs, which must not wait behind scans of a whole fleet. */
+  public Reads prompt() {
+    return new Reads(barrier, views, lists, pages, pages, consensus, refuseIfApart, selfId);
   }
 
   public static void check(Message request) {

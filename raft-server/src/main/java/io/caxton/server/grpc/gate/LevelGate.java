@@ -5,6 +5,7 @@ import io.caxton.server.error.RefusedException;
 import io.caxton.server.error.ResponseWording;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.level.FeatureGate;
+import io.caxton.state.check.ResultLimits;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.ErrorReason;
@@ -131,6 +132,18 @@ public final class LevelGate implements ServerInterceptor {
             .build());
   }
 
+  private Optional<RefusedException> checkResults(Message request, int now) {
+    if (now >= FeatureLevel.TABLES) {
+      return Optional.empty();
+    }
+    return ResultLimits.checkOnHeap(request)
+        .map(
+            tooLarge ->
+                risesTo.getAsInt() >= FeatureLevel.TABLES
+                    ? aboveLevel(tooLarge.getField(), tooLarge.getMessage(), FeatureLevel.TABLES)
+                    : RefusedException.of(tooLarge));
+  }
+
   /** Looks at each message before the service sees it. */
   private final class Checked<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
@@ -147,13 +160,15 @@ public final class LevelGate implements ServerInterceptor {
         return;
       }
       int now = level.getAsInt();
-      Optional<FeatureGate.Finding> finding = gate.find((Message) message, now);
-      if (finding.isEmpty()) {
+      Optional<RefusedException> refusal =
+          gate.find((Message) message, now)
+              .map(found -> aboveLevel(found.path(), found.describe(now), found.level()))
+              .or(() -> checkResults((Message) message, now));
+      if (refusal.isEmpty()) {
         super.onMessage(message);
       } else {
         refused = true;
-        FeatureGate.Finding found = finding.get();
-        GrpcErrors.close(call, aboveLevel(found.path(), found.describe(now), found.level()));
+        GrpcErrors.close(call, refusal.get());
       }
     }
 

@@ -131,6 +131,7 @@ final class Attendance {
                     ? RETENTION_MILLIS
                     : queue.getDeadRetentionMillis())
             .setDeadTasksMax(queue.getDeadTasksMax())
+            .setKeepPayload(queue.getKeepPayload())
             .setCriticality(queue.getCriticality());
     if (queue.hasRetry()) {
       kept.setRetry(queue.getRetry());

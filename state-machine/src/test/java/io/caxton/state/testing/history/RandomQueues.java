@@ -1,5 +1,6 @@
 package io.caxton.state.testing.history;
 
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.Command;
 import io.caxton.v1.DeadFilter;
 import io.caxton.v1.DeadSelection;
@@ -130,6 +131,9 @@ final class RandomQueues {
 
   /** What most queues do not have. */
   void limit(Queue.Builder queue) {
+    if (history.state().header().getFeatureLevel() >= FeatureLevel.TABLES) {
+      queue.setKeepPayload(random.nextBoolean());
+    }
     if (random.nextInt(3) == 0) {
       queue.setRunningMax(1 + random.nextInt(3));
     }

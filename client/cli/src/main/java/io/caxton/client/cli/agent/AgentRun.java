@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "The program reads the task's payload from standard input and writes its result to standard"
-          + " output: at most 64 KiB, or 256 MiB with --store. An exit code other than 0 fails the"
+          + " output: at most 1 MiB, or 256 MiB with --store. An exit code other than 0 fails the"
           + " attempt, and the last 1 KiB of standard error is recorded as the reason. The program"
           + " gets your environment, plus CAXTON_TASK_ID, CAXTON_TASK_QUEUE, CAXTON_TASK_ATTEMPT"
           + " and CAXTON_TASK_FENCE.",

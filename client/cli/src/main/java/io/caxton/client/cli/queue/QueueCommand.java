@@ -168,6 +168,7 @@ public final class QueueCommand {
         .line("lease millis", millis(queue.getLeaseMillis()))
         .line("retention millis", millis(queue.getRetentionMillis()))
         .line("retention tasks", queue.getRetentionTasks())
+        .line("keep payload", queue.getKeepPayload() ? "yes" : "")
         .line("tasks max", queue.getTasksMax())
         .line("dead retention millis", millis(queue.getDeadRetentionMillis()))
         .line("dead tasks max", queue.getDeadTasksMax())

@@ -28,7 +28,9 @@ final class QueueOptions {
       names = "--retention",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
-      description = "How long finished tasks and their results are retained (built-in value: 1h).")
+      description =
+          "How long finished tasks are retained, with their results, recorded effects and streamed"
+              + " output (built-in value: 1h).")
   private Duration retention = Duration.ZERO;
 
   @Option(
@@ -36,6 +38,13 @@ final class QueueOptions {
       paramLabel = "N",
       description = "The maximum number of finished tasks to retain (built-in value: 100000).")
   private int retentionTasks;
+
+  @Option(
+      names = "--keep-payload",
+      description =
+          "Keep each task's payload (its input) for as long as the finished task is retained. By"
+              + " default, the payload is deleted when the task completes or is cancelled.")
+  private Boolean keepPayload;
 
   @Option(
       names = "--dead-retention",
@@ -111,6 +120,7 @@ final class QueueOptions {
             .setDeadTasksMax(deadTasksMax)
             .setRatePeriodMillis(Range.millis("--rate-period", ratePeriod, Duration.ofDays(1)))
             .build());
+    Optional.ofNullable(keepPayload).ifPresent(queue::setKeepPayload);
     Optional.ofNullable(runningMax).ifPresent(queue::setRunningMax);
     Optional.ofNullable(rate).ifPresent(queue::setRateTasks);
     if (criticality != null) {

@@ -35,6 +35,7 @@ final class QueueUpdate extends ClientCommand {
     LEASE,
     RETENTION,
     RETENTION_TASKS,
+    KEEP_PAYLOAD,
     DEAD_RETENTION,
     DEAD_TASKS_MAX,
     TASKS_MAX,
@@ -53,6 +54,7 @@ final class QueueUpdate extends ClientCommand {
         case LEASE -> queue.clearLeaseMillis();
         case RETENTION -> queue.clearRetentionMillis();
         case RETENTION_TASKS -> queue.clearRetentionTasks();
+        case KEEP_PAYLOAD -> queue.clearKeepPayload();
         case DEAD_RETENTION -> queue.clearDeadRetentionMillis();
         case DEAD_TASKS_MAX -> queue.clearDeadTasksMax();
         case TASKS_MAX -> queue.clearTasksMax();
@@ -117,7 +119,7 @@ final class QueueUpdate extends ClientCommand {
       try {
         return join(queues.put(options.applyTo(settings), current.getRevision()));
       } catch (CaxtonException failure) {
-        if (failure.reason() == ErrorReason.UNSUPPORTED) {
+        if (failure.reason() == ErrorReason.UNSUPPORTED && !given("--keep-payload")) {
           throw new CommandFailure(
               ExitCode.FAILED,
               "queue update needs a cluster at feature level 8",
