@@ -61,7 +61,7 @@ class AttemptEndingsTest extends AttemptTestBase {
           "throw",
           "echo broken >&2; exit 1",
           "large",
-          "head -c 70000 /dev/zero",
+          "head -c 1048577 /dev/zero",
           "hang",
           "sleep 100",
           "swallow",

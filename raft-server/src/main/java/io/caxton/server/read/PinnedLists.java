@@ -126,7 +126,9 @@ public final class PinnedLists {
   /** A list that reads its items on demand holds few of them, but it does retain its state. */
   private static int weight(Pinned pinned) {
     int items = pinned.items().size();
-    return pinned.items() instanceof RandomAccess ? items : Math.min(items, ITEMS_MAX / 4);
+    return pinned.items() instanceof Listing.OfList<?> list && list.items() instanceof RandomAccess
+        ? items
+        : Math.min(items, ITEMS_MAX / 4);
   }
 
   private static int size(Page page) {

@@ -197,7 +197,10 @@ public final class GroupStore implements TaskFollower {
 
   private void forget(Fleet fleet, TaskGroup group) {
     rows.remove(fleet, group);
-    members(group).forEach(fleet.table(FleetTable.GROUP_OUTCOMES)::remove);
+    for (String id : members(group)) {
+      fleet.table(FleetTable.GROUP_OUTCOMES).remove(id);
+      replica.work().count(0);
+    }
   }
 
   public Stream<TaskGroup> ofRun(Fleet fleet, String runId) {

@@ -40,6 +40,7 @@ public final class IndexedRows<V extends Message> {
 
   public V put(Fleet fleet, V row) {
     replica.fleets().touch(fleet);
+    replica.work().count(row.getSerializedSize());
     fleet.table(table).put(id.apply(row), row);
     timers.refresh(fleet);
     return row;
@@ -47,6 +48,7 @@ public final class IndexedRows<V extends Message> {
 
   public void remove(Fleet fleet, V row) {
     replica.fleets().touch(fleet);
+    replica.work().count(row.getSerializedSize());
     fleet.table(table).remove(id.apply(row));
     timers.refresh(fleet);
   }

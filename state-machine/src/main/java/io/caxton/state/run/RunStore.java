@@ -238,6 +238,7 @@ public final class RunStore implements TaskFollower {
     }
     for (int i = 0; i < run.getEffects(); i++) {
       fleet.table(FleetTable.EFFECTS).remove(EffectStore.id(run.getId(), i));
+      replica.work().count(0);
     }
 
     replica.bodies().forget(run.getOrder());

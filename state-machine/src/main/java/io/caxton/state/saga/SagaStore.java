@@ -196,6 +196,7 @@ public final class SagaStore implements TaskFollower {
     Saga saga = builder.setRevision(replica.progress().position()).build();
     replica.fleets().touch(fleet);
     fleet.sagas().put(saga.getId(), saga);
+    replica.work().count(saga.getSerializedSize());
     replica.feed().add(fleet.name(), saga);
   }
 
