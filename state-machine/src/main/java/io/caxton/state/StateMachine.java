@@ -268,7 +268,7 @@ public final class StateMachine {
     Fleet known = stores.replica.fleets().get(fleet);
     return known != null
         && FleetMail.of(known).hasMailbox(agentId)
-        && FleetMail.of(known).mailbox(agentId).hasReady();
+        && FleetMail.of(known).mailbox(agentId).firstReady(featureLevel()) != null;
   }
 
   /**

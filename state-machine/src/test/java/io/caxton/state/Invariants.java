@@ -21,7 +21,7 @@ public final class Invariants {
     AgentInvariants.check(replica, stores.agents);
     SagaInvariants.check(replica);
     ScheduleInvariants.check(replica, stores.schedules);
-    MailInvariants.check(replica, stores.conversations, stores.obligations);
+    MailInvariants.check(replica);
     MemoryInvariants.check(replica, stores.uploads, stores.recoveries);
     assertThat(stores.sessions.expiries().size()).isEqualTo(stores.sessions.size());
   }

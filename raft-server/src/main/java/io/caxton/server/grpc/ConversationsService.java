@@ -16,7 +16,6 @@ import io.caxton.state.view.State;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.GetConversationRequest;
 import io.caxton.v1.GetConversationResponse;
-import io.caxton.v1.InboxMessage;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListConversationsResponse;
 import io.caxton.v1.ListDeadMessagesRequest;
@@ -31,12 +30,9 @@ import io.caxton.v1.StreamMessagesRequest;
 import io.caxton.v1.StreamMessagesResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 
 /** Conversations over gRPC. */
 final class ConversationsService extends ConversationsGrpc.ConversationsImplBase {
-  /** Of each list in an answer. */
-  private static final int LISTED_MAX = 1_000;
 
   private final Writes writes;
   private final Reads reads;
@@ -95,7 +91,7 @@ final class ConversationsService extends ConversationsGrpc.ConversationsImplBase
   @Override
   public void listConversations(
       ListConversationsRequest request, StreamObserver<ListConversationsResponse> call) {
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),
@@ -135,27 +131,13 @@ final class ConversationsService extends ConversationsGrpc.ConversationsImplBase
     if (state.agent(request.getFleet(), request.getAgentId()).isEmpty()) {
       throw RefusedException.notFound("agent", request.getAgentId());
     }
-    ConversationReads.Obligations all =
-        ConversationReads.obligations(state, request.getFleet(), request.getAgentId());
-    List<InboxMessage> failed =
-        ConversationReads.failed(state, request.getFleet(), request.getAgentId());
-    return ListObligationsResponse.newBuilder()
-        .addAllOwes(first(all.owes()))
-        .setOwesTotal(all.owes().size())
-        .addAllOwed(first(all.owed()))
-        .setOwedTotal(all.owed().size())
-        .addAllFailed(first(failed))
-        .setFailedTotal(failed.size());
-  }
-
-  private static <T> List<T> first(List<T> all) {
-    return all.subList(0, Math.min(all.size(), LISTED_MAX));
+    return ConversationReads.obligations(state, request.getFleet(), request.getAgentId());
   }
 
   @Override
   public void listDeadMessages(
       ListDeadMessagesRequest request, StreamObserver<ListDeadMessagesResponse> call) {
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),

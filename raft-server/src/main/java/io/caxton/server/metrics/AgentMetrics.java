@@ -3,6 +3,7 @@ package io.caxton.server.metrics;
 import io.caxton.state.agent.Objectives;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
@@ -56,14 +57,17 @@ public final class AgentMetrics implements MultiCollector {
           .forEach(
               (how, count) ->
                   agents.dataPoint(point(count, Labels.of("fleet", fleet, "state", name(how)))));
-      Collection<Obligation> questions = state.obligations(fleet).values();
+      TableView<Obligation> questions = state.obligations(fleet);
       Labels labels = Labels.of("fleet", fleet);
       slow.dataPoint(point(slow(state, fleet), labels));
       TableView<Question> asked = state.fleet(fleet).table(FleetTable.QUESTIONS);
       byte[] open = RowKeys.open().build();
       LongSummaryStatistics ages =
           LongStream.concat(
-                  questions.stream().mapToLong(one -> state.tick() - one.getSinceTick()),
+                  questions
+                      .scan(ObligationKeys.prefix(ObligationKeys.OWED, ""))
+                      .limit(1)
+                      .mapToLong(one -> state.tick() - one.getSinceTick()),
                   asked
                       .scan(open)
                       .limit(1)

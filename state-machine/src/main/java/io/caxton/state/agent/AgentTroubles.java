@@ -1,6 +1,8 @@
 package io.caxton.state.agent;
 
-import io.caxton.state.conversation.ConversationReads;
+import io.caxton.state.index.InboxKeys;
+import io.caxton.state.table.IndexKey;
+import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.InboxMessage;
@@ -18,7 +20,7 @@ public final class AgentTroubles {
 
   public static void addTo(List<String> remarks, State state, String fleet, Agent agent) {
     predecessor(remarks, agent.getPredecessor());
-    messages(remarks, ConversationReads.failed(state, fleet, agent.getId()));
+    messages(remarks, state.inbox(fleet), agent.getId());
   }
 
   private static void predecessor(List<String> remarks, Predecessor before) {
@@ -40,9 +42,12 @@ public final class AgentTroubles {
     }
   }
 
-  private static void messages(List<String> remarks, List<InboxMessage> failed) {
-    long dead = failed.stream().filter(message -> message.getDeadTick() != 0).count();
-    failed.stream()
+  private static void messages(
+      List<String> remarks, TableView<InboxMessage> inbox, String agentId) {
+    byte[] prefix = InboxKeys.prefix(InboxKeys.DEAD, agentId);
+    long dead = inbox.count(prefix);
+    inbox
+        .scan(InboxKeys.prefix(InboxKeys.FAILED, agentId))
         .filter(message -> message.getDeadTick() == 0)
         .findFirst()
         .ifPresent(
@@ -58,7 +63,8 @@ public final class AgentTroubles {
                         message.getConversationId(),
                         shown(message.getFailure()))));
     if (dead > 0) {
-      InboxMessage last = failed.stream().filter(m -> m.getDeadTick() != 0).toList().getLast();
+      InboxMessage last =
+          inbox.scan(prefix, prefix, IndexKey.after(prefix), true).findFirst().orElseThrow();
       remarks.add(
           String.format(
               Locale.ROOT,

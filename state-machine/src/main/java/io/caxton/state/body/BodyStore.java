@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import kotlinx.collections.immutable.ExtensionsKt;
 import kotlinx.collections.immutable.PersistentMap;
 
@@ -13,10 +14,13 @@ import kotlinx.collections.immutable.PersistentMap;
  * not wanted any more; it never reads. Readers and the snapshot writer are on other threads.
  *
  * <p>Only what was appended since the last durable snapshot is in memory.
+ *
+ * <p>Journals and checkpoints are tracked on the heap, like their rows. Streams that belong to rows
+ * on disk are indexed instead: they need no heap, and merges find them in a {@link StreamIndex}.
  */
 public final class BodyStore implements BodyReader {
   /** What a run needs for a body beside its bytes. */
-  private static final int ENTRY_BYTES = 32;
+  public static final int ENTRY_BYTES = 32;
 
   /** What a kept stream holds; {@code bytes} is about right, for choosing what to merge. */
   private static final class Size {
@@ -30,6 +34,9 @@ public final class BodyStore implements BodyReader {
 
   private volatile Layers layers = new Layers(List.of(), List.of(), new Segment());
 
+  private final Supplier<StreamIndex> index;
+  private final LiveBytes estimates = new LiveBytes();
+
   // The apply thread's own.
   private final Map<Long, Size> sizes = new HashMap<>();
   private final PersistentMap.Builder<Long, Liveness.Kept> kept =
@@ -37,6 +44,35 @@ public final class BodyStore implements BodyReader {
   private long liveBytes;
   private long lastId;
   private Size last;
+  private long appendedBytes;
+  private long releasedBytes;
+
+  /** A store without indexed streams. */
+  public BodyStore() {
+    this(() -> StreamIndex.EMPTY);
+  }
+
+  public BodyStore(Supplier<StreamIndex> index) {
+    this.index = index;
+  }
+
+  /** Appends to an indexed stream. Its row must have the stream's key when the command ends. */
+  public void appendIndexed(long streamId, long seq, byte[] body) {
+    SegmentStream stream = layers.active().append(streamId, seq, body);
+    stream.indexedFromSeq = Math.min(stream.indexedFromSeq, seq);
+    appendedBytes += ENTRY_BYTES + body.length;
+  }
+
+  /**
+   * An indexed stream has lost its {@code count} bodies below {@code firstSeq}, of about this size.
+   */
+  public void release(long streamId, long firstSeq, long count, long bytes) {
+    SegmentStream stream = layers.active().streams().get(streamId);
+    if (stream != null) {
+      stream.indexedFromSeq = firstSeq;
+    }
+    releasedBytes += count * ENTRY_BYTES + bytes;
+  }
 
   /** The next body of the stream, which begins with its first one. The bytes are copied. */
   public void append(long streamId, long seq, byte[] body) {
@@ -133,12 +169,12 @@ public final class BodyStore implements BodyReader {
     if (!layers.active().streams().isEmpty()) {
       layers = new Layers(layers.runs(), with(layers.frozen(), layers.active()), new Segment());
     }
-    return new FrozenBodies(layers.runs(), layers.frozen(), liveness(), liveBytes);
+    return frozen(layers.frozen());
   }
 
   /** For a merge; apply thread. */
   public synchronized FrozenBodies freezeRuns() {
-    return new FrozenBodies(layers.runs(), List.of(), liveness(), liveBytes);
+    return frozen(List.of());
   }
 
   /** What was frozen is in this run now, if anything of it was wanted. Any thread. */
@@ -156,13 +192,22 @@ public final class BodyStore implements BodyReader {
     if (at < 0 || !runs.subList(at, at + inputs.size()).equals(inputs)) {
       throw new IllegalStateException("not neighbours: " + inputs);
     }
+    if (at == 0) {
+      estimates.mergedAll(output.map(run -> run.run().getLengthBytes()).orElse(0L));
+    }
     runs.subList(at, at + inputs.size()).clear();
     output.ifPresent(run -> runs.add(at, run));
     layers = new Layers(runs, layers.frozen(), layers.active());
   }
 
-  private Liveness liveness() {
-    return new Liveness(kept.build());
+  private FrozenBodies frozen(List<Segment> segments) {
+    StreamIndex streams = index.get();
+    LiveBytes.Counters counters = new LiveBytes.Counters(liveBytes, appendedBytes, releasedBytes);
+    return new FrozenBodies(
+        layers.runs(),
+        segments,
+        new Liveness(kept.build(), streams),
+        () -> estimates.estimate(counters, streams));
   }
 
   private Size size(long streamId) {

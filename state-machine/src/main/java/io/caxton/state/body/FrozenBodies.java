@@ -2,17 +2,19 @@ package io.caxton.state.body;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /** The bodies of a frozen state, for the snapshot writer. Any thread. */
 public final class FrozenBodies {
   public static final FrozenBodies NONE =
-      new FrozenBodies(List.of(), List.of(), Liveness.NOTHING, 0);
+      new FrozenBodies(List.of(), List.of(), new Liveness(Map.of(), StreamIndex.EMPTY), () -> 0);
 
   private final List<BodyRun> runs;
   private final List<Segment> segments;
   private final Liveness liveness;
-  private final long liveBytes;
+  private final LongSupplier liveBytes;
 
   /** Takes bodies sorted by stream, then by sequence. */
   public interface Sink {
@@ -21,7 +23,8 @@ public final class FrozenBodies {
         throws IOException, InterruptedException;
   }
 
-  FrozenBodies(List<BodyRun> runs, List<Segment> segments, Liveness liveness, long liveBytes) {
+  FrozenBodies(
+      List<BodyRun> runs, List<Segment> segments, Liveness liveness, LongSupplier liveBytes) {
     this.runs = runs;
     this.segments = segments;
     this.liveness = liveness;
@@ -37,9 +40,9 @@ public final class FrozenBodies {
     return liveness;
   }
 
-  /** About how many bytes of all bodies are wanted. */
+  /** About how many bytes of all bodies are wanted. May read from disk. */
   public long liveBytes() {
-    return liveBytes;
+    return liveBytes.getAsLong();
   }
 
   List<Segment> segments() {
@@ -68,7 +71,7 @@ public final class FrozenBodies {
       return;
     }
     for (long seq = stream.firstSeq(); seq < stream.endSeq(); seq++) {
-      if (liveness.isLive(streamId, seq)) {
+      if (seq >= stream.indexedFromSeq || liveness.isTracked(streamId, seq)) {
         segment.give(streamId, seq, stream.address(seq), sink);
       }
     }

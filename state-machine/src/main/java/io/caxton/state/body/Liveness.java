@@ -1,12 +1,23 @@
 package io.caxton.state.body;
 
 import java.util.Arrays;
-import kotlinx.collections.immutable.ExtensionsKt;
-import kotlinx.collections.immutable.PersistentMap;
+import java.util.HashMap;
+import java.util.Map;
 
-/** Which bodies are still wanted, at one moment. Immutable. */
-public record Liveness(PersistentMap<Long, Kept> streams) {
-  static final Liveness NOTHING = new Liveness(ExtensionsKt.persistentHashMapOf());
+/** Which bodies are still wanted at one moment. For one thread at a time. */
+public final class Liveness {
+  /** A merge asks in the order of stream ids, so the index is read in windows of this many ids. */
+  private static final long WINDOW_IDS = 1 << 14;
+
+  private final Map<Long, Kept> tracked;
+  private final StreamIndex index;
+  private final Map<Long, Long> firstSeqs = new HashMap<>();
+  private long window = -1;
+
+  Liveness(Map<Long, Kept> tracked, StreamIndex index) {
+    this.tracked = tracked;
+    this.index = index;
+  }
 
   /**
    * From {@code firstSeq} on all, and below it those in {@code parked}, sorted; the array is not
@@ -36,7 +47,21 @@ public record Liveness(PersistentMap<Long, Kept> streams) {
   }
 
   public boolean isLive(long streamId, long seq) {
-    Kept kept = streams.get(streamId);
+    if (tracked.containsKey(streamId)) {
+      return isTracked(streamId, seq);
+    }
+    if (window != streamId / WINDOW_IDS) {
+      window = streamId / WINDOW_IDS;
+      firstSeqs.clear();
+      index
+          .between(window * WINDOW_IDS, (window + 1) * WINDOW_IDS)
+          .forEach(stream -> firstSeqs.put(stream.streamId(), stream.firstSeq()));
+    }
+    return seq >= firstSeqs.getOrDefault(streamId, Long.MAX_VALUE);
+  }
+
+  boolean isTracked(long streamId, long seq) {
+    Kept kept = tracked.get(streamId);
     return kept != null && (seq >= kept.firstSeq() || Arrays.binarySearch(kept.parked(), seq) >= 0);
   }
 }

@@ -30,7 +30,7 @@ final class Segment {
   private SegmentStream last;
   private long bytes;
 
-  void append(long streamId, long seq, byte[] body) {
+  SegmentStream append(long streamId, long seq, byte[] body) {
     SegmentStream stream = stream(streamId, seq);
     long address = place(Integer.BYTES + body.length);
     byte[] chunk = chunks[(int) (address >>> 32)];
@@ -39,6 +39,7 @@ final class Segment {
     System.arraycopy(body, 0, chunk, offset + Integer.BYTES, body.length);
     stream.add(seq, address);
     bytes += Long.BYTES;
+    return stream;
   }
 
   private SegmentStream stream(long streamId, long seq) {

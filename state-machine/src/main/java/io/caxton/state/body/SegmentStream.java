@@ -5,6 +5,10 @@ import java.util.Arrays;
 /** Where the bodies of one stream lie in a segment: dense from its first one. */
 final class SegmentStream {
   private final long firstSeq;
+
+  /** The first body to flush if the stream is indexed. Constant once its segment is frozen. */
+  long indexedFromSeq = Long.MAX_VALUE;
+
   private volatile long[] addresses = new long[4];
 
   /** Written last: what a reader counts, it finds. */

@@ -1,7 +1,7 @@
 package io.caxton.state.checkpoint;
 
-import io.caxton.state.conversation.FleetMail;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.index.ConversationKeys;
 import io.caxton.state.queue.FleetTasks;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
@@ -150,11 +150,9 @@ final class FinishCheckpoint {
         checkpoint.addUnfinishedTasks(task.getId());
       }
     }
-    if (FleetMail.of(fleet).hasMailbox(request.getAgentId())) {
-      FleetMail.of(fleet).mailbox(request.getAgentId()).openConversations().stream()
-          .limit(LISTED_MAX)
-          .forEach(checkpoint::addOpenConversations);
-    }
+    ConversationKeys.openIds(fleet.conversations().freeze(), request.getAgentId())
+        .limit(LISTED_MAX)
+        .forEach(checkpoint::addOpenConversations);
     return checkpoint.build();
   }
 

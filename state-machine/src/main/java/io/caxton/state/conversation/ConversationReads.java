@@ -1,131 +1,120 @@
 package io.caxton.state.conversation;
 
+import io.caxton.state.index.ConversationKeys;
+import io.caxton.state.index.InboxKeys;
+import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.label.Labels;
+import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.ConversationState;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListDeadMessagesRequest;
+import io.caxton.v1.ListObligationsResponse;
 import io.caxton.v1.Obligation;
 import io.caxton.v1.RecoveryPlan;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
-import java.util.function.Predicate;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Lists of conversations and obligations. Each goes through all of the fleet. */
+/** Reads conversations, obligations and failed messages lazily, through their indexes. */
 public final class ConversationReads {
+  /** The length of each list in a response about obligations. */
+  private static final int LISTED_MAX = 1_000;
+
   private ConversationReads() {}
 
-  /** What an agent's inbox holds: {@code delivered} ones are not acked yet. */
-  record Inbox(long waiting, long delivered) {}
-
-  /** What one agent owes and is owed, the oldest first. */
-  public record Obligations(List<Obligation> owes, List<Obligation> owed) {}
-
   /** The matching conversations, sorted by id; page and read options are not looked at. */
-  public static List<Conversation> list(State state, ListConversationsRequest request) {
-    List<Conversation> conversations = new ArrayList<>();
-    for (Conversation conversation : state.conversations(request.getFleet()).values()) {
-      if (matches(conversation, request)) {
-        conversations.add(conversation);
+  public static Stream<Conversation> list(State state, ListConversationsRequest request) {
+    Supplier<Conversation> merged =
+        new MergedById(
+            inState(state, request, ConversationState.CONVERSATION_STATE_OPEN),
+            inState(state, request, ConversationState.CONVERSATION_STATE_CLOSED));
+    return Stream.iterate(merged.get(), Objects::nonNull, previous -> merged.get())
+        .filter(row -> Labels.match(row.getLabelsList(), request.getLabelsList()));
+  }
+
+  private static Iterator<Conversation> inState(
+      State state, ListConversationsRequest request, ConversationState wanted) {
+    if (request.getStatesCount() > 0 && !request.getStatesList().contains(wanted)) {
+      return Collections.emptyIterator();
+    }
+    boolean open = wanted == ConversationState.CONVERSATION_STATE_OPEN;
+    return state
+        .conversations(request.getFleet())
+        .scan(ConversationKeys.listed(request.getAgentId(), open))
+        .iterator();
+  }
+
+  /** Merges sorted scans, and returns null after their last row. */
+  private static final class MergedById implements Supplier<Conversation> {
+    private final TreeMap<Conversation, Iterator<Conversation>> heads =
+        new TreeMap<>(Comparator.comparing(Conversation::getId));
+
+    MergedById(Iterator<Conversation> open, Iterator<Conversation> closed) {
+      advance(open);
+      advance(closed);
+    }
+
+    private void advance(Iterator<Conversation> scan) {
+      if (scan.hasNext()) {
+        heads.put(scan.next(), scan);
       }
     }
-    conversations.sort(Comparator.comparing(Conversation::getId));
-    return conversations;
-  }
 
-  private static boolean matches(Conversation conversation, ListConversationsRequest request) {
-    return (request.getStatesCount() == 0
-            || request.getStatesList().contains(conversation.getState()))
-        && (request.getAgentId().isEmpty() || takesPart(conversation, request.getAgentId()))
-        && Labels.match(conversation.getLabelsList(), request.getLabelsList());
-  }
-
-  private static boolean takesPart(Conversation conversation, String agentId) {
-    return Collections.binarySearch(conversation.getParticipantsList(), agentId) >= 0;
-  }
-
-  public static Obligations obligations(State state, String fleet, String agentId) {
-    List<Obligation> owes = new ArrayList<>();
-    List<Obligation> owed = new ArrayList<>();
-    for (Obligation obligation : state.obligations(fleet).values()) {
-      if (obligation.getDebtor().equals(agentId)) {
-        owes.add(obligation);
+    @Override
+    public Conversation get() {
+      if (heads.isEmpty()) {
+        return null;
       }
-      if (obligation.getCreditor().equals(agentId)) {
-        owed.add(obligation);
-      }
+      Conversation first = heads.firstKey();
+      advance(heads.remove(first));
+      return first;
     }
-    owes.sort(Comparator.comparingLong(Obligation::getOrder));
-    owed.sort(Comparator.comparingLong(Obligation::getOrder));
-    return new Obligations(owes, owed);
   }
 
-  static Inbox inbox(State state, String fleet, String agentId) {
-    long waiting = 0;
-    long delivered = 0;
-    for (InboxMessage message : state.inbox(fleet).values()) {
-      if (message.getToAgent().equals(agentId) && message.getDeadTick() == 0) {
-        waiting += message.getDeliveredEpoch() == 0 ? 1 : 0;
-        delivered += message.getDeliveredEpoch() == 0 ? 0 : 1;
-      }
-    }
-    return new Inbox(waiting, delivered);
+  /** What one agent owes, is owed and has failed to handle, the oldest first. */
+  public static ListObligationsResponse.Builder obligations(
+      State state, String fleet, String agentId) {
+    TableView<Obligation> table = state.obligations(fleet);
+    byte[] owes = ObligationKeys.prefix(ObligationKeys.OWES, agentId);
+    byte[] owed = ObligationKeys.prefix(ObligationKeys.OWED, agentId);
+    return ListObligationsResponse.newBuilder()
+        .addAllOwes(table.scan(owes).limit(LISTED_MAX).toList())
+        .setOwesTotal((int) table.count(owes))
+        .addAllOwed(table.scan(owed).limit(LISTED_MAX).toList())
+        .setOwedTotal((int) table.count(owed))
+        .addAllFailed(failed(state, fleet, agentId).limit(LISTED_MAX).toList())
+        .setFailedTotal(
+            (int) state.inbox(fleet).count(InboxKeys.prefix(InboxKeys.FAILED, agentId)));
   }
 
   /** What the agent could not handle so far, the oldest first; dead ones included. */
-  public static List<InboxMessage> failed(State state, String fleet, String agentId) {
-    return oldestFirst(
-        state, fleet, row -> row.getFailures() > 0 && row.getToAgent().equals(agentId));
+  public static Stream<InboxMessage> failed(State state, String fleet, String agentId) {
+    return state.inbox(fleet).scan(InboxKeys.prefix(InboxKeys.FAILED, agentId));
   }
 
-  /** The matching ones that were put aside; page and read options are not looked at. */
-  public static List<InboxMessage> dead(State state, ListDeadMessagesRequest request) {
+  /** The matching dead letters, the oldest first; page and read options are not looked at. */
+  public static Stream<InboxMessage> dead(State state, ListDeadMessagesRequest request) {
     String agentId = request.getAgentId();
-    String conversationId = request.getConversationId();
-    return oldestFirst(
-        state,
-        request.getFleet(),
-        row ->
-            row.getDeadTick() != 0
-                && (agentId.isEmpty() || row.getToAgent().equals(agentId))
-                && (conversationId.isEmpty() || row.getConversationId().equals(conversationId)));
+    byte[] prefix =
+        request.getConversationId().isEmpty()
+            ? InboxKeys.prefix(InboxKeys.DEAD, agentId)
+            : InboxKeys.prefix(InboxKeys.DEAD_IN_CONVERSATION, request.getConversationId());
+    return state
+        .inbox(request.getFleet())
+        .scan(prefix)
+        .filter(row -> agentId.isEmpty() || row.getToAgent().equals(agentId));
   }
 
-  private static List<InboxMessage> oldestFirst(
-      State state, String fleet, Predicate<InboxMessage> wanted) {
-    return state.inbox(fleet).values().stream()
-        .filter(wanted)
-        .sorted(Comparator.comparingLong(InboxMessage::getOrder))
-        .toList();
-  }
-
-  /** What a recovery plan says of conversations; equal to that of {@link MailPlan}. */
+  /** What a recovery plan says of conversations. */
   public static void addTo(RecoveryPlan.Builder plan, State state, String fleet, String agentId) {
-    List<String> open = openConversations(state, fleet, agentId);
-    Obligations obligations = obligations(state, fleet, agentId);
-    Inbox inbox = inbox(state, fleet, agentId);
-    plan.addAllConversations(MailPlan.conversations(open))
-        .setConversationsTotal(open.size())
-        .addAllOwes(MailPlan.obligations(obligations.owes().iterator()))
-        .setOwesTotal(obligations.owes().size())
-        .addAllOwed(MailPlan.obligations(obligations.owed().iterator()))
-        .setOwedTotal(obligations.owed().size())
-        .setInboxMessages(inbox.waiting() + inbox.delivered());
-  }
-
-  private static List<String> openConversations(State state, String fleet, String agentId) {
-    List<String> open = new ArrayList<>();
-    for (Conversation conversation : state.conversations(fleet).values()) {
-      if (conversation.getState() == ConversationState.CONVERSATION_STATE_OPEN
-          && takesPart(conversation, agentId)) {
-        open.add(conversation.getId());
-      }
-    }
-    Collections.sort(open);
-    return open;
+    MailPlan.addTo(
+        plan, state.conversations(fleet), state.inbox(fleet), state.obligations(fleet), agentId);
   }
 }

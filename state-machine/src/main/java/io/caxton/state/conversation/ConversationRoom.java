@@ -35,7 +35,7 @@ public final class ConversationRoom implements Room {
   private final Replica replica;
   private final ConversationStore conversations;
   private final MailRouting mailRouting;
-  private final MailRebuild rebuild;
+  private final ObligationStore obligations;
   private final MailSweep sweep;
 
   public ConversationRoom(
@@ -47,13 +47,15 @@ public final class ConversationRoom implements Room {
     this.replica = replica;
     this.conversations = conversations;
     this.mailRouting = mailRouting;
-    rebuild = new MailRebuild(replica, conversations, inboxes, obligations);
+    this.obligations = obligations;
     sweep = new MailSweep(replica, conversations, inboxes, obligations, mailRouting);
   }
 
   @Override
   public void rebuild(Fleet fleet) {
-    rebuild.fleet(fleet);
+    conversations.rebuild(fleet);
+    obligations.timers().refresh(fleet);
+    FleetMail.of(fleet).rebuild();
   }
 
   @Override

@@ -1,12 +1,15 @@
 package io.caxton.state.conversation;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.index.ConversationKeys;
 import io.caxton.state.replica.Replica;
-import io.caxton.state.time.TimerHeap;
+import io.caxton.state.replica.StoredTimers;
 import io.caxton.v1.Conversation;
 import io.caxton.v1.ConversationProvider;
 import io.caxton.v1.ConversationState;
+import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Message;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,20 +26,15 @@ public final class ConversationStore {
   private final Replica replica;
   private final DeadMessages deadMessages;
 
-  /** By the tick at which it closes by itself or is forgotten; tie: its stream. */
-  private final TimerHeap<ConversationEntry> timers;
-
-  /**
-   * Waiting messages by the end of their delay or time to live, dead ones by that of their
-   * retention; tie: the message's order. In one heap: the order in which they go is part of the
-   * state.
-   */
-  private final TimerHeap<MessageEntry> messageTimers;
+  private final StoredTimers<Conversation> timers;
+  private final InboxRows inboxRows;
 
   public ConversationStore(Replica replica) {
     this.replica = replica;
-    timers = replica.deadlines().work();
-    messageTimers = replica.deadlines().work();
+    timers =
+        new StoredTimers<>(
+            replica.deadlines().work(), FleetTable.CONVERSATIONS, ConversationKeys.TIMER);
+    inboxRows = new InboxRows(replica);
     deadMessages = new DeadMessages(replica, this);
   }
 
@@ -44,33 +42,51 @@ public final class ConversationStore {
     return deadMessages;
   }
 
-  TimerHeap<MessageEntry> messageTimers() {
-    return messageTimers;
+  InboxRows inboxRows() {
+    return inboxRows;
   }
 
-  TimerHeap<ConversationEntry> timers() {
+  StoredTimers<Conversation> timers() {
     return timers;
   }
 
   /** Begins one; its id is free. */
   ConversationEntry open(Fleet fleet, Conversation row) {
-    ConversationEntry entry = index(fleet, row);
-    fleet.conversations().put(row.getId(), row);
+    ConversationEntry entry = new ConversationEntry(fleet, row.getId());
+    write(entry, row);
     replica.feed().add(fleet.name(), row);
     return entry;
   }
 
-  /** Also for loads. */
-  ConversationEntry index(Fleet fleet, Conversation row) {
-    ConversationEntry entry = new ConversationEntry(fleet, row);
-    FleetMail.of(fleet).entries().put(row.getId(), entry);
-    if (entry.isOpen()) {
-      for (String agentId : row.getParticipantsList()) {
-        FleetMail.of(fleet).mailbox(agentId).addConversation(row.getId());
-      }
+  /**
+   * Base and delta files store no index keys, so their closed conversations all load with a timer.
+   */
+  void rebuild(Fleet fleet) {
+    inboxRows.rebuild(fleet);
+    fleet
+        .conversations()
+        .freeze()
+        .resident()
+        .scan(ConversationKeys.listed("", false))
+        .map(row -> new ConversationEntry(fleet, row.getId()))
+        .filter(ConversationEntry::hasMessages)
+        .forEach(entry -> write(entry, entry.row()));
+    timers.refresh(fleet);
+  }
+
+  /** A closed conversation is not deleted while it has a row in the inbox table. */
+  void addMessage(ConversationEntry entry, InboxMessage row) {
+    inboxRows.write(entry.fleet(), null, row);
+    if (!entry.isOpen()) {
+      write(entry, entry.row());
     }
-    setTimer(entry);
-    return entry;
+  }
+
+  void removeMessage(ConversationEntry entry, InboxMessage row) {
+    inboxRows.write(entry.fleet(), row, null);
+    if (!entry.isOpen() && !entry.hasMessages()) {
+      write(entry, entry.row());
+    }
   }
 
   /**
@@ -88,16 +104,16 @@ public final class ConversationStore {
             .setWallMillis(replica.progress().wallMillis())
             .build();
     byte[] bytes = stored.toByteArray();
-    replica.bodies().append(before.getStreamId(), seq, bytes);
+    replica.bodies().appendIndexed(before.getStreamId(), seq, bytes);
     long historyMax = replica.limits().conversations().historyMessagesMax();
-    long kept = Math.min(seq - historyMax + 1, entry.firstUnacked());
-    if (!entry.dead().isEmpty()) {
-      long dead = Math.max(entry.dead().firstKey(), seq - DEAD_HISTORIES_MAX * historyMax + 1);
-      kept = Math.min(kept, dead);
+    long kept = seq - historyMax + 1;
+    if (kept > before.getFirstSeq()) {
+      long dead = Math.max(entry.firstDead(), seq - DEAD_HISTORIES_MAX * historyMax + 1);
+      kept = Math.min(kept, Math.min(entry.firstUnacked(), dead));
     }
     long first = Math.max(before.getFirstSeq(), kept);
     if (first != before.getFirstSeq()) {
-      replica.bodies().trim(before.getStreamId(), first);
+      releaseBodies(before, first);
       deadMessages.dropBefore(entry, first);
     }
     Conversation.Builder after =
@@ -107,8 +123,8 @@ public final class ConversationStore {
             .setLastMessageTick(replica.progress().tick())
             .setAppendedBytes(before.getAppendedBytes() + bytes.length)
             .setChainHash(Hash64.of(bytes, 0, bytes.length, before.getChainHash()));
-    join(entry, after, stored.getFromAgent());
-    join(entry, after, stored.getToAgent());
+    addParticipant(after, stored.getFromAgent());
+    addParticipant(after, stored.getToAgent());
     put(entry, after);
     return stored;
   }
@@ -116,12 +132,12 @@ public final class ConversationStore {
   /** The agent takes part from here on, unless there are too many. */
   void join(ConversationEntry entry, String agentId) {
     Conversation.Builder after = entry.row().toBuilder();
-    if (join(entry, after, agentId)) {
+    if (addParticipant(after, agentId)) {
       put(entry, after);
     }
   }
 
-  private boolean join(ConversationEntry entry, Conversation.Builder after, String agentId) {
+  private boolean addParticipant(Conversation.Builder after, String agentId) {
     List<String> known = after.getParticipantsList();
     int place = agentId.isEmpty() ? 0 : Collections.binarySearch(known, agentId);
     if (place >= 0 || known.size() >= replica.limits().conversations().participantsMax()) {
@@ -130,9 +146,7 @@ public final class ConversationStore {
     List<String> participants = new ArrayList<>(known);
     participants.add(-place - 1, agentId);
     after.clearParticipants().addAllParticipants(participants);
-    if (entry.isOpen()) {
-      FleetMail.of(entry.fleet()).mailbox(agentId).addConversation(entry.id());
-    }
+
     return true;
   }
 
@@ -158,12 +172,10 @@ public final class ConversationStore {
 
   /** No further messages. Its obligations must have ended. */
   void close(ConversationEntry entry) {
-    if (entry.openObligations() > 0) {
+    if (entry.hasObligations(1)) {
       throw new IllegalStateException("an obligation is open in " + entry.id());
     }
-    for (String agentId : entry.row().getParticipantsList()) {
-      FleetMail.of(entry.fleet()).mailbox(agentId).removeConversation(entry.id());
-    }
+
     put(
         entry,
         entry.row().toBuilder()
@@ -173,32 +185,33 @@ public final class ConversationStore {
 
   /** A closed one of which nothing waits. */
   void forget(ConversationEntry entry) {
-    FleetMail mail = FleetMail.of(entry.fleet());
+    Conversation row = entry.row();
     replica.fleets().touch(entry.fleet());
     deadMessages.dropBefore(entry, Long.MAX_VALUE);
-    timers.clear(entry);
-    mail.entries().remove(entry.id());
-    entry.fleet().conversations().remove(entry.id());
-    replica.bodies().forget(entry.row().getStreamId());
-    replica.feed().addRemoved(entry.fleet().name(), entry.row());
+    FleetMail.of(entry.fleet()).remove(entry.id());
+    timers.refresh(entry.fleet());
+    releaseBodies(row, row.getLastSeq() + 1);
+    replica.feed().addRemoved(entry.fleet().name(), row);
+  }
+
+  private void releaseBodies(Conversation row, long firstSeq) {
+    long count = firstSeq - row.getFirstSeq();
+    replica
+        .bodies()
+        .release(row.getStreamId(), firstSeq, count, ConversationKeys.bodyBytes(row, count));
   }
 
   private void put(ConversationEntry entry, Conversation.Builder builder) {
     Conversation after = builder.setRevision(replica.progress().position()).build();
-    replica.fleets().touch(entry.fleet());
-    entry.setRow(after);
-    entry.fleet().conversations().put(after.getId(), after);
+    write(entry, after);
     replica.feed().add(entry.fleet().name(), after);
-    setTimer(entry);
   }
 
-  /** After whatever may have moved when it is due. */
-  void setTimer(ConversationEntry entry) {
-    long due = entry.dueTick();
-    if (due == Long.MAX_VALUE) {
-      timers.clear(entry);
-    } else if (!entry.isSet() || entry.at() != due) {
-      timers.set(entry, due, entry.row().getStreamId());
+  private void write(ConversationEntry entry, Conversation row) {
+    replica.fleets().touch(entry.fleet());
+    FleetMail.of(entry.fleet()).put(row, !ConversationKeys.isOpen(row) && entry.hasMessages());
+    if (ConversationKeys.dueTick(row) != Long.MAX_VALUE) {
+      timers.refresh(entry.fleet());
     }
   }
 }

@@ -2,8 +2,11 @@ package io.caxton.state.conversation;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetPart;
+import io.caxton.state.index.ConversationKeys;
+import io.caxton.state.index.InboxKeys;
 import io.caxton.state.route.RouteRule;
 import io.caxton.v1.Agent;
+import io.caxton.v1.Conversation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,12 +16,19 @@ public final class FleetMail implements FleetPart {
   private static final Key<FleetMail> KEY = new Key<>(FleetMail::new);
 
   private final Fleet fleet;
-  private final Map<String, ConversationEntry> entries = new HashMap<>();
+
   private final Map<String, Mailbox> mailboxes = new HashMap<>();
-  private final Providers providers = new Providers();
+  private final Providers providers;
+
+  // A command reads the same conversation many times, and a row on disk is parsed on each read.
+  private Conversation latest;
+
+  /** Tells a {@link MessageEntry} that its row may be out of date. */
+  long inboxWrites;
 
   private FleetMail(Fleet fleet) {
     this.fleet = fleet;
+    providers = new Providers(fleet);
   }
 
   public static FleetMail of(Fleet fleet) {
@@ -27,11 +37,36 @@ public final class FleetMail implements FleetPart {
 
   /** Null if there is none. */
   public ConversationEntry conversation(String id) {
-    return entries.get(id);
+    return row(id) == null ? null : new ConversationEntry(fleet, id);
   }
 
-  Map<String, ConversationEntry> entries() {
-    return entries;
+  Conversation row(String id) {
+    if (latest == null || !latest.getId().equals(id)) {
+      latest = fleet.conversations().get(id);
+    }
+    return latest;
+  }
+
+  void put(Conversation row, boolean held) {
+    fleet.conversations().put(row.getId(), row, ConversationKeys.of(row, held));
+    latest = row;
+  }
+
+  void remove(String id) {
+    fleet.conversations().remove(id);
+    latest = null;
+  }
+
+  /**
+   * Routing needs the mailboxes of providers and former providers. All others are made on demand.
+   */
+  void rebuild() {
+    for (Agent agent : fleet.agents().rows().values()) {
+      if (agent.getCapabilitiesCount() > 0
+          || fleet.inbox().first(InboxKeys.prefix(InboxKeys.ROUTED, agent.getId())) != null) {
+        providers.provide(mailbox(agent.getId()), agent);
+      }
+    }
   }
 
   /** The agent's, made if it has none. */
@@ -44,9 +79,10 @@ public final class FleetMail implements FleetPart {
     return box;
   }
 
-  /** False if nothing ever concerned the agent: there is nothing to be derived. */
+  /** False if the agent certainly has no messages, obligations or capabilities. */
   public boolean hasMailbox(String agentId) {
-    return mailboxes.containsKey(agentId);
+    return mailboxes.containsKey(agentId)
+        || (!fleet.conversations().isEmpty() && fleet.agents().contains(agentId));
   }
 
   /** The agent is known no more; the conversations that it took part in still are. */
@@ -54,9 +90,7 @@ public final class FleetMail implements FleetPart {
     Mailbox box = mailboxes.get(agentId);
     if (box != null) {
       providers.provide(box, Agent.getDefaultInstance());
-      if (!box.isUsed() && box.openConversations().isEmpty()) {
-        mailboxes.remove(agentId);
-      }
+      mailboxes.remove(agentId);
     }
   }
 

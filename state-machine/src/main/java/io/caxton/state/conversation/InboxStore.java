@@ -3,7 +3,6 @@ package io.caxton.state.conversation;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
-import io.caxton.state.route.Ask;
 import io.caxton.v1.InboxMessage;
 import java.util.function.BiConsumer;
 
@@ -28,18 +27,8 @@ public final class InboxStore {
 
   /** A new message. */
   public void add(ConversationEntry conversation, InboxMessage row) {
-    replica.fleets().touch(conversation.fleet());
-    put(conversation.fleet(), row);
-    index(conversation, row);
-  }
-
-  /** Also for loads. */
-  void index(ConversationEntry conversation, InboxMessage row) {
-    MessageEntry entry = new MessageEntry(conversation, row);
-    conversation.add(entry);
-    enter(entry);
-    changeLoad(entry, 1);
-    conversations.setTimer(conversation);
+    conversations.addMessage(conversation, row);
+    tellIfWaiting(conversation.fleet(), row);
   }
 
   /** The epoch has it, until it acks it or gives it back. */
@@ -79,9 +68,9 @@ public final class InboxStore {
   void move(MessageEntry entry, String agentId) {
     boolean waited = !entry.isUnrouted() && !entry.isDelivered();
     String before = entry.row().getToAgent();
-    changeLoad(entry, -1);
+
     replace(entry, entry.row().toBuilder().setToAgent(agentId).build());
-    changeLoad(entry, 1);
+
     if (waited) {
       tellReady(FleetMail.of(entry.conversation().fleet()).mailbox(before));
     }
@@ -90,77 +79,38 @@ public final class InboxStore {
   /** It is done, or will not be delivered any more. */
   void remove(MessageEntry entry) {
     ConversationEntry conversation = entry.conversation();
-    replica.fleets().touch(conversation.fleet());
     InboxMessage row = entry.row();
-    boolean waited = !entry.isUnrouted() && !entry.isDelivered();
-    leave(entry);
-    if (waited) {
-      // It may have been what held up those behind it.
-      tellReady(FleetMail.of(conversation.fleet()).mailbox(row.getToAgent()));
-    }
-    changeLoad(entry, -1);
-    conversation.remove(entry);
-    conversation.fleet().inbox().remove(MailKeys.of(row.getConversationId(), row.getSeq()));
-    conversations.setTimer(conversation);
-    if (entry.isDelivered()) {
+    conversations.removeMessage(conversation, row);
+    // It may have been what held up those behind it.
+    tellIfWaiting(conversation.fleet(), row);
+    if (row.getDeliveredEpoch() != 0) {
+      Mailbox box = FleetMail.of(conversation.fleet()).mailbox(row.getToAgent());
+      if (box.deliveredCount().get() == Mailbox.DELIVERED_MAX - 1) {
+        tellReady(box);
+      }
       deliveryEnded.accept(conversation.fleet(), row);
     }
   }
 
   private void replace(MessageEntry entry, InboxMessage after) {
-    replica.fleets().touch(entry.conversation().fleet());
-    leave(entry);
+    Fleet fleet = entry.conversation().fleet();
+    conversations.inboxRows().write(fleet, entry.row(), after);
     entry.setRow(after);
-    put(entry.conversation().fleet(), after);
-    enter(entry);
+    tellIfWaiting(fleet, after);
   }
 
-  private static void put(Fleet fleet, InboxMessage row) {
-    fleet.inbox().put(MailKeys.of(row.getConversationId(), row.getSeq()), row);
-  }
-
-  private void leave(MessageEntry entry) {
-    FleetMail mail = FleetMail.of(entry.conversation().fleet());
-    if (entry.isUnrouted()) {
-      mail.providers().removeUnrouted(entry);
-    } else if (entry.isDelivered()) {
-      mail.mailbox(entry.row().getToAgent()).removeDelivered(entry);
-    } else {
-      mail.mailbox(entry.row().getToAgent()).removeWaiting(entry);
-    }
-    conversations.messageTimers().clear(entry);
-  }
-
-  private void enter(MessageEntry entry) {
-    FleetMail mail = FleetMail.of(entry.conversation().fleet());
-    if (entry.isUnrouted()) {
-      mail.providers().addUnrouted(entry);
-    } else if (entry.isDelivered()) {
-      mail.mailbox(entry.row().getToAgent()).addDelivered(entry);
-    } else {
-      Mailbox box = mail.mailbox(entry.row().getToAgent());
-      box.addWaiting(entry);
-      tellReady(box);
-    }
-    long due = entry.dueTick();
-    if (due != Long.MAX_VALUE) {
-      conversations.messageTimers().set(entry, due, entry.row().getOrder());
+  private void tellIfWaiting(Fleet fleet, InboxMessage row) {
+    if (!row.getToAgent().isEmpty() && row.getDeliveredEpoch() == 0) {
+      tellReady(FleetMail.of(fleet).mailbox(row.getToAgent()));
     }
   }
 
   private void tellReady(Mailbox box) {
     long position = replica.progress().position();
-    if (box.hasReady() && box.readyToldPosition != position) {
+    if (box.readyToldPosition != position
+        && box.firstReady(replica.progress().featureLevel()) != null) {
       box.readyToldPosition = position;
       replica.output().add(new Effect.InboxReady(box.fleet().name(), box.agentId()));
-    }
-  }
-
-  private void changeLoad(MessageEntry entry, int by) {
-    if (!entry.isUnrouted()) {
-      FleetMail mail = FleetMail.of(entry.conversation().fleet());
-      String name = Ask.nameOf(entry.row().getToCapability());
-      mail.providers().changeLoad(mail.mailbox(entry.row().getToAgent()), name, by);
     }
   }
 }

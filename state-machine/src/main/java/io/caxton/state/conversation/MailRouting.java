@@ -1,6 +1,8 @@
 package io.caxton.state.conversation;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.index.InboxKeys;
+import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.route.Ask;
 import io.caxton.state.route.Capabilities;
@@ -11,6 +13,8 @@ import io.caxton.v1.Message;
 import io.caxton.v1.Obligation;
 import io.caxton.v1.Performative;
 import io.caxton.v1.Route;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -62,7 +66,7 @@ public final class MailRouting implements RouteFollower {
     // Sorted: what one agent loses the next may get.
     List<Mailbox> boxes = List.copyOf(new TreeMap<>(FleetMail.of(fleet).mailboxes()).values());
     for (Mailbox box : boxes) {
-      if (box.loadOf(name) > 0) {
+      if (fleet.inbox().first(InboxKeys.routed(box.agentId(), name).build()) != null) {
         sendOn(box);
       }
     }
@@ -78,12 +82,12 @@ public final class MailRouting implements RouteFollower {
    * what the agent works on.
    */
   private void sendOn(Mailbox box) {
-    if (box.load() == 0) {
-      return;
-    }
+
     FleetMail mail = FleetMail.of(box.fleet());
-    for (MessageEntry message : box.all()) {
-      if (!message.row().getToCapability().isEmpty() && !message.isDelivered()) {
+    List<MessageEntry> routed = new ArrayList<>(box.messages(InboxKeys.ROUTED, Integer.MAX_VALUE));
+    routed.sort(Comparator.comparingLong(message -> message.row().getOrder()));
+    for (MessageEntry message : routed) {
+      if (!message.isDelivered()) {
         Ask ask = message.ask();
         if (!Capabilities.keeps(box.agent, ask, mail.ruleOf(ask.name()))) {
           route(message, ask);
@@ -141,9 +145,9 @@ public final class MailRouting implements RouteFollower {
   private void moveTo(MessageEntry message, String agentId) {
     ConversationEntry conversation = message.conversation();
     inboxes.move(message, agentId);
-    ObligationEntry obligation = conversation.obligation(message.row().getSeq());
+    Obligation obligation = conversation.obligation(message.row().getSeq());
     if (obligation != null) {
-      obligations.move(obligation, agentId);
+      obligations.move(conversation.fleet(), obligation, agentId);
     }
     conversations.join(conversation, agentId);
   }
@@ -166,11 +170,11 @@ public final class MailRouting implements RouteFollower {
   /** Its time to live is over: never a silent drop. */
   public void expire(MessageEntry message) {
     ConversationEntry conversation = message.conversation();
-    ObligationEntry obligation = conversation.obligation(message.row().getSeq());
+    Obligation obligation = conversation.obligation(message.row().getSeq());
     removeAndFill(message);
     conversations.countExpired(conversation);
     if (obligation != null) {
-      timeOut(obligation);
+      timeOut(conversation.fleet(), obligation);
     }
   }
 
@@ -180,11 +184,11 @@ public final class MailRouting implements RouteFollower {
    */
   public void putAside(MessageEntry message, InboxMessage failed) {
     ConversationEntry conversation = message.conversation();
-    ObligationEntry obligation = conversation.obligation(message.row().getSeq());
+    Obligation obligation = conversation.obligation(message.row().getSeq());
     removeAndFill(message);
     deadMessages.add(conversation, failed);
     if (obligation != null) {
-      timeOut(obligation);
+      timeOut(conversation.fleet(), obligation);
     }
   }
 
@@ -208,9 +212,15 @@ public final class MailRouting implements RouteFollower {
    * None of the conversation's messages is delivered any more; at most so many. Returns the rest.
    */
   int expireAll(ConversationEntry conversation, int max) {
-    List<MessageEntry> messages = List.copyOf(conversation.messages());
-    messages.stream().limit(max).forEach(this::expire);
-    return Math.max(0, messages.size() - max);
+    Fleet fleet = conversation.fleet();
+    byte[] prefix = InboxKeys.prefix(InboxKeys.IN_CONVERSATION, conversation.id());
+    int left = Math.max(0, KeyCount.of(fleet.inbox(), prefix) - max);
+    fleet
+        .inbox()
+        .scan(prefix)
+        .limit(max)
+        .forEach(row -> expire(conversation.message(row.getSeq())));
+    return left;
   }
 
   /**
@@ -222,13 +232,15 @@ public final class MailRouting implements RouteFollower {
       return 0;
     }
     Mailbox box = FleetMail.of(fleet).mailbox(agentId);
-    List.copyOf(box.dead().values()).forEach(deadMessages::drop);
-    List<ObligationEntry> owed = box.owed().stream().limit(max).toList();
-    owed.forEach(obligations::end);
-    List<ObligationEntry> owes = box.owes().stream().limit(max - owed.size()).toList();
-    owes.forEach(this::timeOut);
-    box.all().stream().limit(max - owed.size() - owes.size()).forEach(this::expire);
-    return box.owed().size() + box.owes().size() + box.load();
+    box.messages(InboxKeys.DEAD, Integer.MAX_VALUE).forEach(deadMessages::drop);
+    List<Obligation> owed = box.obligations(ObligationKeys.OWED, max);
+    owed.forEach(row -> obligations.end(fleet, row));
+    List<Obligation> owes = box.obligations(ObligationKeys.OWES, max - owed.size());
+    owes.forEach(row -> timeOut(fleet, row));
+    box.messages(InboxKeys.UNACKED, max - owed.size() - owes.size()).forEach(this::expire);
+    return box.owed()
+        + KeyCount.of(fleet.obligations(), ObligationKeys.prefix(ObligationKeys.OWES, agentId))
+        + box.load();
   }
 
   private void removeAndFill(MessageEntry message) {
@@ -243,10 +255,9 @@ public final class MailRouting implements RouteFollower {
    * Ends the obligation with a word to who waits for it. It goes into the inbox even if that is
    * full: there is at most one for each message that asked.
    */
-  void timeOut(ObligationEntry obligation) {
-    Obligation row = obligation.row();
-    ConversationEntry conversation = obligation.conversation();
-    obligations.end(obligation);
+  void timeOut(Fleet fleet, Obligation row) {
+    ConversationEntry conversation = new ConversationEntry(fleet, row.getConversationId());
+    obligations.end(fleet, row);
     Message told =
         conversations.append(
             conversation,
@@ -267,7 +278,7 @@ public final class MailRouting implements RouteFollower {
 
   /** Closes it; whoever waits for an answer hears that there will be none. */
   void close(ConversationEntry conversation) {
-    conversation.obligations().forEach(this::timeOut);
+    conversation.obligations().forEach(row -> timeOut(conversation.fleet(), row));
     conversations.close(conversation);
   }
 }

@@ -1,6 +1,9 @@
 package io.caxton.state.conversation;
 
+import io.caxton.state.fleet.Fleet;
 import io.caxton.state.replica.Replica;
+import io.caxton.v1.Conversation;
+import io.caxton.v1.InboxMessage;
 
 /** Ends what is due of conversations, one a call; each says whether there was one. */
 final class MailSweep {
@@ -25,46 +28,29 @@ final class MailSweep {
 
   /** Ends one thing that is due; the order is part of the replicated state. */
   boolean sweepFirst() {
-    return sweepMessage() || sweepObligation() || sweepConversation();
+    long tick = replica.progress().tick();
+    return conversations.inboxRows().timers().sweepFirst(tick, this::sweepMessage)
+        || obligations.timers().sweepFirst(tick, mailRouting::timeOut)
+        || conversations.timers().sweepFirst(tick, this::sweepConversation);
   }
 
-  /** The waiting message whose delay or time to live ended first, or one that was dead for long. */
-  private boolean sweepMessage() {
-    long tick = replica.progress().tick();
-    if (!conversations.messageTimers().isDue(tick)) {
-      return false;
-    }
-    MessageEntry message = conversations.messageTimers().first();
+  private void sweepMessage(Fleet fleet, InboxMessage row) {
+    MessageEntry message = new MessageEntry(fleet, row);
     if (message.isDead()) {
       conversations.deadMessages().drop(message);
-    } else if (message.isExpired(tick)) {
+    } else if (message.isExpired(replica.progress().tick())) {
       mailRouting.expire(message);
     } else {
       inboxes.endDelay(message);
     }
-    return true;
   }
 
-  /** The obligation whose time for an answer ended first. */
-  private boolean sweepObligation() {
-    if (!obligations.timers().isDue(replica.progress().tick())) {
-      return false;
-    }
-    mailRouting.timeOut(obligations.timers().first());
-    return true;
-  }
-
-  /** The conversation that was idle, or closed, for long enough first. */
-  private boolean sweepConversation() {
-    if (!conversations.timers().isDue(replica.progress().tick())) {
-      return false;
-    }
-    ConversationEntry conversation = conversations.timers().first();
+  private void sweepConversation(Fleet fleet, Conversation row) {
+    ConversationEntry conversation = new ConversationEntry(fleet, row.getId());
     if (conversation.isOpen()) {
       mailRouting.close(conversation);
     } else {
       conversations.forget(conversation);
     }
-    return true;
   }
 }

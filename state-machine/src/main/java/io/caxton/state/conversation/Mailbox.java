@@ -1,39 +1,37 @@
 package io.caxton.state.conversation;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.index.InboxKeys;
+import io.caxton.state.index.ObligationKeys;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.route.Candidate;
 import io.caxton.v1.Agent;
-import java.util.ArrayList;
-import java.util.Collection;
+import io.caxton.v1.InboxMessage;
+import io.caxton.v1.Obligation;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
-/** What is derived for one agent of messages: its inbox, what it owes and what it is owed. */
+/** One agent's view of the inbox and obligation tables. Only its counters are on the heap. */
 public final class Mailbox {
   static final Comparator<Mailbox> LEAST_LOADED =
       Comparator.comparingInt(Mailbox::load).thenComparing(Mailbox::agentId);
 
+  /** One command gives all delivered messages back when their epoch ends. */
+  static final int DELIVERED_MAX = 10_000;
+
   private final Fleet fleet;
   private final String agentId;
-  private final Map<String, Lane> lanes = new HashMap<>();
-  // By the order of its first message, which is not delayed.
-  private final TreeMap<Long, Lane> ready = new TreeMap<>();
-  private final TreeMap<Long, MessageEntry> delivered = new TreeMap<>();
-  private final TreeMap<Long, MessageEntry> dead = new TreeMap<>();
-  private final TreeMap<Long, ObligationEntry> owes = new TreeMap<>();
-  private final TreeMap<Long, ObligationEntry> owed = new TreeMap<>();
-  private final TreeSet<String> openConversations = new TreeSet<>();
+
+  // By index tag; most agents need few of them.
+  private final Map<Character, KeyCount> counts = new HashMap<>(4);
 
   // Messages that are not acked, and places that a commit under decision has reserved: in all, and
   // by the name of the capability. Providers are sorted by it: only Providers changes it.
-  private int load;
-  private final Map<String, Integer> loads = new HashMap<>();
+  private final KeyCount load;
+  private final Map<String, KeyCount> loads = new HashMap<>();
   // The agent as it was last told to Providers: older than the stored one by renewals only.
   Agent agent = Agent.getDefaultInstance();
   // What it may be routed by now; empty unless it runs.
@@ -44,6 +42,7 @@ public final class Mailbox {
   Mailbox(Fleet fleet, String agentId) {
     this.fleet = fleet;
     this.agentId = agentId;
+    load = new KeyCount(fleet.inbox(), prefix(InboxKeys.UNACKED));
   }
 
   public Fleet fleet() {
@@ -56,145 +55,96 @@ public final class Mailbox {
 
   /** Messages that wait for it or were delivered to it and are not acked. */
   public int load() {
-    return load;
+    return load.get();
   }
 
   /** Whether there is a message for it, or an answer that it owes or is owed. */
   public boolean isUsed() {
-    return load > 0 || !dead.isEmpty() || !owes.isEmpty() || !owed.isEmpty();
+    return first(InboxKeys.UNACKED) != null
+        || first(InboxKeys.DEAD) != null
+        || fleet.obligations().first(ObligationKeys.prefix(ObligationKeys.OWES, agentId)) != null
+        || owed() > 0;
   }
 
   /** Of these, those to the capability of this name. */
   int loadOf(String name) {
-    return loads.getOrDefault(name, 0);
+    return routed(name).get();
+  }
+
+  private KeyCount routed(String name) {
+    return loads.computeIfAbsent(
+        name, unseen -> new KeyCount(fleet.inbox(), InboxKeys.routed(agentId, name).build()));
   }
 
   void changeLoad(String name, int by) {
-    load += by;
+    load.add(by);
     if (!name.isEmpty()) {
-      loads.merge(name, by, (before, change) -> before + change == 0 ? null : before + change);
-    }
-    if (load < 0 || loadOf(name) < 0) {
-      throw new IllegalStateException("inbox of " + agentId + " has " + load + ", " + loads);
+      routed(name).add(by);
     }
   }
 
-  Candidate candidate(String name) {
-    return new Candidate(agent, load, loadOf(name));
+  KeyCount deliveredCount() {
+    return counts.computeIfAbsent(
+        InboxKeys.DELIVERED, tag -> new KeyCount(fleet.inbox(), prefix(tag)));
   }
 
-  public boolean hasReady() {
-    return !ready.isEmpty();
+  KeyCount deadCount() {
+    return counts.computeIfAbsent(InboxKeys.DEAD, tag -> new KeyCount(fleet.inbox(), prefix(tag)));
   }
 
-  /** What is delivered next: there must be something. */
-  public MessageEntry firstReady() {
-    return ready.firstEntry().getValue().first();
+  KeyCount owedCount() {
+    return counts.computeIfAbsent(
+        ObligationKeys.OWED,
+        tag -> new KeyCount(fleet.obligations(), ObligationKeys.prefix(tag, agentId)));
   }
 
-  void addWaiting(MessageEntry message) {
-    Lane lane = lanes.computeIfAbsent(laneOf(message), id -> new Lane());
-    unready(lane);
-    lane.add(message);
-    ready(lane);
-  }
-
-  void removeWaiting(MessageEntry message) {
-    String id = laneOf(message);
-    Lane lane = lanes.get(id);
-    unready(lane);
-    lane.remove(message);
-    if (lane.isEmpty()) {
-      lanes.remove(id);
-    } else {
-      ready(lane);
-    }
-  }
-
-  private static String laneOf(MessageEntry message) {
-    String id = message.conversation().id();
-    return message.row().getAlone() ? MailKeys.of(id, message.row().getSeq()) : id;
-  }
-
-  private void ready(Lane lane) {
-    if (lane.isReady()) {
-      ready.put(lane.first().row().getOrder(), lane);
-    }
-  }
-
-  private void unready(Lane lane) {
-    if (lane.isReady()) {
-      ready.remove(lane.first().row().getOrder());
-    }
-  }
-
-  void addDelivered(MessageEntry message) {
-    delivered.put(message.row().getOrder(), message);
-  }
-
-  void removeDelivered(MessageEntry message) {
-    delivered.remove(message.row().getOrder());
-  }
-
-  /** What it could not handle and was put aside, the oldest first; no part of its load. */
-  TreeMap<Long, MessageEntry> dead() {
-    return dead;
-  }
-
-  /** Delivered and not acked, in the inbox's order; a copy. */
-  public List<MessageEntry> delivered() {
-    return List.copyOf(delivered.values());
+  /** How many replies it waits for. */
+  public int owed() {
+    return owedCount().get();
   }
 
   /** How many wait, delayed ones included. */
   public int waiting() {
-    int waiting = 0;
-    for (Lane lane : lanes.values()) {
-      for (MessageEntry ignored : lane.messages()) {
-        waiting++;
-      }
-    }
-    return waiting;
+    return load() - deliveredCount().get();
   }
 
-  /** All that are not acked, in the inbox's order. */
-  List<MessageEntry> all() {
-    List<MessageEntry> all = new ArrayList<>(delivered.values());
-    for (Lane lane : lanes.values()) {
-      lane.messages().forEach(all::add);
-    }
-    all.sort(Comparator.comparingLong(message -> message.row().getOrder()));
-    return all;
+  Candidate candidate(String name) {
+    return new Candidate(agent, load(), loadOf(name));
   }
 
-  TreeMap<Long, ObligationEntry> owesByOrder() {
-    return owes;
+  /** The message to deliver next, or null if none can be delivered now. */
+  public MessageEntry firstReady(int featureLevel) {
+    return featureLevel >= FeatureLevel.TABLES && deliveredCount().get() >= DELIVERED_MAX
+        ? null
+        : first(InboxKeys.READY);
   }
 
-  TreeMap<Long, ObligationEntry> owedByOrder() {
-    return owed;
+  /** Delivered and not acked, in the inbox's order; a copy. */
+  public List<MessageEntry> delivered() {
+    return messages(InboxKeys.DELIVERED, Integer.MAX_VALUE);
   }
 
-  /** What it owes, the oldest first. */
-  Collection<ObligationEntry> owes() {
-    return owes.values();
+  /** Its first message in one of the {@link InboxKeys} indexes, or null. */
+  MessageEntry first(char index) {
+    InboxMessage row = fleet.inbox().first(prefix(index));
+    return row == null ? null : new MessageEntry(fleet, row);
   }
 
-  /** What it is owed, the oldest first. */
-  public Collection<ObligationEntry> owed() {
-    return owed.values();
+  List<MessageEntry> messages(char index, int max) {
+    return fleet
+        .inbox()
+        .scan(prefix(index))
+        .limit(max)
+        .map(row -> new MessageEntry(fleet, row))
+        .toList();
   }
 
-  void addConversation(String id) {
-    openConversations.add(id);
+  /** Its oldest obligations in one of the {@link ObligationKeys} indexes. */
+  List<Obligation> obligations(char index, int max) {
+    return fleet.obligations().scan(ObligationKeys.prefix(index, agentId)).limit(max).toList();
   }
 
-  void removeConversation(String id) {
-    openConversations.remove(id);
-  }
-
-  /** The open conversations it takes part in, by id. */
-  public SortedSet<String> openConversations() {
-    return openConversations;
+  private byte[] prefix(char index) {
+    return InboxKeys.prefix(index, agentId);
   }
 }

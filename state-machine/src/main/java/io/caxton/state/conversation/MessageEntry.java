@@ -1,35 +1,43 @@
 package io.caxton.state.conversation;
 
+import io.caxton.state.fleet.Fleet;
 import io.caxton.state.route.Ask;
-import io.caxton.state.time.Timer;
 import io.caxton.v1.InboxMessage;
+import java.util.Objects;
 
-/**
- * A message that is not acked, or dead. As a timer, while it waits, it is due at the end of its
- * delay or of its time to live, whichever is first; a dead one when it is to be forgotten.
- */
-public final class MessageEntry extends Timer {
-  /** As long as a queue keeps its dead letters unless it says otherwise. */
-  static final long DEAD_RETENTION_MILLIS = 604_800_000;
-
+/** A handle on an unacknowledged or dead-lettered message, valid during one command. */
+public final class MessageEntry {
   private final ConversationEntry conversation;
+  private final FleetMail mail;
   private InboxMessage row;
+  private long readAtWrites;
 
-  MessageEntry(ConversationEntry conversation, InboxMessage row) {
-    this.conversation = conversation;
-    this.row = row;
+  /**
+   * @param row as it is stored now
+   */
+  MessageEntry(Fleet fleet, InboxMessage row) {
+    conversation = new ConversationEntry(fleet, row.getConversationId());
+    mail = FleetMail.of(fleet);
+    setRow(row);
   }
 
   public ConversationEntry conversation() {
     return conversation;
   }
 
+  /**
+   * The current row, which another handle may have changed, or the last one of a removed message.
+   */
   public InboxMessage row() {
+    if (readAtWrites != mail.inboxWrites) {
+      setRow(Objects.requireNonNullElse(conversation.fleet().inbox().get(MailKeys.of(row)), row));
+    }
     return row;
   }
 
   void setRow(InboxMessage after) {
     row = after;
+    readAtWrites = mail.inboxWrites;
   }
 
   /** What it asks of a provider, if it is addressed to a capability. */
@@ -38,7 +46,7 @@ public final class MessageEntry extends Timer {
   }
 
   public boolean isDelivered() {
-    return row.getDeliveredEpoch() != 0;
+    return row().getDeliveredEpoch() != 0;
   }
 
   /** True if it was put aside: it is in no inbox. */
@@ -48,24 +56,11 @@ public final class MessageEntry extends Timer {
 
   /** True if it waits for a provider. */
   boolean isUnrouted() {
-    return row.getToAgent().isEmpty();
+    return row().getToAgent().isEmpty();
   }
 
   /** True if it must not be delivered any more. */
   public boolean isExpired(long tick) {
     return row.getExpiresTick() != 0 && row.getExpiresTick() <= tick;
-  }
-
-  /** The tick at which it is due by what is stored, or {@code TimerHeap.NEVER}. */
-  long dueTick() {
-    if (isDead()) {
-      return row.getDeadTick() + DEAD_RETENTION_MILLIS;
-    }
-    if (isDelivered()) {
-      return Long.MAX_VALUE;
-    }
-    long expires = row.getExpiresTick() == 0 ? Long.MAX_VALUE : row.getExpiresTick();
-    long delayed = row.getNotBeforeTick() == 0 ? Long.MAX_VALUE : row.getNotBeforeTick();
-    return Math.min(expires, delayed);
   }
 }

@@ -40,7 +40,8 @@ final class OpenConversation {
           ? opened(existing)
           : Refusals.reply(alreadyExists(existing.row()));
     }
-    int max = replica.limits().conversations().conversationsMax();
+    int max =
+        replica.limits().conversations().conversationsMaxAt(replica.progress().featureLevel());
     if (fleet.conversations().size() >= max) {
       return Refusals.reply(Refusals.limit("conversations", max));
     }

@@ -1,14 +1,16 @@
 package io.caxton.state.conversation;
 
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.index.InboxKeys;
 import io.caxton.state.route.Ask;
 import io.caxton.state.route.Capabilities;
 import io.caxton.state.route.RouteDecider;
 import io.caxton.state.route.RouteRule;
 import io.caxton.v1.Agent;
+import io.caxton.v1.InboxMessage;
 import io.caxton.v1.RouteCandidate.Verdict;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Who takes messages to a capability, and the messages that wait for somebody who does. */
 public final class Providers {
@@ -16,7 +18,23 @@ public final class Providers {
 
   // By the capability's name.
   private final Map<String, ProviderPool> running = new HashMap<>();
-  private final Map<String, Map<Ask, TreeMap<Long, MessageEntry>>> unrouted = new HashMap<>();
+  private final Map<String, Map<Ask, Backlog>> unrouted = new HashMap<>();
+
+  private final Fleet fleet;
+
+  /** The unrouted messages that ask for the same capability and labels. */
+  private static final class Backlog {
+    final byte[] prefix;
+    int messages;
+
+    Backlog(InboxMessage example) {
+      prefix = InboxKeys.unrouted(example).build();
+    }
+  }
+
+  Providers(Fleet fleet) {
+    this.fleet = fleet;
+  }
 
   /** Who gets a message that asks so; {@code preferred} is the conversation's agent, or empty. */
   public RouteDecider.Choice choose(
@@ -67,31 +85,29 @@ public final class Providers {
 
   /** How many messages wait for a provider of it, whatever else they ask for. */
   public int unrouted(String name) {
-    int messages = 0;
-    for (TreeMap<Long, MessageEntry> waiting : unrouted.getOrDefault(name, Map.of()).values()) {
-      messages += waiting.size();
+    return backlogs(name).values().stream().mapToInt(backlog -> backlog.messages).sum();
+  }
+
+  /** Read from the index when a capability is first used. */
+  private Map<Ask, Backlog> backlogs(String name) {
+    if (!unrouted.containsKey(name)) {
+      fleet.inbox().scan(InboxKeys.prefix(InboxKeys.UNROUTED, name)).forEach(row -> count(row, 1));
     }
-    return messages;
+    return unrouted.getOrDefault(name, Map.of());
   }
 
-  int unroutedInAll() {
-    return unrouted.keySet().stream().mapToInt(this::unrouted).sum();
+  /** Must be called before the table changes. */
+  void changeUnrouted(InboxMessage row, int by) {
+    backlogs(Ask.nameOf(row.getToCapability()));
+    count(row, by);
   }
 
-  void addUnrouted(MessageEntry message) {
-    Ask ask = message.ask();
-    unrouted
-        .computeIfAbsent(ask.name(), name -> new HashMap<>())
-        .computeIfAbsent(ask, same -> new TreeMap<>())
-        .put(message.row().getOrder(), message);
-  }
-
-  void removeUnrouted(MessageEntry message) {
-    Ask ask = message.ask();
-    Map<Ask, TreeMap<Long, MessageEntry>> byAsk = unrouted.get(ask.name());
-    TreeMap<Long, MessageEntry> messages = byAsk.get(ask);
-    messages.remove(message.row().getOrder());
-    if (messages.isEmpty()) {
+  private void count(InboxMessage row, int by) {
+    Ask ask = Ask.of(row.getToCapability(), row.getToLabelsList());
+    Map<Ask, Backlog> byAsk = unrouted.computeIfAbsent(ask.name(), name -> new HashMap<>());
+    Backlog backlog = byAsk.computeIfAbsent(ask, same -> new Backlog(row));
+    backlog.messages += by;
+    if (backlog.messages == 0) {
       byAsk.remove(ask);
     }
     if (byAsk.isEmpty()) {
@@ -101,26 +117,22 @@ public final class Providers {
 
   /** The oldest message that waits for what the agent can take now; null if none. */
   MessageEntry firstUnrouted(Mailbox box, int inboxMessagesMax) {
-    MessageEntry first = null;
-    if (unrouted.isEmpty()) {
-      return first;
-    }
+    InboxMessage first = null;
     for (String name : box.provided) {
-      Map<Ask, TreeMap<Long, MessageEntry>> byAsk = unrouted.getOrDefault(name, Map.of());
+      Map<Ask, Backlog> byAsk = backlogs(name);
       if (byAsk.isEmpty()) {
         continue;
       }
       RouteRule rule = FleetMail.of(box.fleet()).ruleOf(name);
       // In no order, but every message has another one: the least of them is always the same.
-      for (Map.Entry<Ask, TreeMap<Long, MessageEntry>> waiting : byAsk.entrySet()) {
-        MessageEntry oldest = waiting.getValue().firstEntry().getValue();
-        if ((first == null || oldest.row().getOrder() < first.row().getOrder())
-            && rule.judge(box.candidate(name), waiting.getKey(), inboxMessagesMax)
-                == Verdict.VERDICT_ELIGIBLE) {
-          first = oldest;
+      for (Map.Entry<Ask, Backlog> waiting : byAsk.entrySet()) {
+        if (rule.judge(box.candidate(name), waiting.getKey(), inboxMessagesMax)
+            == Verdict.VERDICT_ELIGIBLE) {
+          InboxMessage oldest = fleet.inbox().first(waiting.getValue().prefix);
+          first = first == null || oldest.getOrder() < first.getOrder() ? oldest : first;
         }
       }
     }
-    return first;
+    return first == null ? null : new MessageEntry(fleet, first);
   }
 }

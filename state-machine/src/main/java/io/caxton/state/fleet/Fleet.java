@@ -105,18 +105,18 @@ public final class Fleet {
     return rows(FleetTable.RECOVERIES);
   }
 
-  public Table<String, Conversation> conversations() {
-    return rows(FleetTable.CONVERSATIONS);
+  public DiskTable<Conversation> conversations() {
+    return table(FleetTable.CONVERSATIONS);
   }
 
   /** Messages that are not acked, by {@code conversation#seq}. */
-  public Table<String, InboxMessage> inbox() {
-    return rows(FleetTable.INBOX);
+  public DiskTable<InboxMessage> inbox() {
+    return table(FleetTable.INBOX);
   }
 
   /** Answers that are owed, by {@code conversation#seq} of the message that asks. */
-  public Table<String, Obligation> obligations() {
-    return rows(FleetTable.OBLIGATIONS);
+  public DiskTable<Obligation> obligations() {
+    return table(FleetTable.OBLIGATIONS);
   }
 
   public Table<String, Schedule> schedules() {
@@ -214,8 +214,7 @@ public final class Fleet {
       FleetTable<V> table, String id, byte[] array, int from, int to, UnaryOperator<String> names)
       throws InvalidProtocolBufferException {
     StoredTable<String, V> rows = (StoredTable<String, V>) table.in(tables);
-    rows.load(
-        rows instanceof DiskTable<?> ? id : names.apply(id), table.parse(array, from, to, names));
+    rows.load(rows instanceof DiskTable<?> ? id : names.apply(id), table.parse(array, from, to));
   }
 
   /** About what of the heap the rows take. */

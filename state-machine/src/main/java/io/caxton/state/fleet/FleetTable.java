@@ -3,7 +3,10 @@ package io.caxton.state.fleet;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.caxton.state.index.ConversationKeys;
 import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.index.InboxKeys;
+import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.index.SagaKeys;
 import io.caxton.state.order.TaskKeys;
@@ -40,10 +43,8 @@ import io.caxton.v1.TaskOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * A table that every fleet has. Freezing, snapshots, loads, digests and the measure of memory go
@@ -76,15 +77,15 @@ public final class FleetTable<V extends Message> {
       new FleetTable<>("recoveries", RecoveryRecord.parser(), 600);
 
   public static final FleetTable<Conversation> CONVERSATIONS =
-      new FleetTable<>("conversations", Conversation.parser(), 700);
+      new FleetTable<>("conversations", Conversation.parser(), 400).onDisk(ConversationKeys::of);
 
   /** Messages that are not acked, by {@code conversation#seq}. */
   public static final FleetTable<InboxMessage> INBOX =
-      new FleetTable<>("inbox", InboxMessage.parser(), 600, FleetTable::shareNames);
+      new FleetTable<>("inbox", InboxMessage.parser(), 300).onDisk(InboxKeys::of);
 
   /** Answers that are owed, by {@code conversation#seq} of the message that asks. */
   public static final FleetTable<Obligation> OBLIGATIONS =
-      new FleetTable<>("obligations", Obligation.parser(), 600);
+      new FleetTable<>("obligations", Obligation.parser(), 300).onDisk(ObligationKeys::of);
 
   public static final FleetTable<Schedule> SCHEDULES =
       new FleetTable<>("schedules", Schedule.parser(), 1_200);
@@ -122,7 +123,7 @@ public final class FleetTable<V extends Message> {
   private final String name;
   private final Parser<V> parser;
   private final int rowBytes;
-  private final BiFunction<V, UnaryOperator<String>, V> sharing;
+
   // Null for a table that stays on the heap.
   private TableSchema<V> schema;
 
@@ -131,19 +132,7 @@ public final class FleetTable<V extends Message> {
    * @param rowBytes what a row takes of the heap beside its content
    */
   private FleetTable(String name, Parser<V> parser, int rowBytes) {
-    this(name, parser, rowBytes, (row, names) -> row);
-  }
-
-  /**
-   * @param sharing gives the row with names that many rows have, each as one string
-   */
-  private FleetTable(
-      String name,
-      Parser<V> parser,
-      int rowBytes,
-      BiFunction<V, UnaryOperator<String>, V> sharing) {
     this.name = name;
-    this.sharing = sharing;
     this.parser = parser;
     this.rowBytes = rowBytes;
     DECLARED.add(this);
@@ -168,21 +157,9 @@ public final class FleetTable<V extends Message> {
     return name;
   }
 
-  /**
-   * A row out of the middle of an array.
-   *
-   * @param names gives one string for equal ones
-   */
-  V parse(byte[] rows, int from, int to, UnaryOperator<String> names)
-      throws InvalidProtocolBufferException {
-    return sharing.apply(parser.parseFrom(rows, from, to - from), names);
-  }
-
-  private static InboxMessage shareNames(InboxMessage message, UnaryOperator<String> names) {
-    return message.toBuilder()
-        .setConversationId(names.apply(message.getConversationId()))
-        .setToAgent(names.apply(message.getToAgent()))
-        .build();
+  /** A row out of the middle of an array. */
+  V parse(byte[] rows, int from, int to) throws InvalidProtocolBufferException {
+    return parser.parseFrom(rows, from, to - from);
   }
 
   /** What belongs to this table in a list of one thing for each. */

@@ -15,13 +15,7 @@ public final class HistoryKeys {
     List<byte[]> keys = RowKeys.due(run.getDueWallMillis(), run.getOrder());
     keys.add(RowKeys.byAge().number(run.getOrder()).build());
     if (run.getParts() > 0) {
-      keys.add(
-          IndexKey.of('B')
-              .partition()
-              .number(run.getOrder())
-              .number(1)
-              .number(run.getPartsBytes() + 32L * run.getParts())
-              .build());
+      keys.add(StreamKeys.of(run.getOrder(), 1, run.getParts(), run.getPartsBytes()));
     }
     return keys;
   }

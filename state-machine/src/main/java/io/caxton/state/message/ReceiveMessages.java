@@ -55,8 +55,11 @@ final class ReceiveMessages {
     MessageBudget budget = new MessageBudget();
     int left = Math.max(1, request.getMaxMessages());
     int expired = 0;
-    while (left > 0 && !budget.isSpent() && expired < EXPIRED_MAX && box.hasReady()) {
-      MessageEntry message = box.firstReady();
+    while (left > 0 && !budget.isSpent() && expired < EXPIRED_MAX) {
+      MessageEntry message = box.firstReady(replica.progress().featureLevel());
+      if (message == null) {
+        return;
+      }
       if (message.isExpired(replica.progress().tick())) {
         mailRouting.expire(message);
         expired++;

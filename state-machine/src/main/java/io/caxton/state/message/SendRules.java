@@ -5,9 +5,9 @@ import io.caxton.state.conversation.ConversationStore;
 import io.caxton.state.conversation.FleetMail;
 import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.conversation.MailRouting;
-import io.caxton.state.conversation.ObligationEntry;
 import io.caxton.state.conversation.ObligationStore;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.label.Labels;
 import io.caxton.state.limit.ConversationLimits;
 import io.caxton.state.limit.FeatureLevel;
@@ -72,12 +72,12 @@ public final class SendRules {
       return new Refused(closed(conversation));
     }
     if (!message.getReplyWith().isEmpty()) {
-      if (FleetMail.of(fleet).mailbox(sender).owed().size() + taken.obligations()
-          >= limits.openObligationsMax()) {
-        return new Refused(Refusals.limit("answers owed to an agent", limits.openObligationsMax()));
+      int owedMax = limits.openObligationsMaxAt(replica.progress().featureLevel());
+      if (FleetMail.of(fleet).mailbox(sender).owed() + taken.obligations() >= owedMax) {
+        return new Refused(Refusals.limit("answers owed to an agent", owedMax));
       }
-      if (conversation.openObligations() + taken.obligationsIn(conversation.id())
-          >= limits.conversationObligationsMax()) {
+      if (conversation.hasObligations(
+          limits.conversationObligationsMax() - taken.obligationsIn(conversation.id()))) {
         return new Refused(
             Refusals.limit("answers owed in a conversation", limits.conversationObligationsMax()));
       }
@@ -96,8 +96,9 @@ public final class SendRules {
     if (!fleet.agents().contains(receiver)) {
       return new Refused(Refusals.notFound("agent", fleet.name(), receiver));
     }
-    return FleetMail.of(fleet).mailbox(receiver).load() >= limits.inboxMessagesMax()
-        ? new Refused(inboxFull("agent", receiver))
+    int max = limits.directMessagesMaxAt(replica.progress().featureLevel());
+    return FleetMail.of(fleet).mailbox(receiver).load() >= max
+        ? new Refused(inboxFull("agent", receiver, max))
         : goes(conversation, sender, receiver, taken);
   }
 
@@ -176,7 +177,7 @@ public final class SendRules {
     Message stored = conversations.append(conversation, content);
     long order = now.nextOrder();
     if (!message.getReplyWith().isEmpty()) {
-      obligations.add(conversation, obligation(stored, order));
+      obligations.add(conversation.fleet(), obligation(stored, order));
     }
     inboxes.add(conversation, row(stored, order, Labels.sorted(message.getToLabelsList())));
     if (!message.getToCapability().isEmpty()) {
@@ -188,14 +189,13 @@ public final class SendRules {
   /** The oldest obligation that it answers ends. */
   private void answer(
       ConversationEntry conversation, String sender, String receiver, String inReplyTo) {
-    for (ObligationEntry obligation : conversation.obligations()) {
-      Obligation row = obligation.row();
-      if (row.getReplyWith().equals(inReplyTo)
-          && row.getDebtor().equals(sender)
-          && row.getCreditor().equals(receiver)) {
-        obligations.end(obligation);
-        return;
-      }
+    Fleet fleet = conversation.fleet();
+    Obligation oldest =
+        fleet
+            .obligations()
+            .first(ObligationKeys.answered(conversation.id(), sender, receiver, inReplyTo).build());
+    if (oldest != null) {
+      obligations.end(fleet, oldest);
     }
   }
 

@@ -62,7 +62,8 @@ final class SettleDeadMessages {
       if (!fleet.agents().contains(agentId)) {
         return refused(Refusals.notFound("agent", fleet.name(), agentId));
       }
-      int max = replica.limits().conversations().inboxMessagesMax();
+      int max =
+          replica.limits().conversations().directMessagesMaxAt(replica.progress().featureLevel());
       if (FleetMail.of(fleet).mailbox(agentId).load() >= max) {
         return refused(SendRules.inboxFull("agent", agentId, max));
       }

@@ -23,13 +23,14 @@ public final class Replica {
   private final CommandOutput output = new CommandOutput();
   private final Deadlines deadlines = new Deadlines();
   private final Fleets fleets;
-  private final BodyStore bodies = new BodyStore();
+  private final BodyStore bodies;
   private final Feed feed;
   private final Deque<Runnable> consequences = new ArrayDeque<>();
 
   public Replica(Limits limits) {
     this.limits = limits;
     fleets = new Fleets(new TableContext(limits, progress::featureLevel));
+    bodies = new BodyStore(() -> new StoredStreams(fleets.freeze().values()));
     feed = new Feed(limits.feedChangesMax(), limits.feedBytesMax());
   }
 

@@ -1,7 +1,9 @@
 package io.caxton.state.route;
 
+import io.caxton.state.index.InboxKeys;
 import io.caxton.state.label.Labels;
 import io.caxton.state.limit.ConversationLimits;
+import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.ConversationProvider;
@@ -13,13 +15,11 @@ import io.caxton.v1.RouteCandidate;
 import io.caxton.v1.RouteCandidate.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
- * Where a message to a capability would go. Goes through all agents and inboxes of the fleet, and
- * has them judged as apply would.
+ * Where a message to a capability would go. Goes through all agents of the fleet, and has them
+ * judged as apply would.
  */
 public final class RouteExplanation {
   /** Candidates in an answer. */
@@ -30,9 +30,7 @@ public final class RouteExplanation {
   private final RouteRule rule;
   private final String preferred;
   private final int inboxMessagesMax;
-  private final Map<String, Integer> messages = new HashMap<>();
-  private final Map<String, Integer> capabilityMessages = new HashMap<>();
-  private int waiting;
+  private final TableView<InboxMessage> inbox;
 
   private RouteExplanation(State state, ExplainRouteRequest request, ConversationLimits limits) {
     this.request = request;
@@ -40,9 +38,7 @@ public final class RouteExplanation {
     this.rule = RouteRule.of(state.route(request.getFleet(), ask.name()));
     this.preferred = preferred(state);
     this.inboxMessagesMax = limits.inboxMessagesMax();
-    for (InboxMessage row : state.inbox(request.getFleet()).values()) {
-      count(row);
-    }
+    this.inbox = state.inbox(request.getFleet());
   }
 
   /** Without info. */
@@ -63,21 +59,6 @@ public final class RouteExplanation {
         .orElse("");
   }
 
-  private void count(InboxMessage row) {
-    if (row.getDeadTick() != 0) {
-      return;
-    }
-    boolean same = Ask.nameOf(row.getToCapability()).equals(ask.name());
-    if (row.getToAgent().isEmpty()) {
-      waiting += same ? 1 : 0;
-    } else {
-      messages.merge(row.getToAgent(), 1, Integer::sum);
-      if (same) {
-        capabilityMessages.merge(row.getToAgent(), 1, Integer::sum);
-      }
-    }
-  }
-
   private ExplainRouteResponse.Builder explain(State state) {
     RouteDecider decider = new RouteDecider(ask, rule, inboxMessagesMax);
     List<RouteCandidate> eligible = new ArrayList<>();
@@ -94,7 +75,8 @@ public final class RouteExplanation {
             .setAgentId(choice.agentId())
             .setMayWait(choice.mayWait())
             .setCandidatesTotal(eligible.size() + refused.size())
-            .setWaitingMessages(waiting);
+            .setWaitingMessages(
+                (int) inbox.count(InboxKeys.prefix(InboxKeys.UNROUTED, ask.name())));
     if (choice.isNobody()) {
       response.setRefusal(
           choice.busy() || choice.full() ? ErrorReason.INBOX_FULL : ErrorReason.NO_PROVIDER);
@@ -111,8 +93,8 @@ public final class RouteExplanation {
         candidates.add(
             new Candidate(
                 agent,
-                messages.getOrDefault(agent.getId(), 0),
-                capabilityMessages.getOrDefault(agent.getId(), 0)));
+                (int) inbox.count(InboxKeys.prefix(InboxKeys.UNACKED, agent.getId())),
+                (int) inbox.count(InboxKeys.routed(agent.getId(), ask.name()).build())));
       }
     }
     Comparator<Candidate> order = rule.order(preferred);

@@ -54,7 +54,7 @@ final class RunParts {
 
   private void append(StoredRun.Builder run, Part.Builder part) {
     byte[] bytes = part.setSeq(run.getParts() + 1).build().toByteArray();
-    bodies.append(run.getOrder(), part.getSeq(), bytes);
+    bodies.appendIndexed(run.getOrder(), part.getSeq(), bytes);
     run.setParts(part.getSeq())
         .setPartsBytes(run.getPartsBytes() + bytes.length)
         .setPartsHash(Hash64.of(bytes, 0, bytes.length, run.getPartsHash()))

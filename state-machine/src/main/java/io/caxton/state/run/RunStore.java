@@ -15,7 +15,6 @@ import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
-import io.caxton.state.table.IndexKey;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.RunResult;
@@ -241,7 +240,9 @@ public final class RunStore implements TaskFollower {
       replica.work().count(0);
     }
 
-    replica.bodies().forget(run.getOrder());
+    replica
+        .bodies()
+        .release(run.getOrder(), run.getParts() + 1, run.getParts(), run.getPartsBytes());
     rows.remove(fleet, run);
   }
 
@@ -275,9 +276,5 @@ public final class RunStore implements TaskFollower {
           .filter(run -> run.getEndedOrder() != 0)
           .forEach(run -> keep(fleet, run));
     }
-    rows.scan(fleet, IndexKey.of('B'))
-        .forEach(
-            run ->
-                replica.bodies().restore(run.getOrder(), 1, run.getParts(), run.getPartsBytes()));
   }
 }

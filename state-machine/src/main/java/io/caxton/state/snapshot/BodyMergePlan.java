@@ -25,7 +25,7 @@ final class BodyMergePlan {
   static List<BodyRun> due(FrozenBodies bodies) {
     List<BodyRun> runs = bodies.runs();
     long total = bytes(runs);
-    if (runs.size() > 1 && total > DEAD_BYTES_MIN && bodies.liveBytes() < total / 2) {
+    if (total > DEAD_BYTES_MIN && bodies.liveBytes() < total / 2) {
       return runs;
     }
     for (int first = 0; first <= runs.size() - RUNS_MIN; first++) {

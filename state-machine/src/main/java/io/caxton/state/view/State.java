@@ -179,18 +179,18 @@ public final class State {
   }
 
   /** By id. */
-  public Map<String, Conversation> conversations(String fleet) {
-    return fleet(fleet).rows(FleetTable.CONVERSATIONS);
+  public TableView<Conversation> conversations(String fleet) {
+    return fleet(fleet).table(FleetTable.CONVERSATIONS);
   }
 
   /** Messages that are not acked, by {@code conversation#seq}. */
-  public Map<String, InboxMessage> inbox(String fleet) {
-    return fleet(fleet).rows(FleetTable.INBOX);
+  public TableView<InboxMessage> inbox(String fleet) {
+    return fleet(fleet).table(FleetTable.INBOX);
   }
 
   /** Answers that are owed, by {@code conversation#seq} of the message that asks. */
-  public Map<String, Obligation> obligations(String fleet) {
-    return fleet(fleet).rows(FleetTable.OBLIGATIONS);
+  public TableView<Obligation> obligations(String fleet) {
+    return fleet(fleet).table(FleetTable.OBLIGATIONS);
   }
 
   public Optional<Schedule> schedule(String fleet, String id) {

@@ -67,7 +67,8 @@ class DeadMessageTest {
   }
 
   private List<InboxMessage> dead() {
-    return ConversationReads.dead(talk.state(), ListDeadMessagesRequest.getDefaultInstance());
+    return ConversationReads.dead(talk.state(), ListDeadMessagesRequest.getDefaultInstance())
+        .toList();
   }
 
   private AckResult settle(Action action, MessageId id) {

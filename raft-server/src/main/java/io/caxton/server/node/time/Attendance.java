@@ -3,6 +3,7 @@ package io.caxton.server.node.time;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.grpc.stream.ConnectedAgent;
+import io.caxton.state.index.InboxKeys;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Command;
@@ -162,11 +163,10 @@ final class Attendance {
 
   private static boolean holdsSomething(State state, ConnectedAgent agent) {
     return state.runningTasks(agent.fleet(), agent.agentId()) > 0
-        || state.inbox(agent.fleet()).values().stream()
-            .anyMatch(
-                message ->
-                    message.getDeliveredEpoch() == agent.epoch()
-                        && message.getToAgent().equals(agent.agentId()));
+        || state
+            .inbox(agent.fleet())
+            .scan(InboxKeys.prefix(InboxKeys.DELIVERED, agent.agentId()))
+            .anyMatch(message -> message.getDeliveredEpoch() == agent.epoch());
   }
 
   private Set<String> connected() {
