@@ -49,6 +49,14 @@ final class Packs {
     install(parts, sections);
   }
 
+  List<SnapshotRun> files() {
+    return tables().stream()
+        .flatMap(table -> table.segments().stream())
+        .map(segment -> segment.section().file().run())
+        .distinct()
+        .toList();
+  }
+
   private void install(List<PackPart> parts, List<PackSection> sections) {
     for (int i = 0; i < parts.size(); i++) {
       parts.get(i).install().accept(sections.get(i));

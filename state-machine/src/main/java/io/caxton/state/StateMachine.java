@@ -37,6 +37,7 @@ import io.caxton.v1.Command;
 import io.caxton.v1.Criticality;
 import io.caxton.v1.Record;
 import io.caxton.v1.Reply;
+import io.caxton.v1.SnapshotRun;
 import io.caxton.v1.Sweep;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,6 +180,11 @@ public final class StateMachine {
   /** The rows that are worth rewriting into one file of at most this size. One plan at a time. */
   public List<PackPart> planCompaction(long bytesMax) {
     return packs.planCompaction(bytesMax);
+  }
+
+  /** The files that hold rows of on-disk tables. */
+  public List<SnapshotRun> tableFiles() {
+    return packs.files();
   }
 
   /** Switches to the file that was written for a plan. No result changes. */

@@ -6,6 +6,7 @@ import io.caxton.server.engine.Engine;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.read.ReferenceScan;
 import io.caxton.state.snapshot.HeldSnapshot;
+import io.caxton.state.snapshot.Pin;
 import io.caxton.v1.Backup;
 import io.caxton.v1.BackupReferences;
 import io.caxton.v1.ErrorReason;
@@ -51,7 +52,7 @@ public final class SnapshotExport {
    * @param reader false when it has gone
    */
   public void send(Set<String> known, Predicate<ExportSnapshotResponse> reader) {
-    try {
+    try (Pin open = engine.keepFilesOpen()) {
       long wallMillis = wallClock.getAsLong();
       Engine.Saved saved = save();
       try (HeldSnapshot snapshot = saved.snapshot()) {

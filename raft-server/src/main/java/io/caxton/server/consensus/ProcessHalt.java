@@ -15,10 +15,20 @@ final class ProcessHalt implements Halt {
     try {
       // The disk that the words go to may be what hangs.
       Thread.ofPlatform().daemon().start(ProcessHalt::haltSoon);
-      LOG.error("FATAL, this node halts: {}", why, cause);
+      LOG.error("FATAL, this node halts: {}{}", why, advice(cause), cause);
     } finally {
       Runtime.getRuntime().halt(STATUS);
     }
+  }
+
+  private static String advice(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (String.valueOf(cause.getMessage()).contains("No space left on device")) {
+        return ". The disk is full. No acknowledged write is lost: free some space or enlarge the"
+            + " disk, and start the node again";
+      }
+    }
+    return "";
   }
 
   private static void haltSoon() {

@@ -1,9 +1,9 @@
 package io.caxton.server.engine;
 
 /**
- * How much of the heap bodies and packed tasks hold that no snapshot has yet. Events that come
- * faster than the disk takes them must not fill it: first the snapshot stops sparing the disk, then
- * the leader takes no new bodies, at last applying waits for the snapshot. Thread-safe.
+ * How much of the heap bodies and table rows hold that no snapshot has yet. Events that come faster
+ * than the disk takes them must not fill it: first the snapshot stops sparing the disk, then the
+ * leader takes no new bodies, at last applying waits for the snapshot. Thread-safe.
  */
 public final class BodyMemory {
   /** The rest is for the state, the log's cache, and what is under way. */
@@ -62,7 +62,7 @@ public final class BodyMemory {
 
   public String describe() {
     return bytes
-        + " bytes of tasks, events, messages and checkpoints are waiting in memory for "
+        + " bytes of recent writes are waiting in memory for "
         + "the next snapshot; the limit is "
         + refusedFromBytes()
         + " bytes";

@@ -12,6 +12,7 @@ import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.result.ResultSink;
 import io.caxton.state.snapshot.HeldSnapshot;
+import io.caxton.state.snapshot.Pin;
 import io.caxton.state.view.State;
 import io.caxton.v1.Record;
 import java.io.UncheckedIOException;
@@ -63,6 +64,7 @@ public final class Engine implements Replicated {
     this.feed = machine.feed();
     this.bodies = machine.bodies();
     this.snapshots = snapshots;
+    snapshots.replaced(machine);
     this.views = new Views(stateLock, () -> machine.freeze(), replies);
     this.live = new LiveState(stateLock, () -> machine);
   }
@@ -121,7 +123,7 @@ public final class Engine implements Replicated {
   private void take(Snapshots.Loaded loaded, LogPosition appliedAt) {
     machine = loaded.machine();
     stateAt = loaded.at();
-    snapshots.replaced();
+    snapshots.replaced(machine);
     digests.forget();
     feed = machine.feed();
     bodies = machine.bodies();
@@ -136,6 +138,7 @@ public final class Engine implements Replicated {
     try {
       boolean first = !inDoubt;
       inDoubt = true;
+      snapshots.compactor().suspend();
       return first;
     } finally {
       stateLock.unlock();
@@ -208,6 +211,7 @@ public final class Engine implements Replicated {
     snapshots.awaitRoom();
     stateLock.lock();
     try {
+      long beganNanos = System.nanoTime();
       long before = applyWhole(at, record, sink);
       if (before < 0) {
         // Another node's snapshot had it already.
@@ -219,7 +223,8 @@ public final class Engine implements Replicated {
       digests.applied(record, before, machine);
       showTime();
       views.applied(at);
-      if (snapshots.isDue(record, machine.unsavedBytes())) {
+      if (snapshots.isDue(record, System.nanoTime() - beganNanos, machine.unsavedBytes())
+          && !inDoubt) {
         snapshots.begin(at, machine);
       }
     } finally {
@@ -272,17 +277,29 @@ public final class Engine implements Replicated {
     return snapshots.failures();
   }
 
-  /** To be called every second while the node serves. */
-  public void snapshotIfQuiet() {
-    if (stateLock.tryLock()) {
-      try {
-        if (snapshots.logRests() && !inDoubt) {
-          snapshots.begin(applied, machine);
-        }
-      } finally {
-        stateLock.unlock();
+  /** To be called every second. Returns whether further snapshots would release disk space. */
+  public boolean maintainFiles() {
+    stateLock.lock();
+    try {
+      if (inDoubt || !snapshots.isCaughtUp()) {
+        return false;
       }
+      views.dropOutdated();
+      return snapshots.maintain(applied, machine);
+    } finally {
+      stateLock.unlock();
     }
+  }
+
+  public FileUsage fileUsage() {
+    return snapshots.usage();
+  }
+
+  /**
+   * For reading a frozen view for longer than a few seconds, while compaction deletes its files.
+   */
+  public Pin keepFilesOpen() {
+    return snapshots.keepFilesOpen();
   }
 
   /** A state, and the snapshot of it. */
@@ -317,7 +334,13 @@ public final class Engine implements Replicated {
   private void showTime() {
     position = machine.position();
     featureLevel = machine.featureLevel();
-    live.applied(machine);
+    try {
+      live.applied(machine);
+    } catch (UncheckedIOException damaged) {
+      if (!inDoubt) {
+        throw damaged;
+      }
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.caxton.state.StateMachine;
 import io.caxton.state.schedule.DueSchedule;
 import io.caxton.v1.Criticality;
 import io.caxton.v1.Sweep;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -72,6 +73,15 @@ public final class LiveState
     }
   }
 
+  /** A corrupt page starts the replacement of the state, and must not end the asking thread. */
+  private <T> T askDisk(Function<StateMachine, T> question, T ifCorrupt) {
+    try {
+      return ask(question);
+    } catch (UncheckedIOException reported) {
+      return ifCorrupt;
+    }
+  }
+
   /** Whether what is of low criticality waits. */
   public boolean isDegraded() {
     return degraded;
@@ -84,12 +94,12 @@ public final class LiveState
 
   /** Whether the queue would grant a task now that asks for this capability, or "" for none. */
   public boolean hasReady(String fleet, String queue, String capability) {
-    return ask(state -> state.hasReady(fleet, queue, capability));
+    return askDisk(state -> state.hasReady(fleet, queue, capability), false);
   }
 
   /** See {@link StateMachine#headSubmittedWallMillis}. */
   public long headSubmittedWallMillis(String fleet, String queue) {
-    return ask(state -> state.headSubmittedWallMillis(fleet, queue));
+    return askDisk(state -> state.headSubmittedWallMillis(fleet, queue), Long.MAX_VALUE);
   }
 
   /** What the agent can do. */
@@ -104,7 +114,7 @@ public final class LiveState
 
   /** Whether the agent's inbox has a message to deliver. */
   public boolean hasMessages(String fleet, String agentId) {
-    return ask(state -> state.hasMessages(fleet, agentId));
+    return askDisk(state -> state.hasMessages(fleet, agentId), false);
   }
 
   /** How many more agents of this criticality may begin to recover. */

@@ -5,11 +5,10 @@ import io.caxton.server.consensus.Replicated.SnapshotFile;
 import io.caxton.server.error.StartException;
 import io.caxton.state.StateLoader;
 import io.caxton.state.StateMachine;
-import io.caxton.state.body.FrozenBodies;
 import io.caxton.state.limit.Limits;
-import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.PackSection;
 import io.caxton.state.snapshot.HeldSnapshot;
+import io.caxton.state.snapshot.Pin;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.Whole;
 import io.caxton.state.snapshot.run.Damage;
@@ -20,11 +19,11 @@ import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,13 +42,19 @@ public final class Snapshots {
 
   private static final long ROOM_LOOK_MILLIS = 5;
 
+  /** Less obsolete data than this does not justify a snapshot. */
+  private static final long OBSOLETE_BYTES_MIN = 1 << 20;
+
+  private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration LOW_DISK_RECLAIM_INTERVAL = Duration.ofSeconds(1);
+
   /** A state read from a snapshot, and where in the log it stands. */
   record Loaded(LogPosition at, StateMachine machine) {}
 
   private final SnapshotStore store;
   private final Limits limits;
   private final Executor writer;
-  private final Executor merger;
+  private final Compactor compactor;
   private final Pacer pacer;
   private final long logBytesMax;
   private final BodyMemory bodyMemory;
@@ -60,7 +65,8 @@ public final class Snapshots {
   private final UnsavedLog log;
 
   private volatile boolean underWay;
-  private final AtomicBoolean merging = new AtomicBoolean();
+  private volatile LogPosition writtenAt = LogPosition.NONE;
+  private volatile FileUsage usage = FileUsage.NONE;
 
   /** Of the newest one's runs. */
   private volatile long snapshotBytes;
@@ -75,7 +81,6 @@ public final class Snapshots {
 
   /**
    * @param writer one background thread
-   * @param merger another one
    * @param pacer of what nothing waits for
    * @param logBytesMax a snapshot is due after so many bytes of records
    * @param onDurable a newer snapshot is durable
@@ -85,7 +90,7 @@ public final class Snapshots {
       SnapshotStore store,
       Limits limits,
       Executor writer,
-      Executor merger,
+      Compactor compactor,
       Pacer pacer,
       long logBytesMax,
       BodyMemory bodyMemory,
@@ -94,7 +99,7 @@ public final class Snapshots {
     this.store = store;
     this.limits = limits;
     this.writer = writer;
-    this.merger = merger;
+    this.compactor = compactor;
     this.pacer = pacer;
     this.logBytesMax = logBytesMax;
     this.log = new UnsavedLog(logBytesMax, System::nanoTime, new Random());
@@ -141,8 +146,7 @@ public final class Snapshots {
     if (bytes(manifest) > heapBytes / 2) {
       LOG.warn(
           "the snapshot is {} MB and the heap is only {} MB. If this node fails with an"
-              + " OutOfMemoryError, start it with a larger heap: CAXTON_SERVER_OPTS=\"-Xmx{}m"
-              + " -XX:+UseG1GC -XX:G1HeapRegionSize=4m\"",
+              + " OutOfMemoryError, start it with a larger heap: CAXTON_SERVER_HEAP={}m",
           bytes(manifest) >> 20,
           heapBytes >> 20,
           heapBytes >> 19);
@@ -150,8 +154,9 @@ public final class Snapshots {
   }
 
   /** Counts the record; under the state lock. */
-  boolean isDue(Record record, long bodyBytes) {
+  boolean isDue(Record record, long applyNanos, long bodyBytes) {
     log.add(record);
+    log.applied(applyNanos);
     bodyMemory.set(bodyBytes);
     boolean due =
         (caughtUp ? log.isLong(snapshotBytes) : log.isVeryLong())
@@ -188,8 +193,21 @@ public final class Snapshots {
   }
 
   /** The state was replaced by a loaded one; under the state lock. */
-  void replaced() {
-    store.forgetMerged();
+  void replaced(StateMachine machine) {
+    writtenAt = LogPosition.NONE;
+    compactor.use(machine);
+  }
+
+  public Compactor compactor() {
+    return compactor;
+  }
+
+  public FileUsage usage() {
+    return usage;
+  }
+
+  Pin keepFilesOpen() {
+    return store.openFiles().keepOpen()::run;
   }
 
   /** The start is over: from now on snapshots keep the log short. */
@@ -206,6 +224,11 @@ public final class Snapshots {
     if (underWay || at.equals(LogPosition.NONE)) {
       return;
     }
+    if (at.equals(writtenAt) && newest().filter(file -> file.at().equals(at)).isPresent()) {
+      // After a compaction, the same manifest name would list other files than a reader has pinned.
+      writer.execute(onDurable);
+      return;
+    }
     underWay = true;
     log.clear();
     SnapshotView view = machine.freezeForSnapshot();
@@ -219,6 +242,7 @@ public final class Snapshots {
       List<Damage> known = store.damaged();
       SnapshotManifest manifest = store.write(view.source(), at.term(), at.index(), this::pace);
       durable = true;
+      writtenAt = at;
       failures.written();
       store.damaged().stream()
           .filter(damage -> !known.contains(damage))
@@ -250,10 +274,10 @@ public final class Snapshots {
     try {
       machine.packed(view, sections);
     } catch (UncheckedIOException damaged) {
-      LOG.error("tasks in the new snapshot cannot be read", damaged);
+      LOG.error("rows in the new snapshot cannot be read", damaged);
     } catch (RuntimeException broken) {
       throw new AssertionError(
-          "moving tasks from memory to the snapshot failed, so the in-memory state can "
+          "moving rows from memory to the snapshot failed, so the in-memory state can "
               + "no longer be trusted",
           broken);
     } finally {
@@ -275,45 +299,7 @@ public final class Snapshots {
     underWay = false;
     if (durable) {
       onDurable.run();
-      if (merging.compareAndSet(false, true)) {
-        merger.execute(() -> mergeBodies(machine));
-      }
-    }
-  }
-
-  /** Beside the snapshots: it may take as long as many of them. */
-  private void mergeBodies(StateMachine machine) {
-    try {
-      FrozenBodies bodies;
-      List<PackPart> plan;
-      stateLock.lock();
-      try {
-        bodies = machine.freezeBodyRuns();
-        plan = machine.planCompaction(Long.MAX_VALUE);
-      } finally {
-        stateLock.unlock();
-      }
-      if (!plan.isEmpty()) {
-        List<PackSection> sections = store.compact(plan, pacer);
-        stateLock.lock();
-        try {
-          machine.compacted(plan, sections);
-        } finally {
-          stateLock.unlock();
-        }
-      }
-      store
-          .mergeBodies(bodies, pacer)
-          .ifPresent(merged -> machine.bodiesMerged(merged.inputs(), merged.output()));
-    } catch (IOException e) {
-      LOG.error(
-          "could not compact the snapshot files of events and messages; the existing "
-              + "files stay in use: {}",
-          e.toString());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      merging.set(false);
+      compactor.wake();
     }
   }
 
@@ -335,9 +321,27 @@ public final class Snapshots {
     return HeldSnapshot.at(store, position);
   }
 
-  /** See {@link UnsavedLog#rests}; under the state lock. */
-  boolean logRests() {
-    return log.rests();
+  /**
+   * Starts the work that no record triggers; every second, under the state lock. Returns whether
+   * further snapshots would release disk space.
+   */
+  boolean maintain(LogPosition at, StateMachine machine) {
+    compactor.wake();
+    boolean rests = log.rests();
+    bodyMemory.set(machine.unsavedBytes());
+    usage = FileUsage.of(machine, store);
+    // The file that a snapshot is just adding would look obsolete.
+    boolean reclaims =
+        !underWay && (usage.obsoleteBytes() >= OBSOLETE_BYTES_MIN || log.wastesDisk());
+    Duration interval = compactor.isDiskScarce() ? LOW_DISK_RECLAIM_INTERVAL : RECLAIM_INTERVAL;
+    if (rests
+        || bodyMemory.wantsSnapshot()
+        || (reclaims
+            && log.isOlderThan(interval)
+            && store.newest().map(newest -> newest.getIndex() < at.index()).orElse(true))) {
+      begin(at, machine);
+    }
+    return reclaims;
   }
 
   /** Of its rows. */

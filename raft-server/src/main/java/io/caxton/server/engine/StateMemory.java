@@ -147,7 +147,7 @@ public final class StateMemory {
         + (bytes >> 20)
         + " MB of memory, and the smallest heap in the cluster limits it to "
         + (smallestMax() >> 20)
-        + " MB. Let agents finish tasks, delete tasks with 'caxton queue purge', or "
-        + "restart the nodes with larger heaps (CAXTON_SERVER_OPTS)";
+        + " MB. Let agents finish running tasks, delete data that you no longer need, or restart"
+        + " the nodes with larger heaps (CAXTON_SERVER_HEAP)";
   }
 }

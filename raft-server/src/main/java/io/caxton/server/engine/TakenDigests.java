@@ -6,6 +6,7 @@ import io.caxton.state.view.State;
 import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Record;
+import java.io.UncheckedIOException;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,7 +50,12 @@ public final class TakenDigests {
     worker.execute(
         () -> {
           long began = System.nanoTime();
-          digest.complete(state.digest());
+          try {
+            digest.complete(state.digest());
+          } catch (UncheckedIOException e) {
+            LOG.warn("could not compute the state digest: {}", e.getMessage());
+            giveUp(digest);
+          }
           costNanos = System.nanoTime() - began;
         });
   }

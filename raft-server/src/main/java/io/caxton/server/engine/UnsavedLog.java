@@ -1,15 +1,15 @@
 package io.caxton.server.engine;
 
 import io.caxton.v1.Command;
-import io.caxton.v1.NewTask;
 import io.caxton.v1.Record;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * The log behind the newest snapshot, which a start would have to replay. It is long by its bytes,
- * its records or its new tasks, whichever takes longest to apply. Not thread-safe.
+ * its records, its new tasks or the time that applying it took. Not thread-safe.
  */
 final class UnsavedLog {
   /** A node that never catches up must not replay more and more at each start. */
@@ -30,11 +30,13 @@ final class UnsavedLog {
    */
   private static final double STRETCH_MAX = 1.25;
 
-  /** Somewhat more than a file of tasks needs not to be written again by the next snapshot. */
   private static final long TASKS_MAX = 70_000;
 
-  /** So many count as one: a caller's id is looked for in the file of every snapshot since. */
-  private static final int NAMED_TASKS_FOR_ONE = 4;
+  /** Covers small records that change many rows, such as sweeps, claims and deletions. */
+  private static final long APPLY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+  /** Any longer time for one record is a pause of the process, which a replay does not repeat. */
+  private static final long RECORD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A bound of bytes above this raises those of records and tasks with it. */
   private static final double USUAL_BYTES_MAX = 64 << 20;
@@ -63,7 +65,10 @@ final class UnsavedLog {
   private long bytes;
   private long records;
   private long tasks;
-  private long namedTasks;
+  private long applyNanos;
+  private long previousBytes;
+  private long clearedNanos;
+  private boolean still;
   private long notBeforeNanos;
   private long lookedBytes;
   private long lookedRecords;
@@ -75,35 +80,36 @@ final class UnsavedLog {
     this.nanoTime = nanoTime;
     workMax = Math.max(1, (double) bytesMax / USUAL_BYTES_MAX);
     notBeforeNanos = nanoTime.getAsLong();
+    clearedNanos = notBeforeNanos;
   }
 
   void add(Record record) {
     bytes += record.getSerializedSize();
     records++;
     for (Command command : record.getCommandsList()) {
-      for (NewTask task : command.getSubmitTasks().getTasksList()) {
-        if (task.getId().isEmpty()) {
-          tasks++;
-        } else {
-          namedTasks++;
-        }
-      }
+      tasks += command.getSubmitTasks().getTasksCount();
     }
+  }
+
+  void applied(long nanos) {
+    applyNanos += Math.min(nanos, RECORD_NANOS_MAX);
   }
 
   /** 1 where records or tasks reach their usual bound. */
   private double work() {
-    long weighed = tasks + namedTasks / NAMED_TASKS_FOR_ONE;
-    return Math.max((double) records / RECORDS_MAX, (double) weighed / TASKS_MAX) / stretch;
+
+    return Math.max((double) records / RECORDS_MAX, (double) tasks / TASKS_MAX) / stretch;
   }
 
   /** A snapshot was begun. */
   void clear() {
     stretch = random.nextDouble(1, STRETCH_MAX);
+    previousBytes = bytes;
+    clearedNanos = nanoTime.getAsLong();
     bytes = 0;
     records = 0;
     tasks = 0;
-    namedTasks = 0;
+    applyNanos = 0;
     notBeforeNanos = nanoTime.getAsLong() + WORK_NANOS_MIN;
   }
 
@@ -116,7 +122,8 @@ final class UnsavedLog {
   /** A start loads the snapshot, too: the more is in the one, the less may be in the other. */
   boolean isLong(long snapshotBytes) {
     return bytes >= Math.max(bytesMax / LOG_SHARE_MIN, bytesMax - snapshotBytes / SNAPSHOT_DISCOUNT)
-        || (work() >= workMax && nanoTime.getAsLong() - notBeforeNanos >= 0);
+        || (Math.max(work(), applyNanos / stretch / APPLY_NANOS_MAX) >= workMax
+            && nanoTime.getAsLong() - notBeforeNanos >= 0);
   }
 
   /** For a node that still replays its log: a snapshot meanwhile makes the start longer. */
@@ -125,9 +132,20 @@ final class UnsavedLog {
         || work() >= workMax * LOG_SHARE_MIN * CATCH_UP_FACTOR;
   }
 
+  boolean isOlderThan(Duration age) {
+    return nanoTime.getAsLong() - clearedNanos >= age.toNanos();
+  }
+
+  /**
+   * The log is kept back to the snapshot before the newest one, however long it has been resting.
+   */
+  boolean wastesDisk() {
+    return still && previousBytes + bytes >= RESTING_BYTES;
+  }
+
   /** One look, every second or so: whether it is fairly long and has stopped growing. */
   boolean rests() {
-    boolean still = Math.abs(bytes - lookedBytes) <= RESTING_GROWTH_BYTES_MAX;
+    still = Math.abs(bytes - lookedBytes) <= RESTING_GROWTH_BYTES_MAX;
     boolean few = Math.abs(records - lookedRecords) <= RESTING_GROWTH_RECORDS_MAX;
     lookedBytes = bytes;
     lookedRecords = records;

@@ -117,6 +117,13 @@ public final class Views {
     }
   }
 
+  /** An old view may use files that are about to be closed; under the state lock. */
+  void dropOutdated() {
+    if (published != null && published.at().index() < applied.index()) {
+      published = null;
+    }
+  }
+
   /** The state was replaced as a whole, under the state lock. */
   void replaced(LogPosition at) {
     published = null;

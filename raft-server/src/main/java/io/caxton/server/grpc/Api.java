@@ -190,7 +190,7 @@ public final class Api implements AutoCloseable {
             new QuestionsService(reads),
             new GroupsService(reads),
             new BudgetsService(writes, reads),
-            new ReferencesService(reads, whole),
+            new ReferencesService(reads, whole, node.engine()),
             new WatchService(watches, streams, () -> ClusterPosition.read(node)),
             new ClusterService(
                 () -> describe(node),

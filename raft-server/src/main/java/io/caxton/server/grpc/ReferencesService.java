@@ -1,8 +1,10 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.engine.Engine;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.read.ReferenceScan;
 import io.caxton.state.body.BodyReader;
+import io.caxton.state.snapshot.Pin;
 import io.caxton.v1.ListReferencesRequest;
 import io.caxton.v1.ListReferencesResponse;
 import io.caxton.v1.ReferencesGrpc;
@@ -12,8 +14,10 @@ import io.grpc.stub.StreamObserver;
 final class ReferencesService extends ReferencesGrpc.ReferencesImplBase {
   private final Reads reads;
   private final BodyReader bodies;
+  private final Engine engine;
 
-  ReferencesService(Reads reads, BodyReader bodies) {
+  ReferencesService(Reads reads, BodyReader bodies, Engine engine) {
+    this.engine = engine;
     this.reads = reads;
     this.bodies = bodies;
   }
@@ -27,7 +31,11 @@ final class ReferencesService extends ReferencesGrpc.ReferencesImplBase {
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state -> new ReferenceScan(bodies).of(state),
+        state -> {
+          try (Pin open = engine.keepFilesOpen()) {
+            return new ReferenceScan(bodies).of(state);
+          }
+        },
         slice ->
             ListReferencesResponse.newBuilder()
                 .setInfo(slice.info())

@@ -122,7 +122,10 @@ public final class NodeServer implements AutoCloseable {
     Snapshots snapshots = storage.snapshots(bodyMemory, this::snapshotReady, stateLock);
     engine = new Engine(Limits.BUILT_IN, snapshots, threads.replies(), stateLock);
     StateMemory stateMemory =
-        new StateMemory(StateMemory.oldBytesOfHeap(), engine.live()::bytes, bodyMemory);
+        new StateMemory(
+            StateMemory.oldBytesOfHeap(),
+            () -> engine.live().bytes() + snapshots.usage().heapBytes(),
+            bodyMemory);
     PeerSnapshots peerSnapshots = storage.peerSnapshots(channels, this::status, () -> closing);
     consensus =
         surroundings.alone()

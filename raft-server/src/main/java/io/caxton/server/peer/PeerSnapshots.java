@@ -96,7 +96,7 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
       }
       try {
         SnapshotManifest newest = newestOf(peer);
-        if (newest.getIndex() > at.index()) {
+        if (newest.getIndex() >= at.index()) {
           fetch(newest, store.missingAsKnown(newest), peer);
           return;
         }

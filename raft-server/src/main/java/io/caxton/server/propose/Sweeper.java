@@ -21,6 +21,9 @@ public final class Sweeper {
   static final int ITEMS_MAX = 1_000;
   static final long TICK_LAG_MILLIS_MAX = 1_000;
 
+  /** Followers compact at their own pace, and may need the log to advance for this much longer. */
+  private static final long RECLAIM_MILLIS = 300_000;
+
   /** What the state says about time; read at any moment. */
   public interface Deadlines {
     long appliedTick();
@@ -45,6 +48,7 @@ public final class Sweeper {
   private final long silenceMillisMax;
   private final Sweep leftovers;
   private volatile boolean underWay;
+  private long reclaimUntilTick;
   private LeaderClock.Stamp looked = new LeaderClock.Stamp(0, 0);
 
   /**
@@ -98,6 +102,22 @@ public final class Sweeper {
         && quorumSilenceMillis.getAsLong() <= silenceMillisMax
         && clock.advance().tick() >= deadlines.nextLeftoverTick(leftovers)) {
       propose(Command.newBuilder().setSweep(leftovers).build());
+    }
+  }
+
+  /**
+   * A node deletes a file only after two further snapshots, each of which needs a new log entry.
+   *
+   * @param reclaiming whether this node has such files
+   */
+  public void advanceIdleLog(boolean reclaiming) {
+    if (reclaiming) {
+      reclaimUntilTick = looked.tick() + RECLAIM_MILLIS;
+    }
+    if (!underWay
+        && looked.tick() < reclaimUntilTick
+        && looked.tick() - deadlines.appliedTick() > TICK_LAG_MILLIS_MAX) {
+      propose(Command.newBuilder().setNoOp(NoOp.getDefaultInstance()).build());
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.caxton.server.consensus.LogPosition;
+import io.caxton.server.storage.FreeSpace;
 import io.caxton.state.StateMachine;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
@@ -47,7 +48,8 @@ class EngineTest {
             store,
             Limits.BUILT_IN,
             writes::add,
-            Runnable::run,
+            new Compactor(
+                store, Runnable::run, bytes -> {}, new FreeSpace(directory, 0), stateLock),
             bytes -> {},
             LOG_BYTES_MAX,
             bodyMemory,

@@ -32,7 +32,16 @@ class UnsavedLogTest {
     assertThat(recordsUntilLong(DEFAULT_BYTES, TASKS, 0)).isEqualTo(70);
     assertThat(
             recordsUntilLong(DEFAULT_BYTES, submitting(1_000, NewTask.newBuilder().setId("a")), 0))
-        .isEqualTo(280);
+        .isEqualTo(70);
+  }
+
+  @Test
+  void shouldBeLongAfterSlowRecordsButNotAfterOnePause() {
+    UnsavedLog log = new UnsavedLog(DEFAULT_BYTES, () -> nanos, NO_STRETCH);
+    log.applied(TimeUnit.MINUTES.toNanos(1));
+    assertThat(log.isLong(0)).isFalse();
+    Collections.nCopies(90, TimeUnit.MILLISECONDS.toNanos(10)).forEach(log::applied);
+    assertThat(log.isLong(0)).isTrue();
   }
 
   @Test

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.engine.BodyMemory;
+import io.caxton.server.engine.Compactor;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.Snapshots;
 import io.caxton.server.propose.FakeConsensus;
+import io.caxton.server.storage.FreeSpace;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.view.State;
@@ -32,12 +34,14 @@ class ReadBarrierTest {
   @BeforeEach
   void applyWhatIsCommitted() throws IOException {
     ReentrantLock stateLock = new ReentrantLock();
+    SnapshotStore store = SnapshotStore.open(directory);
     Snapshots snapshots =
         new Snapshots(
-            SnapshotStore.open(directory),
+            store,
             Limits.BUILT_IN,
             Runnable::run,
-            Runnable::run,
+            new Compactor(
+                store, Runnable::run, bytes -> {}, new FreeSpace(directory, 0), stateLock),
             bytes -> {},
             Long.MAX_VALUE,
             new BodyMemory(Long.MAX_VALUE),

@@ -36,7 +36,7 @@ final class BodyMergePlan {
     return runs.size() > RUNS_MAX ? runs.subList(runs.size() / 2, runs.size()) : List.of();
   }
 
-  private static long bytes(List<BodyRun> runs) {
+  static long bytes(List<BodyRun> runs) {
     return runs.stream().mapToLong(run -> run.run().getLengthBytes()).sum();
   }
 }

@@ -4,7 +4,6 @@ import io.caxton.state.body.BodyRun;
 import io.caxton.state.body.FrozenBodies;
 import io.caxton.state.body.Liveness;
 import io.caxton.state.snapshot.run.BodyKeys;
-import io.caxton.state.snapshot.run.MappedRun;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.snapshot.run.RunLayout;
 import io.caxton.state.snapshot.run.RunMerge;
@@ -84,6 +83,6 @@ final class BodyRuns {
     String name = runs.getLast().getName().substring(0, NAME.length() + 1 + INDEX_DIGITS);
     SnapshotRun run = NewRuns.named(written.get(), name);
     files.publishHeld(written.get().temporary(), run);
-    return Optional.of(MappedRun.open(files.of(run), run));
+    return Optional.of(files.bodies(run));
   }
 }

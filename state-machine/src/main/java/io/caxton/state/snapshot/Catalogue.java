@@ -143,6 +143,20 @@ final class Catalogue {
     return named.contains(run);
   }
 
+  synchronized long obsoleteBytes(Set<SnapshotRun> inUse) {
+    List<SnapshotRun> rows = newest().map(SnapshotManifest::getRunsList).orElse(List.of());
+    Set<SnapshotRun> obsolete = new HashSet<>();
+    manifests.values().stream().flatMap(Catalogue::runs).forEach(obsolete::add);
+    pins.keySet().stream()
+        .filter(manifests::containsKey)
+        .flatMap(name -> runs(manifests.get(name)))
+        .forEach(obsolete::remove);
+    return obsolete.stream()
+        .filter(run -> !inUse.contains(run) && !rows.contains(run))
+        .mapToLong(SnapshotRun::getLengthBytes)
+        .sum();
+  }
+
   private void nameAnew() {
     named.clear();
     manifests.values().stream().flatMap(Catalogue::runs).forEach(run -> named.add(run.getName()));

@@ -3,7 +3,8 @@ package io.caxton.state.snapshot;
 import io.caxton.state.body.BodyReader;
 import io.caxton.state.body.BodyRun;
 import io.caxton.state.body.BodyStore;
-import io.caxton.state.snapshot.run.MappedRun;
+import io.caxton.state.snapshot.run.BodyFile;
+import io.caxton.state.snapshot.run.OpenFiles;
 import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
@@ -19,8 +20,10 @@ public final class HeldSnapshot implements AutoCloseable {
   private final SnapshotManifest manifest;
   private final Path manifestFile;
   private final Pin pin;
+  private final OpenFiles open;
 
-  private HeldSnapshot(SnapshotManifest manifest, Path manifestFile, Pin pin) {
+  private HeldSnapshot(SnapshotManifest manifest, Path manifestFile, Pin pin, OpenFiles open) {
+    this.open = open;
     this.manifest = manifest;
     this.manifestFile = manifestFile;
     this.pin = pin;
@@ -43,7 +46,9 @@ public final class HeldSnapshot implements AutoCloseable {
   }
 
   private static Optional<HeldSnapshot> hold(SnapshotStore store, SnapshotManifest manifest) {
-    return store.pin(manifest).map(pin -> new HeldSnapshot(manifest, store.file(manifest), pin));
+    return store
+        .pin(manifest)
+        .map(pin -> new HeldSnapshot(manifest, store.file(manifest), pin, store.openFiles()));
   }
 
   public boolean names(String run) {
@@ -62,7 +67,7 @@ public final class HeldSnapshot implements AutoCloseable {
   public BodyReader bodies() throws IOException {
     List<BodyRun> runs = new ArrayList<>();
     for (SnapshotRun run : manifest.getBodyRunsList()) {
-      runs.add(MappedRun.open(manifestFile.resolveSibling(run.getName()), run));
+      runs.add(BodyFile.open(manifestFile.resolveSibling(run.getName()), run, open));
     }
     BodyStore bodies = new BodyStore();
     bodies.restoreRuns(runs);

@@ -1,7 +1,7 @@
 package io.caxton.state.snapshot;
 
 /** While open, no file of the pinned snapshot is deleted. */
-interface Pin extends AutoCloseable {
+public interface Pin extends AutoCloseable {
   /** Idempotent. */
   @Override
   void close();

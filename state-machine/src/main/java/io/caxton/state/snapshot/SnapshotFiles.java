@@ -1,9 +1,10 @@
 package io.caxton.state.snapshot;
 
 import io.caxton.state.pack.PackSection;
+import io.caxton.state.snapshot.run.BodyFile;
 import io.caxton.state.snapshot.run.DamagedFileException;
 import io.caxton.state.snapshot.run.Disk;
-import io.caxton.state.snapshot.run.MappedRun;
+import io.caxton.state.snapshot.run.OpenFiles;
 import io.caxton.state.snapshot.run.PageCache;
 import io.caxton.state.snapshot.run.PagedFile;
 import io.caxton.state.snapshot.run.RunMerge;
@@ -36,6 +37,7 @@ final class SnapshotFiles {
   private final Disk disk;
   private final Catalogue catalogue = new Catalogue();
   private final PageCache pages = new PageCache(PAGES_CACHED);
+  private final OpenFiles open = new OpenFiles();
 
   /** The runs that this process wrote: the log or the files that they replace were here too. */
   private final Set<String> writtenHere = ConcurrentHashMap.newKeySet();
@@ -50,6 +52,10 @@ final class SnapshotFiles {
 
   PageCache pages() {
     return pages;
+  }
+
+  OpenFiles open() {
+    return open;
   }
 
   Path directory() {
@@ -85,9 +91,9 @@ final class SnapshotFiles {
   }
 
   /** A run of bodies, to be read. */
-  MappedRun mapped(SnapshotRun run) throws IOException {
+  BodyFile bodies(SnapshotRun run) throws IOException {
     try {
-      return MappedRun.open(of(run), run);
+      return BodyFile.open(of(run), run, open);
     } catch (NoSuchFileException e) {
       throw new DamagedFileException(of(run), "is missing", e);
     }
@@ -97,7 +103,7 @@ final class SnapshotFiles {
   List<PackSection> sections(SnapshotPack pack) throws IOException {
     Path file = of(pack.getRun());
     try {
-      PagedFile paged = PagedFile.open(file, pack.getRun(), pages);
+      PagedFile paged = PagedFile.open(file, pack.getRun(), pages, open);
       List<PackSection> sections = new ArrayList<>();
       for (PackedSection section : pack.getSectionsList()) {
         sections.add(PackSection.open(paged, section));
@@ -238,6 +244,7 @@ final class SnapshotFiles {
       synchronized (needing) {
         if (!catalogue.needs(file.getFileName().toString())) {
           disk.delete(file);
+          open.deleted(file);
           writtenHere.remove(file.getFileName().toString());
         }
       }

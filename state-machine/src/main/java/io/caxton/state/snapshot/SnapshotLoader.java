@@ -31,7 +31,7 @@ final class SnapshotLoader {
     sink.begin(manifest);
     List<BodyRun> bodies = new ArrayList<>();
     for (SnapshotRun run : manifest.getBodyRunsList()) {
-      bodies.add(files.mapped(run));
+      bodies.add(files.bodies(run));
     }
     sink.bodies(bodies);
     List<PackSection> packed = new ArrayList<>();

@@ -9,6 +9,7 @@ import io.caxton.state.snapshot.run.Damage;
 import io.caxton.state.snapshot.run.DamagedFileException;
 import io.caxton.state.snapshot.run.Disk;
 import io.caxton.state.snapshot.run.EntryBytes;
+import io.caxton.state.snapshot.run.OpenFiles;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.snapshot.run.RunLayout;
 import io.caxton.state.snapshot.run.RunScanner;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -41,6 +43,9 @@ public final class SnapshotStore {
   private final MissingRuns missing;
   private final ReusedRuns reused;
   private final Object publishing = new Object();
+
+  /** A load falls back to an older snapshot, so corruption that it meets is not reported. */
+  private final Set<Thread> loading = ConcurrentHashMap.newKeySet();
 
   private SnapshotStore(SnapshotFiles files, RunLayout layout) {
     this.files = files;
@@ -74,7 +79,26 @@ public final class SnapshotStore {
    * written. The reader gets an {@link java.io.UncheckedIOException}.
    */
   public void onDamagedRows(Runnable listener) {
-    files.pages().onDamage(listener);
+    files
+        .pages()
+        .onDamage(
+            () -> {
+              if (!loading.contains(Thread.currentThread())) {
+                listener.run();
+              }
+            });
+  }
+
+  public OpenFiles openFiles() {
+    return files.open();
+  }
+
+  /**
+   * The disk space that further snapshots would release if the state uses only these packs and
+   * bodies.
+   */
+  public long obsoleteBytes(Set<SnapshotRun> inUse) {
+    return catalogue.obsoleteBytes(inUse);
   }
 
   /** The newest manifest that reads well; its runs were not looked at. */
@@ -146,7 +170,12 @@ public final class SnapshotStore {
    * them to read, and what is read is checked then.
    */
   public void load(SnapshotManifest manifest, SnapshotSink sink) throws IOException {
-    SnapshotLoader.load(files, manifest, sink);
+    loading.add(Thread.currentThread());
+    try {
+      SnapshotLoader.load(files, manifest, sink);
+    } finally {
+      loading.remove(Thread.currentThread());
+    }
   }
 
   /** Checks every byte of the snapshot, and that its runs make up what its manifest counts. */
@@ -206,7 +235,7 @@ public final class SnapshotStore {
   public Optional<BodyRun> newBodies(SnapshotManifest manifest, FrozenBodies source)
       throws IOException {
     return manifest.getBodyRunsCount() > source.runs().size()
-        ? Optional.of(files.mapped(manifest.getBodyRuns(source.runs().size())))
+        ? Optional.of(files.bodies(manifest.getBodyRuns(source.runs().size())))
         : Optional.empty();
   }
 
@@ -229,8 +258,14 @@ public final class SnapshotStore {
    */
   public Optional<MergedBodies> mergeBodies(FrozenBodies bodies, Pacer pacer)
       throws IOException, InterruptedException {
+    return mergeBodies(bodies, Long.MAX_VALUE, pacer);
+  }
+
+  /** The same, unless the new run would take more than {@code bytesMax} of the disk. */
+  public Optional<MergedBodies> mergeBodies(FrozenBodies bodies, long bytesMax, Pacer pacer)
+      throws IOException, InterruptedException {
     List<BodyRun> due = BodyMergePlan.due(bodies);
-    return due.isEmpty()
+    return due.isEmpty() || Math.min(BodyMergePlan.bytes(due), bodies.liveBytes()) > bytesMax
         ? Optional.empty()
         : Optional.of(
             new MergedBodies(

@@ -78,8 +78,8 @@ public record RestoredData(Path dataDir) {
           ExitCode.FAILED,
           "the backup was not restored: " + last,
           said.contains("OutOfMemoryError")
-              ? "The restore needs as much heap as a server. Set CAXTON_SERVER_OPTS to the JVM"
-                  + " options of your servers."
+              ? "The restore needs as much heap as a server. Set CAXTON_SERVER_HEAP to the heap"
+                  + " size of your servers."
               : "");
     }
     return Long.parseLong(last);

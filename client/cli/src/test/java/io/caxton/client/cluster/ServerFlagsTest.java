@@ -30,6 +30,14 @@ class ServerFlagsTest {
   }
 
   @Test
+  void shouldChangeOnlyTheHeapWhenGivenItsSize() throws Exception {
+    assertThat(flags(Map.of("CAXTON_SERVER_HEAP", "960m")))
+        .contains("-Xms448m", "-Xmx960m", "-Xmn160m", "-XX:+UseG1GC");
+    assertThat(flags(Map.of("CAXTON_SERVER_HEAP", "4g"))).contains("-Xmx4096m", "-Xmn160m");
+    assertThat(flags(Map.of("CAXTON_SERVER_HEAP", "240m"))).contains("-Xms112m", "-Xmn40m");
+  }
+
+  @Test
   void shouldGiveWayToAnotherCollectorAndASmallerHeap() throws Exception {
     assertThat(flags(Map.of("CAXTON_OPTS", "-XX:+UseParallelGC -Xmx300m")))
         .contains("-XX:+UseParallelGC", "-Xms256m", "-Xmx300m")

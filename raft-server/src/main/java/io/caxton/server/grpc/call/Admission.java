@@ -15,6 +15,7 @@ public final class Admission {
   private static final long DISK_RETRY_MILLIS = 5_000;
   private static final long STATE_RETRY_MILLIS = 5_000;
   private static final long MEMORY_RETRY_MILLIS = 100;
+  private static final int LARGE_RESULTS_BYTES = 64 << 10;
 
   private final FreeSpace freeSpace;
   private final StateMemory stateMemory;
@@ -40,7 +41,10 @@ public final class Admission {
   /** Throws DISK_LOW, MEMORY_LOW or OVERLOADED, all definite, if not. */
   void check(Command request, Priority priority) {
     boolean fills = priority == Priority.NEW_WORK || (bringsBodies(request) && !ends(request));
-    if (fills && freeSpace.isLow()) {
+    boolean large =
+        bringsBodies(request)
+            || request.getCompleteTasks().getSerializedSize() > LARGE_RESULTS_BYTES;
+    if ((fills && freeSpace.isLow()) || (large && freeSpace.isExhausted())) {
       throw RefusedException.retryLater(
           ErrorReason.DISK_LOW, freeSpace.describe(), DISK_RETRY_MILLIS);
     }
@@ -49,7 +53,7 @@ public final class Admission {
       throw RefusedException.retryLater(
           ErrorReason.MEMORY_LOW, stateMemory.describe(), STATE_RETRY_MILLIS);
     }
-    if ((fills || bringsBodies(request)) && bodyMemory.isNearlyFull()) {
+    if ((fills || large) && bodyMemory.isNearlyFull()) {
       throw RefusedException.retryLater(
           ErrorReason.OVERLOADED, bodyMemory.describe(), MEMORY_RETRY_MILLIS);
     }

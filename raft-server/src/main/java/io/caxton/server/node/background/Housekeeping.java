@@ -2,6 +2,7 @@ package io.caxton.server.node.background;
 
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
+import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.StateMemory;
 import io.caxton.server.error.Timer;
@@ -28,6 +29,7 @@ public final class Housekeeping implements AutoCloseable {
   private static final long LOOK_MILLIS = 20;
   private static final long QUIET_LOOK_MILLIS = 100;
   private static final long SLOW_LOOK_MILLIS = 1_000;
+  private static final long DISK_LOOK_MILLIS = 250;
   private static final long STUCK_LOOK_MILLIS = 30_000;
 
   /** Under load a follower is always some entries behind: that alone takes nobody's readiness. */
@@ -41,6 +43,7 @@ public final class Housekeeping implements AutoCloseable {
   private final Engine engine;
   private final FreeSpace freeSpace;
   private final StateMemory stateMemory;
+  private final BodyMemory bodyMemory;
   private final ClockKeeper clocks;
   private final StuckTaskWatch stuckTasks;
   private final LevelRaiser levels;
@@ -76,6 +79,7 @@ public final class Housekeeping implements AutoCloseable {
     this.engine = node.engine();
     this.freeSpace = node.freeSpace();
     this.stateMemory = node.stateMemory();
+    this.bodyMemory = node.bodyMemory();
     this.clocks = clocks;
     this.stuckTasks = stuckTasks;
     this.levels = node.levels();
@@ -91,7 +95,7 @@ public final class Housekeeping implements AutoCloseable {
     timer.scheduleWithFixedDelay(
         () -> guarded(this::lookSlowly), 0, SLOW_LOOK_MILLIS, TimeUnit.MILLISECONDS);
     diskTimer.scheduleWithFixedDelay(
-        () -> guarded(this::lookAtDisk), 0, SLOW_LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        () -> guarded(this::lookAtDisk), 0, DISK_LOOK_MILLIS, TimeUnit.MILLISECONDS);
     timer.scheduleWithFixedDelay(
         () -> guarded(stuckTasks::look),
         STUCK_LOOK_MILLIS,
@@ -138,6 +142,7 @@ public final class Housekeeping implements AutoCloseable {
     }
     leader.proposer().expire();
     stateMemory.look();
+    freeSpace.reserve(bodyMemory.bytes(), engine.fileUsage().largestTableFileBytes());
     lookouts.look(status, leader.leadership().leading(), engine.featureLevel());
     boolean busy = engine.position() != lookedPosition;
     lookedPosition = engine.position();
@@ -155,7 +160,7 @@ public final class Housekeeping implements AutoCloseable {
       } else {
         leader.sweeper().look();
         // A schedule's task is new work: its instants are missed as if the cluster were down.
-        if (clocks.settled(status.term()) && !stateMemory.isFull()) {
+        if (clocks.settled(status.term()) && !stateMemory.isFull() && !freeSpace.isLow()) {
           leader.schedules().look();
         }
       }
@@ -185,15 +190,14 @@ public final class Housekeeping implements AutoCloseable {
   public synchronized void lookSlowly() {
     stateMemory.keep(consensus.status().members().stream().map(NodeAddress::getNodeId).toList());
     engine.views().forgetAnswered();
-    if (ready) {
-      engine.snapshotIfQuiet();
-    }
+    boolean reclaiming = engine.maintainFiles();
     api.look();
     grpc.serving(api.health(ready));
     levels.look(leader.leadership().leading());
     if (leader.leadership().leading()) {
       clocks.look(consensus.status());
       lookouts.lookSlowly();
+      leader.sweeper().advanceIdleLog(reclaiming);
       if (engine.featureLevel() >= FeatureLevel.DIGESTS) {
         replicas.look(engine.live().isDegraded());
       }

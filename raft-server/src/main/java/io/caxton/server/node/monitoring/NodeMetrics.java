@@ -145,6 +145,21 @@ public final class NodeMetrics {
         .help("Snapshots that could not be written")
         .callback(failed -> failed.call(snapshots.failures().count()))
         .register(counters);
+    gauge(
+        "table_files",
+        "Files that hold the rows of on-disk tables",
+        () -> snapshots.usage().tableFiles());
+    gauge(
+        "table_bytes", "Size of the files of on-disk tables", () -> snapshots.usage().tableBytes());
+    gauge(
+        "obsolete_file_bytes",
+        "Size of the files that the next two snapshots will delete",
+        () -> snapshots.usage().obsoleteBytes());
+    CounterWithCallback.builder()
+        .name("caxton_table_compactions_total")
+        .help("Table files that compaction has written")
+        .callback(count -> count.call(snapshots.compactor().compactions()))
+        .register(counters);
   }
 
   private static double ageSeconds(long wallMillis, LongSupplier wallClock) {

@@ -11,6 +11,7 @@ import io.caxton.server.consensus.Halt;
 import io.caxton.server.consensus.Replicated;
 import io.caxton.server.consensus.SnapshotFetcher;
 import io.caxton.server.engine.BodyMemory;
+import io.caxton.server.engine.Compactor;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.SnapshotPace;
 import io.caxton.server.engine.Snapshots;
@@ -187,12 +188,13 @@ public final class NodeStorage implements AutoCloseable {
   }
 
   public Snapshots snapshots(BodyMemory bodyMemory, Runnable onDurable, ReentrantLock stateLock) {
+    SnapshotPace pace = new SnapshotPace(config.get(Settings.SNAPSHOT_BYTES_PER_SECOND));
     return new Snapshots(
         store,
         Limits.BUILT_IN,
         writer,
-        merger,
-        new SnapshotPace(config.get(Settings.SNAPSHOT_BYTES_PER_SECOND)),
+        new Compactor(store, merger, pace, freeSpace, stateLock),
+        pace,
         config.get(Settings.SNAPSHOT_LOG_BYTES),
         bodyMemory,
         onDurable,

@@ -31,8 +31,11 @@ final class SnapshotOffer {
         if (result == InstallSnapshotResult.NOT_LEADER) {
           appender.onFollowerTerm(reply.getTerm());
         }
-        if (result != InstallSnapshotResult.SUCCESS
-            && result != InstallSnapshotResult.ALREADY_INSTALLED) {
+        if (result == InstallSnapshotResult.ALREADY_INSTALLED) {
+          // The follower would reject the further chunks of a large manifest.
+          break;
+        }
+        if (result != InstallSnapshotResult.SUCCESS) {
           throw new IOException("the follower responded to the snapshot with " + result);
         }
       }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Int32Value;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.engine.BodyMemory;
+import io.caxton.server.engine.Compactor;
 import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.Snapshots;
 import io.caxton.server.propose.FakeConsensus;
@@ -13,6 +14,7 @@ import io.caxton.server.read.PinnedLists;
 import io.caxton.server.read.ReadBarrier;
 import io.caxton.server.read.ReadThreads;
 import io.caxton.server.read.TermProbe;
+import io.caxton.server.storage.FreeSpace;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.v1.CountTasksRequest;
@@ -47,12 +49,14 @@ class ReadsTest {
   void lead() throws IOException {
     FakeConsensus consensus = new FakeConsensus();
     ReentrantLock stateLock = new ReentrantLock();
+    SnapshotStore store = SnapshotStore.open(directory);
     Snapshots snapshots =
         new Snapshots(
-            SnapshotStore.open(directory),
+            store,
             Limits.BUILT_IN,
             Runnable::run,
-            Runnable::run,
+            new Compactor(
+                store, Runnable::run, bytes -> {}, new FreeSpace(directory, 0), stateLock),
             bytes -> {},
             Long.MAX_VALUE,
             new BodyMemory(Long.MAX_VALUE),

@@ -3,7 +3,6 @@ package io.caxton.state.snapshot.run;
 import io.caxton.state.pack.PackFile;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -26,14 +25,13 @@ public final class PagedFile implements PackFile {
   private final Path path;
   private final SnapshotRun run;
   private final RunFooter footer;
-  // No channel: a reader that is interrupted would close it for everybody.
-  private final RandomAccessFile in;
+  private final OpenFiles.Handle in;
   private final PageCache cache;
   private final long id;
   private final int pageBits;
 
   private PagedFile(
-      Path path, SnapshotRun run, RunFooter footer, RandomAccessFile in, PageCache cache) {
+      Path path, SnapshotRun run, RunFooter footer, OpenFiles.Handle in, PageCache cache) {
     this.path = path;
     this.run = run;
     this.footer = footer;
@@ -44,12 +42,13 @@ public final class PagedFile implements PackFile {
   }
 
   /** Checks that the file is the one the manifest means, as far as its footer tells. */
-  public static PagedFile open(Path path, SnapshotRun run, PageCache cache) throws IOException {
+  public static PagedFile open(Path path, SnapshotRun run, PageCache cache, OpenFiles files)
+      throws IOException {
     RunFooter footer;
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       footer = RunFooter.read(path, channel, run.getLengthBytes(), run.getChecksum());
     }
-    return new PagedFile(path, run, footer, new RandomAccessFile(path.toFile(), "r"), cache);
+    return new PagedFile(path, run, footer, files.open(path), cache);
   }
 
   @Override
@@ -107,10 +106,7 @@ public final class PagedFile implements PackFile {
   private byte[] fetch(int number) {
     byte[] page = new byte[footer.pageBytes()];
     try {
-      synchronized (in) {
-        in.seek((long) number << pageBits);
-        in.readFully(page);
-      }
+      in.read((long) number << pageBits, page, 0, page.length);
       CRC32C crc = new CRC32C();
       crc.update(page);
       if ((int) crc.getValue() != footer.pageChecksums()[number]) {

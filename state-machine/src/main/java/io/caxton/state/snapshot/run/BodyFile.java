@@ -5,8 +5,8 @@ import io.caxton.state.body.BodyScan;
 import io.caxton.state.body.DamagedBodyException;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,17 +15,14 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A run of bodies, read where it lies: a page is checked whenever it is fetched, and nothing is
- * read at open but the footer. Unmapped when nobody holds it any more; until then it may be
- * deleted.
+ * read at open but the footer.
  */
-public final class MappedRun implements BodyRun {
-  /** A buffer has at most 2 GiB; pages, a power of two, do not cross this. */
-  private static final int PIECE_BYTES = 1 << 30;
+public final class BodyFile implements BodyRun {
 
   private final Path file;
   private final SnapshotRun run;
   private final RunFooter footer;
-  private final MappedByteBuffer[] mapped;
+  private final OpenFiles.Handle in;
 
   /** Of each page the first key, once it is known; racing threads write the same. */
   private final BodyKeys.Key[] firstKeys;
@@ -33,31 +30,20 @@ public final class MappedRun implements BodyRun {
   /** One scanner is kept with its last page: reading on mostly goes on in that. */
   private final AtomicReference<RunScanner> idle = new AtomicReference<>();
 
-  private MappedRun(Path file, SnapshotRun run, RunFooter footer, MappedByteBuffer[] mapped) {
+  private BodyFile(Path file, SnapshotRun run, RunFooter footer, OpenFiles.Handle in) {
     this.file = file;
     this.run = run;
     this.footer = footer;
-    this.mapped = mapped;
+    this.in = in;
     this.firstKeys = new BodyKeys.Key[footer.pages()];
   }
 
   /** Checks that the file is the one the manifest means, as far as its footer tells. */
-  public static MappedRun open(Path file, SnapshotRun run) throws IOException {
+  public static BodyFile open(Path file, SnapshotRun run, OpenFiles files) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       RunFooter footer = RunFooter.read(file, channel, run.getLengthBytes(), run.getChecksum());
-      MappedByteBuffer[] mapped = map(channel, footer.runBytes());
-      return new MappedRun(file, run, footer, mapped);
+      return new BodyFile(file, run, footer, files.open(file));
     }
-  }
-
-  private static MappedByteBuffer[] map(FileChannel channel, long bytes) throws IOException {
-    MappedByteBuffer[] pieces = new MappedByteBuffer[(int) ((bytes - 1) / PIECE_BYTES) + 1];
-    for (int i = 0; i < pieces.length; i++) {
-      long from = (long) i * PIECE_BYTES;
-      pieces[i] =
-          channel.map(FileChannel.MapMode.READ_ONLY, from, Math.min(PIECE_BYTES, bytes - from));
-    }
-    return pieces;
   }
 
   @Override
@@ -69,7 +55,7 @@ public final class MappedRun implements BodyRun {
   public void read(long streamId, BodyScan scan) throws DamagedBodyException {
     RunScanner scanner = idle.getAndSet(null);
     if (scanner == null) {
-      scanner = new RunScanner(file, new MappedPages(mapped), footer);
+      scanner = new RunScanner(file, new FilePages(in), footer);
     }
     try {
       scanner.seek(pageOf(streamId, scan.nextSeq(), scanner));
@@ -77,9 +63,7 @@ public final class MappedRun implements BodyRun {
         // Giving is what there is to do.
       }
       idle.set(scanner);
-    } catch (IOException | InternalError e) {
-      // The error is what the JVM makes of a page that the disk does not give: at the access, or
-      // some time later. What was given by then had been checked.
+    } catch (IOException | UncheckedIOException e) {
       throw new DamagedBodyException(
           "the stored content of stream " + streamId + " is corrupt: " + e, e);
     }
@@ -154,13 +138,11 @@ public final class MappedRun implements BodyRun {
     return whole.array();
   }
 
-  @SuppressWarnings("ArrayRecordComponent")
-  private record MappedPages(MappedByteBuffer[] pieces) implements RunScanner.Pages {
+  private record FilePages(OpenFiles.Handle in) implements RunScanner.Pages {
     @Override
-    public void read(ByteBuffer to, long at) {
-      int piece = (int) (at / PIECE_BYTES);
+    public void read(ByteBuffer to, long at) throws IOException {
       int bytes = to.remaining();
-      pieces[piece].get((int) (at % PIECE_BYTES), to.array(), to.position(), bytes);
+      in.read(at, to.array(), to.position(), bytes);
       to.position(to.position() + bytes);
     }
 

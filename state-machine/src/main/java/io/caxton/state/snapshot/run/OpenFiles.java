@@ -1,0 +1,91 @@
+package io.caxton.state.snapshot.run;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The snapshot files that are open for reading. A deleted file occupies disk space until it is
+ * closed, but frozen views may still read it for a short time. Thread-safe.
+ */
+public final class OpenFiles {
+  /** A file for any thread. It uses no channel, which an interrupted reader would close for all. */
+  static final class Handle {
+    /** The JDK allocates a native buffer for each read, which is slow for large sizes. */
+    private static final int READ_BYTES_MAX = 64 << 10;
+
+    private final RandomAccessFile in;
+    private boolean closed;
+
+    private Handle(Path path) throws IOException {
+      in = new RandomAccessFile(path.toFile(), "r");
+    }
+
+    /**
+     * A closed file throws an {@link UncheckedIOException}, so that it is not taken for corrupt.
+     */
+    synchronized void read(long at, byte[] to, int from, int length) throws IOException {
+      if (closed) {
+        throw new UncheckedIOException(
+            new IOException("compaction deleted a file during a long read"));
+      }
+      in.seek(at);
+      for (int done = 0; done < length; done += READ_BYTES_MAX) {
+        in.readFully(to, from + done, Math.min(READ_BYTES_MAX, length - done));
+      }
+    }
+
+    private synchronized void close() throws IOException {
+      closed = true;
+      in.close();
+    }
+  }
+
+  private record Deleted(long atNanos, WeakReference<Handle> handle) {}
+
+  // Weak references let the garbage collector close the handles of a discarded state.
+  private final Map<Path, List<WeakReference<Handle>>> open = new HashMap<>();
+  private final Deque<Deleted> deleted = new ArrayDeque<>();
+  private final AtomicInteger longReads = new AtomicInteger();
+
+  synchronized Handle open(Path path) throws IOException {
+    Handle handle = new Handle(path);
+    List<WeakReference<Handle>> handles = open.computeIfAbsent(path, first -> new ArrayList<>());
+    handles.removeIf(known -> known.refersTo(null));
+    handles.add(new WeakReference<>(handle));
+    return handle;
+  }
+
+  public synchronized void deleted(Path path) {
+    open.getOrDefault(path, List.of())
+        .forEach(handle -> deleted.add(new Deleted(System.nanoTime(), handle)));
+    open.remove(path);
+  }
+
+  /** Closes no file until the returned action has run. */
+  public Runnable keepOpen() {
+    longReads.incrementAndGet();
+    return longReads::decrementAndGet;
+  }
+
+  public synchronized void closeDeleted(Duration grace) throws IOException {
+    while (longReads.get() == 0
+        && !deleted.isEmpty()
+        && System.nanoTime() - deleted.getFirst().atNanos() >= grace.toNanos()) {
+      Handle handle = deleted.removeFirst().handle().get();
+      if (handle != null) {
+        handle.close();
+      }
+    }
+  }
+}
