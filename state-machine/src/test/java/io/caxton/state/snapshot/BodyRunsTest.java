@@ -238,23 +238,14 @@ class BodyRunsTest {
     assertThat(new ArrayList<>(Samples.names(directory))).noneMatch(n -> n.endsWith(".tmp"));
   }
 
-  /** The JVM may report a lost page some time after the access. */
   @Test
-  void shouldTakeALateErrorOfTheMappingForDamage() throws Exception {
+  void shouldReportAPageThatTheDiskDoesNotReturnAsCorrupt() throws Exception {
     state.append(1, new byte[300]);
     write(1);
+    Files.write(
+        directory.resolve(store.newest().orElseThrow().getBodyRuns(0).getName()), new byte[0]);
 
-    assertThatThrownBy(
-            () ->
-                state
-                    .bodies()
-                    .read(
-                        1,
-                        1,
-                        1,
-                        (seq, array, offset, length) -> {
-                          throw new InternalError("a fault occurred in an unsafe memory access");
-                        }))
+    assertThatThrownBy(() -> state.bodies().read(1, 1, 1, (seq, array, offset, length) -> true))
         .isInstanceOf(DamagedBodyException.class);
   }
 }
