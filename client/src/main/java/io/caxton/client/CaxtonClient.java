@@ -115,6 +115,10 @@ public final class CaxtonClient implements AutoCloseable {
     return own.budgets();
   }
 
+  public Documents documents() {
+    return own.documents();
+  }
+
   public Values values() {
     return own.values();
   }

@@ -114,6 +114,11 @@ public final class Fleet {
     return new Budgets(calls, name);
   }
 
+  /** The ordered key-value store of this fleet. */
+  public Documents documents() {
+    return new Documents(calls, name);
+  }
+
   public Values values() {
     return values;
   }

@@ -7,6 +7,7 @@ import io.caxton.state.checkpoint.CheckpointRoom;
 import io.caxton.state.commit.CommitRoom;
 import io.caxton.state.conversation.ConversationRoom;
 import io.caxton.state.deadletter.DeadLetterRoom;
+import io.caxton.state.document.DocumentRoom;
 import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Handler;
 import io.caxton.state.frame.Room;
@@ -121,7 +122,9 @@ final class Rooms {
               ApartRoom.COMMANDS,
               stores ->
                   new ApartRoom(
-                      stores.replica, stores.values, stores.conflicts, commits(stores).late())));
+                      stores.replica, stores.values, stores.conflicts, commits(stores).late())),
+          new Noun<>(
+              DocumentRoom.COMMANDS, stores -> new DocumentRoom(stores.replica, stores.documents)));
 
   private final Replica replica;
   private final List<Room> rooms = new ArrayList<>();
@@ -156,7 +159,8 @@ final class Rooms {
         stores.inboxes,
         stores.obligations,
         stores.mailRouting,
-        stores.values);
+        stores.values,
+        stores.documents);
   }
 
   private static <R> void bind(

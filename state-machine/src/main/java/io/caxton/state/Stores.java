@@ -9,6 +9,7 @@ import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.conversation.ObligationStore;
 import io.caxton.state.conversation.OutcomeMail;
+import io.caxton.state.document.DocumentStore;
 import io.caxton.state.epoch.RecoveryStore;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.limit.Limits;
@@ -48,6 +49,7 @@ final class Stores {
   final RunStore runs;
   final ConflictStore conflicts;
   final ValueStore values;
+  final DocumentStore documents;
 
   Stores(Limits limits) {
     replica = new Replica(limits);
@@ -72,6 +74,7 @@ final class Stores {
     runs = new RunStore(replica, waits, budgets, questions, groups);
     conflicts = new ConflictStore(replica);
     values = new ValueStore(replica, conflicts);
+    documents = new DocumentStore(replica);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
     inboxes.onDeliveryEnded(runs::deliveryEnded);
     mailRouting.onAcked(runs::acked);

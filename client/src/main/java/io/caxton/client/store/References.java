@@ -30,7 +30,7 @@ public final class References {
   static final String SET_ASIDE = ".unused";
 
   private static final int ABOVE_BYTES_MIN = 256;
-  private static final Set<String> CONTENTS = Set.of("payload", "result", "body");
+  private static final Set<String> CONTENTS = Set.of("payload", "result", "body", "value");
 
   /** What {@link #save} gave, by identity: equal bytes from elsewhere are a user's text. */
   private static final Set<ByteString> MADE =
@@ -102,7 +102,7 @@ public final class References {
         : save(bytes, bytes.isValidUtf8() ? "text/plain" : "application/octet-stream");
   }
 
-  /** The same for every payload, result and body in a request. */
+  /** The same for every payload, result, body and document value in a request. */
   @SuppressWarnings("unchecked") // A builder builds its own type.
   public <M extends Message> M slim(M message) {
     if (store.isEmpty() || (message.getSerializedSize() <= aboveBytes && !hasPrefix(message))) {

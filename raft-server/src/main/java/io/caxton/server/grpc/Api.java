@@ -190,6 +190,7 @@ public final class Api implements AutoCloseable {
             new QuestionsService(reads),
             new GroupsService(reads),
             new BudgetsService(writes, reads),
+            new DocumentsService(reads, node.blocking()),
             new ReferencesService(reads, whole, node.engine()),
             new WatchService(watches, streams, () -> ClusterPosition.read(node)),
             new ClusterService(

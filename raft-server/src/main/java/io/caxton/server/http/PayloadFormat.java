@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * How a response shows payloads, results and bodies. Each format falls back to the one before it.
+ * How a response shows payloads, results, bodies and document values. Each format falls back to the
+ * one before it.
  */
 enum PayloadFormat {
   BASE64,
@@ -19,7 +20,7 @@ enum PayloadFormat {
   JSON;
 
   static final String PARAMETER = "payloads";
-  private static final Set<String> FIELDS = Set.of("payload", "result", "body");
+  private static final Set<String> FIELDS = Set.of("payload", "result", "body", "value");
 
   /** Removes the parameter from the query, because it is not a field of the request. */
   static PayloadFormat takeFrom(JsonObject query) {

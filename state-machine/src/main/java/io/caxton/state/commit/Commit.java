@@ -2,6 +2,7 @@ package io.caxton.state.commit;
 
 import io.caxton.state.conversation.FleetMail;
 import io.caxton.state.conversation.MailRouting;
+import io.caxton.state.document.DocumentStore;
 import io.caxton.state.epoch.AgentGuard;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.journal.JournalAppends;
@@ -41,6 +42,7 @@ final class Commit {
   private final SubmitTasks submits;
   private final SendRules sending;
   private final ValueStore values;
+  private final DocumentStore documents;
 
   Commit(
       Replica replica,
@@ -50,7 +52,8 @@ final class Commit {
       CompleteTasks completes,
       SubmitTasks submits,
       SendRules sending,
-      ValueStore values) {
+      ValueStore values,
+      DocumentStore documents) {
     this.replica = replica;
     this.compensations = compensations;
     this.mailRouting = mailRouting;
@@ -59,6 +62,7 @@ final class Commit {
     this.submits = submits;
     this.sending = sending;
     this.values = values;
+    this.documents = documents;
     this.decider = new CommitDecider(appends, completes, submits, sending);
   }
 
@@ -88,7 +92,11 @@ final class Commit {
     Optional<Refusal> refusal =
         values
             .check(fleet, request.getUpdatesList())
-            .or(() -> values.writers().check(fleet, writer));
+            .or(() -> values.writers().check(fleet, writer))
+            .or(
+                () ->
+                    documents.check(
+                        fleet, request.getTaskFence(), "documents", request.getDocumentsList()));
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
     }
@@ -99,6 +107,7 @@ final class Commit {
           request.getUpdatesList(),
           Stamp.together(replica.progress(), writer, request.getNumber()));
     }
+    documents.apply(fleet, request.getDocumentsList());
     return Reply.newBuilder().setCommit(change(fleet, request, decided)).build();
   }
 

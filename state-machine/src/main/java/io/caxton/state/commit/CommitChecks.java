@@ -5,6 +5,7 @@ import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.conversation.ConversationChecks;
+import io.caxton.state.document.DocumentChecks;
 import io.caxton.state.journal.JournalChecks;
 import io.caxton.state.task.TaskChecks;
 import io.caxton.state.value.ValueChecks;
@@ -50,6 +51,13 @@ public final class CommitChecks {
           Characters.ID,
           CommonChecks.ID_CHARACTERS_MAX);
       checks.range(item.in("commit"), "number", commit.getNumber(), 1, Long.MAX_VALUE - 1);
+      if (commit.getDocumentsCount() > 0 || commit.hasTaskFence()) {
+        checks.fail(
+            item.in("commit"),
+            commit.hasTaskFence() ? "task_fence" : "documents",
+            "given",
+            "such a step cannot be buffered during a network partition, so send it with Commit");
+      }
       if (!commit.getAgentId().equals(request.getAgentId())) {
         checks.fail(
             item.in("commit"),
@@ -82,6 +90,10 @@ public final class CommitChecks {
     }
     tasks(checks, request);
     ValueChecks.updates(checks, request.getUpdatesList());
+    DocumentChecks.writes(checks, "documents", request.getDocumentsList());
+    if (request.hasTaskFence()) {
+      DocumentChecks.fence(checks, request.getTaskFence());
+    }
     ValueChecks.writer(checks, request.getWriter(), request.getNumber());
     checks.range(
         Path.ROOT, "checkpoint_version", request.getCheckpointVersion(), 0, Long.MAX_VALUE);
@@ -94,6 +106,7 @@ public final class CommitChecks {
             + request.getCompletionsCount()
             + request.getMessagesCount()
             + request.getTasksCount()
+            + request.getDocumentsCount()
             + ValueChecks.changes(request.getUpdatesList());
     if (items < 1 || items > Checks.ITEMS_MAX) {
       checks.fail(
@@ -102,7 +115,8 @@ public final class CommitChecks {
           items + " items long",
           "a commit must contain 1 to "
               + Checks.ITEMS_MAX
-              + " events, acks, completions, messages, tasks and value changes in total");
+              + " events, acks, completions, messages, tasks, documents and value changes in"
+              + " total");
     }
   }
 

@@ -6,6 +6,7 @@ import io.caxton.state.conversation.ConversationStore;
 import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.conversation.ObligationStore;
+import io.caxton.state.document.DocumentStore;
 import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Room;
 import io.caxton.state.journal.JournalAppends;
@@ -39,7 +40,8 @@ public final class CommitRoom implements Room {
       InboxStore inboxes,
       ObligationStore obligations,
       MailRouting mailRouting,
-      ValueStore values) {
+      ValueStore values,
+      DocumentStore documents) {
     this.replica = replica;
     completes = new CompleteTasks(replica, tasks);
     commit =
@@ -51,7 +53,8 @@ public final class CommitRoom implements Room {
             completes,
             new SubmitTasks(replica, queues, tasks),
             new SendRules(replica, conversations, inboxes, obligations, mailRouting),
-            values);
+            values,
+            documents);
   }
 
   public LateCommit late() {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.caxton.state.index.ConversationKeys;
+import io.caxton.state.index.DocumentKeys;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.index.InboxKeys;
 import io.caxton.state.index.ObligationKeys;
@@ -34,6 +35,8 @@ import io.caxton.v1.Saga;
 import io.caxton.v1.Schedule;
 import io.caxton.v1.SharedCell;
 import io.caxton.v1.SharedValue;
+import io.caxton.v1.StoredDocument;
+import io.caxton.v1.StoredDocumentValue;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.StoredWriter;
@@ -116,6 +119,14 @@ public final class FleetTable<V extends Message> {
       new FleetTable<>("writers", StoredWriter.parser(), 400).onDisk(RowKeys::of);
   public static final FleetTable<Conflict> CONFLICTS =
       new FleetTable<>("conflicts", Conflict.parser(), 1_200).onDisk(RowKeys::of);
+
+  public static final FleetTable<StoredDocument> DOCUMENTS =
+      new FleetTable<>("documents", StoredDocument.parser(), 250).onDisk(DocumentKeys::of);
+
+  /** The large values of documents, by key. */
+  public static final FleetTable<StoredDocumentValue> DOCUMENT_VALUES =
+      new FleetTable<>("document_values", StoredDocumentValue.parser(), 100)
+          .onDisk(row -> List.of());
 
   public static final List<FleetTable<?>> ALL = List.copyOf(DECLARED);
 

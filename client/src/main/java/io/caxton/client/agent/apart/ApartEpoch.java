@@ -103,13 +103,17 @@ public final class ApartEpoch {
    * Returns when the step is on disk; false, and nothing is kept, if this epoch is over.
    *
    * @param seq the last event in the state that it was decided on
-   * @throws IllegalStateException if the journal is full
+   * @throws IllegalStateException if the journal is full, or the step needs a majority
    * @throws IOException if it cannot be written; the step may be in it after a crash
    */
   public synchronized boolean keep(CommitRequest step, long seq) throws IOException {
     if (ended || (kept.isPresent() && leaderless().isZero())) {
       // What the leader delivers now may be among the steps that it has not heard of.
       return false;
+    }
+    if (step.getDocumentsCount() > 0 || step.hasTaskFence()) {
+      throw new IllegalStateException(
+          "a step that uses documents needs a majority of nodes, and none is reachable");
     }
     CommitRequest.Builder commit = step.toBuilder().setAgentId(agent.id()).setEpoch(agent.epoch());
     byte[] frame =

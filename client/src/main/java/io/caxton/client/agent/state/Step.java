@@ -1,6 +1,7 @@
 package io.caxton.client.agent.state;
 
 import com.google.protobuf.ByteString;
+import io.caxton.client.DocumentBatch;
 import io.caxton.v1.CommitRequest;
 import io.caxton.v1.FieldChange;
 import io.caxton.v1.Message;
@@ -73,6 +74,20 @@ public final class Step {
   /** Changes a shared value; see {@code Fields}. Each change is an item. */
   public Step update(String value, FieldChange... changes) {
     items.addUpdatesBuilder().setName(value).addAllChanges(List.of(changes));
+    return this;
+  }
+
+  /**
+   * Writes documents atomically with the rest of the step. If a condition does not hold, the step
+   * fails as if its handler had thrown. A step with documents is never buffered during a network
+   * partition. Each key is an item, and may appear in only one batch of the step.
+   */
+  public Step documents(DocumentBatch batch) {
+    if (items.hasTaskFence() && !batch.taskFence().map(items.getTaskFence()::equals).orElse(true)) {
+      throw new IllegalArgumentException("a step can be fenced by only one task");
+    }
+    items.addAllDocuments(batch.writes());
+    batch.taskFence().ifPresent(items::setTaskFence);
     return this;
   }
 

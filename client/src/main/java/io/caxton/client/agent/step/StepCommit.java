@@ -244,7 +244,8 @@ final class StepCommit<S> {
         failure.reason() != ErrorReason.NOT_FOUND
             || failure.fieldViolations().stream()
                 .anyMatch(v -> v.field().startsWith("acks") || v.field().startsWith("completions"));
-    if (!handled) {
+    if (!handled
+        || failure.fieldViolations().stream().anyMatch(v -> v.field().equals("task_fence"))) {
       throw failure;
     }
     if (!mayCountUnnamed()) {

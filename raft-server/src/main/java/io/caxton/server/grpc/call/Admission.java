@@ -6,6 +6,7 @@ import io.caxton.server.error.RefusedException;
 import io.caxton.server.storage.FreeSpace;
 import io.caxton.state.frame.Priority;
 import io.caxton.v1.Command;
+import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.ErrorReason;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -95,10 +96,12 @@ public final class Admission {
         || request.getAdvanceRuns().getItemsList().stream().anyMatch(item -> !item.hasEnd());
   }
 
-  /** Events, messages and checkpoints are kept in memory until a snapshot has them. */
+  /** Events, messages, checkpoints and documents are kept in memory until a snapshot has them. */
   private static boolean bringsBodies(Command request) {
     return switch (request.getRequestCase()) {
       case APPEND_EVENTS, SEND_MESSAGES, COMMIT, PUT_CHECKPOINT_CHUNK, ADVANCE_RUNS -> true;
+      case WRITE_DOCUMENTS ->
+          request.getWriteDocuments().getWritesList().stream().anyMatch(DocumentWrite::hasValue);
       default -> false;
     };
   }

@@ -13,6 +13,7 @@ import io.caxton.server.engine.TakenDigests;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.grpc.call.RefusedCalls;
 import io.caxton.server.metrics.AgentMetrics;
+import io.caxton.server.metrics.DocumentMetrics;
 import io.caxton.server.metrics.IncidentMetrics;
 import io.caxton.server.metrics.QueueMetrics;
 import io.caxton.server.node.background.Housekeeping;
@@ -132,7 +133,11 @@ public final class NodeMetrics {
 
     // Totals of a state that is still replayed would look as if they had begun anew.
     for (MultiCollector one :
-        List.of(queues, new AgentMetrics(newest), new IncidentMetrics(newest))) {
+        List.of(
+            queues,
+            new AgentMetrics(newest),
+            new IncidentMetrics(newest),
+            new DocumentMetrics(newest))) {
       counters.register(() -> snapshots.isCaughtUp() ? one.collect() : MetricSnapshots.of());
     }
     GaugeWithCallback.builder()

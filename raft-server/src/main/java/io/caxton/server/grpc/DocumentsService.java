@@ -1,0 +1,66 @@
+package io.caxton.server.grpc;
+
+import com.google.protobuf.Message;
+import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.UnaryReplies;
+import io.caxton.server.read.AnswerBudget;
+import io.caxton.state.document.DocumentReads;
+import io.caxton.state.view.State;
+import io.caxton.v1.DocumentsGrpc;
+import io.caxton.v1.GetDocumentsRequest;
+import io.caxton.v1.GetDocumentsResponse;
+import io.caxton.v1.ListDocumentsRequest;
+import io.caxton.v1.ListDocumentsResponse;
+import io.caxton.v1.ReadInfo;
+import io.caxton.v1.ReadOptions;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+
+/** Serves the reads of documents. {@link CommandCalls} serves their writes. */
+final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
+  private final Reads reads;
+  private final Executor blocking;
+
+  DocumentsService(Reads reads, Executor blocking) {
+    this.reads = reads;
+    this.blocking = blocking;
+  }
+
+  @Override
+  public void getDocuments(GetDocumentsRequest request, StreamObserver<GetDocumentsResponse> call) {
+    answer(
+        call,
+        request,
+        request.getRead(),
+        (state, info) ->
+            DocumentReads.get(state, request, new AnswerBudget()::takes).setInfo(info).build());
+  }
+
+  @Override
+  public void listDocuments(
+      ListDocumentsRequest request, StreamObserver<ListDocumentsResponse> call) {
+    answer(
+        call,
+        request,
+        request.getRead(),
+        (state, info) ->
+            DocumentReads.list(state, request, new AnswerBudget()::takes).setInfo(info).build());
+  }
+
+  /** These reads may wait for the disk, but are too frequent to queue behind scans of a fleet. */
+  private <R> void answer(
+      StreamObserver<R> call,
+      Message request,
+      ReadOptions options,
+      BiFunction<State, ReadInfo, R> read) {
+    UnaryReplies.send(
+        call,
+        () -> {
+          Reads.check(request);
+          return reads
+              .state(options)
+              .thenApplyAsync(state -> read.apply(state, reads.info(state, options)), blocking);
+        });
+  }
+}
