@@ -6,6 +6,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Benchmarks at their smallest: they run, and all that they count is stored. */
 @Tag("tools")
@@ -34,5 +36,20 @@ class BenchTest {
     assertThat(report.get("burst_messages").getAsLong()).isPositive();
     assertThat(report.get("submits_stored").getAsLong()).isEqualTo(2_000);
     assertThat(report.get("failed").getAsLong()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tasks --size=5000 --ordering-keys=20 --margin-seconds=5, burst_elections",
+    "large-runs --size=100, resume_max_millis",
+    "small-runs --size=1000 --compare-tenth, restart_ratio",
+    "conversations --size=500, remaining_state_bytes"
+  })
+  void shouldDrainEverythingAfterAKill(String scenario, String figure) {
+    Needs.linux("CPU times from /proc");
+    JsonObject report = bench("capacity " + scenario + " --set=snapshot-log-bytes=262144");
+
+    assertThat(report.get("drain_micros_each").getAsDouble()).isPositive();
+    assertThat(report.keySet()).contains(figure);
   }
 }

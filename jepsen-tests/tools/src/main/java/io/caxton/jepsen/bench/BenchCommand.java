@@ -1,6 +1,7 @@
 package io.caxton.jepsen.bench;
 
 import io.caxton.client.cli.AddedCommand;
+import io.caxton.jepsen.bench.capacity.CapacityBench;
 import io.caxton.jepsen.bench.compare.CompareBench;
 import io.caxton.jepsen.bench.growth.GrowthBench;
 import io.caxton.jepsen.bench.journal.JournalBench;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     description = {
       "Measures the throughput and latency of a cluster.",
-      "Benchmarks use the Java client, and count an operation when its response arrives. By"
+      "Most benchmarks use the Java client, and count an operation when its response arrives. By"
           + " default, they start a temporary three-node cluster on this machine."
     },
     subcommands = {
@@ -37,6 +38,7 @@ import picocli.CommandLine.Command;
       OverloadBench.class,
       AgentsBench.class,
       GrowthBench.class,
+      CapacityBench.class,
       CompareBench.class,
       RecoveryBench.class,
       JournalBench.class,

@@ -26,9 +26,15 @@ public final class Stubborn {
 
   private final List<RawNode> nodes;
   private final Random random;
+  private final Duration tryTimeout;
   private int next;
 
   public Stubborn(List<RawNode> nodes, Random random) {
+    this(nodes, random, TRY);
+  }
+
+  public Stubborn(List<RawNode> nodes, Random random, Duration tryTimeout) {
+    this.tryTimeout = tryTimeout;
     this.nodes = nodes;
     this.random = random;
     next = random.nextInt(nodes.size());
@@ -42,7 +48,7 @@ public final class Stubborn {
       long left = until - System.nanoTime();
       node.reconnect();
       RawAnswer answer =
-          call.send(node, Duration.ofNanos(Math.max(1, Math.min(left, TRY.toNanos()))));
+          call.send(node, Duration.ofNanos(Math.max(1, Math.min(left, tryTimeout.toNanos()))));
       if (answer.response().isPresent()) {
         return new Outcome(answer, false);
       }
@@ -54,7 +60,7 @@ public final class Stubborn {
             case ERROR_REASON_UNSPECIFIED -> true;
             default -> false;
           };
-      if (!elsewhere || System.nanoTime() - until > 0) {
+      if (!elsewhere || Thread.currentThread().isInterrupted() || System.nanoTime() - until > 0) {
         return new Outcome(answer, unknown);
       }
       next = leaderNamedBy(error).orElseGet(() -> (next + 1) % nodes.size());

@@ -12,6 +12,7 @@ import io.caxton.jepsen.bench.run.Bench;
 import io.caxton.jepsen.bench.run.BenchHome;
 import io.caxton.jepsen.bench.run.BenchReport;
 import io.caxton.jepsen.bench.run.Costs;
+import io.caxton.jepsen.bench.run.LiveHeap;
 import io.caxton.jepsen.bench.run.Stored;
 import io.caxton.jepsen.bench.start.Lap;
 import io.caxton.jepsen.bench.start.Timeline;

@@ -1,0 +1,96 @@
+package io.caxton.jepsen.bench.capacity;
+
+import static io.caxton.jepsen.bench.capacity.Checklist.verify;
+
+import io.caxton.client.CaxtonException;
+import io.caxton.jepsen.bench.run.BenchHome;
+import io.caxton.jepsen.bench.run.Costs;
+import io.caxton.jepsen.bench.run.LiveHeap;
+import io.caxton.jepsen.bench.run.NodeCost;
+import io.caxton.jepsen.workload.Calls;
+import java.io.IOException;
+import java.time.Duration;
+
+/** Takes one scenario through a fill, a kill of all nodes, a restart and a drain. */
+record Measurement(BenchHome home, Load load, Figures figures) {
+  private static final long HEAP_BYTES_MAX = 960L << 20;
+  private static final Duration RESTART = Duration.ofMinutes(5);
+  private static final int RECLAIM_SNAPSHOTS_MAX = 30;
+  private static final long EMPTY_NODE_BYTES_MAX = 1 << 20;
+
+  /** The figures that must not grow with the size. */
+  record Times(double fillMicrosEach, long restartMillis, double drainMicrosEach) {}
+
+  Times run(Scenario scenario, int size) throws IOException {
+    figures.put("items", (long) size);
+    long heapMax = LiveHeap.bytesMax(home.pids().getFirst());
+    figures.put("heap_max_bytes", heapMax, heapMax <= HEAP_BYTES_MAX);
+    double fill = phase("fill", scenario::fill, size);
+    // This pauses the node for a full collection, so it is outside the phases that count elections.
+    figures.put("filled_heap_bytes", LiveHeap.bytes(home.pids().getFirst()));
+    home.cluster().killAll();
+    long filledBytes = DiskUse.withoutLog(home.cluster());
+    figures.put("filled_disk_bytes", DiskUse.total(home.cluster()));
+    figures.put("filled_state_bytes", filledBytes);
+    long restart = restart();
+    double drain = phase("drain", scenario::drain, size);
+    figures.put("drained_disk_bytes", DiskUse.total(home.cluster()));
+    if (scenario.deletesEverything()) {
+      reclaim(Math.max(EMPTY_NODE_BYTES_MAX, filledBytes / 10));
+    }
+    return new Times(fill, restart, drain);
+  }
+
+  private double phase(String name, Runnable work, int size) {
+    Costs before = home.costs();
+    long busyBefore = load.busyNanos();
+    work.run();
+    Costs after = home.costs();
+    for (NodeCost node : before.nodes()) {
+      verify(
+          ProcessHandle.of(node.pid()).isPresent(),
+          "node %s exited during the %s",
+          node.id(),
+          name);
+    }
+    double microsEach = (load.busyNanos() - busyBefore) / 1e3 / size;
+    figures.put(name + "_micros_each", microsEach);
+    figures.put(name + "_server_cpu_micros_each", after.serverCpuSecondsSince(before) * 1e6 / size);
+    figures.put(
+        name + "_client_cpu_micros_each",
+        (after.clientCpuSeconds() - before.clientCpuSeconds()) * 1e6 / size);
+    figures.put(name + "_elections", after.term() - before.term());
+    figures.put(
+        name + "_peak_rss_bytes",
+        home.pids().stream().mapToLong(NodeCost::peakRssBytes).max().orElse(0));
+    return microsEach;
+  }
+
+  private long restart() throws IOException {
+    long began = System.nanoTime();
+    home.own().start(home.cluster()::startAll);
+    home.readiness().awaitAll(RESTART);
+    load.newCaller().renewAgent();
+    long millis = (System.nanoTime() - began) / 1_000_000;
+    figures.put("restart_millis", millis);
+    return millis;
+  }
+
+  /** Files are deleted when no retained snapshot needs them, so this requests new snapshots. */
+  private void reclaim(long targetBytes) throws IOException {
+    Caller caller = load.newCaller();
+    int snapshots = 0;
+    long bytes = DiskUse.withoutLog(home.cluster());
+    while (bytes > targetBytes && snapshots < RECLAIM_SNAPSHOTS_MAX) {
+      caller.renewAgent();
+      for (String address : home.cluster().addresses()) {
+        CaxtonException.join(home.client().cluster().node(address).takeSnapshot());
+      }
+      snapshots++;
+      Calls.sleep(1_000);
+      bytes = DiskUse.withoutLog(home.cluster());
+    }
+    figures.put("reclaim_snapshots", snapshots);
+    figures.put("remaining_state_bytes", bytes, bytes <= targetBytes);
+  }
+}

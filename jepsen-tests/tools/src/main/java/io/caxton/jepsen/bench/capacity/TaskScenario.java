@@ -1,0 +1,93 @@
+package io.caxton.jepsen.bench.capacity;
+
+import static io.caxton.jepsen.bench.capacity.Checklist.verify;
+
+import io.caxton.client.console.Text;
+import io.caxton.jepsen.bench.capacity.TaskMix.Kind;
+import io.caxton.v1.BudgetsGrpc;
+import io.caxton.v1.PutBudgetRequest;
+import java.util.EnumSet;
+import java.util.List;
+
+/** Waiting tasks of ten kinds in equal shares. One kind falls due all at the same time. */
+final class TaskScenario implements Scenario {
+  private final Load load;
+  private final Workload workload;
+  private final Figures figures;
+  private final int tenth;
+  private final Backlog mixed;
+  private final Backlog retried;
+  private final Backlog delayed;
+  private final Backlog burst;
+  private long delayMillis;
+  private long dueWallMillis;
+
+  TaskScenario(Load load, Workload workload, Figures figures) {
+    this.load = load;
+    this.workload = workload;
+    this.figures = figures;
+    tenth = workload.size() / 10;
+    List<Kind> features = List.copyOf(EnumSet.complementOf(EnumSet.of(Kind.PLAIN)));
+    mixed =
+        new Backlog(
+            load,
+            "mixed",
+            workload.size() - 3 * tenth,
+            new TaskMix(features, workload.payloadBytes(), workload.orderingKeys()));
+    TaskMix plain = new TaskMix(List.of(Kind.PLAIN), workload.payloadBytes(), 0);
+    retried = new Backlog(load, "retried", tenth, plain);
+    delayed = new Backlog(load, "delayed", tenth, plain);
+    burst = new Backlog(load, "burst", tenth, plain);
+  }
+
+  /** Timers must outlast the fill and the restart, so they are set last, from the speed so far. */
+  @Override
+  public void fill() {
+    load.newCaller()
+        .write(
+            BudgetsGrpc.getPutBudgetMethod(),
+            PutBudgetRequest.newBuilder()
+                .setLimit(TaskMix.CHARGE.toBuilder().setAmount(workload.size()))
+                .build());
+    mixed.submit(task -> task);
+    retried.submit(task -> task);
+    long marginMillis = workload.marginSeconds() * 1_000L;
+    long eightTenthsMillis = load.busyNanos() / 1_000_000;
+    delayMillis = eightTenthsMillis + marginMillis;
+    retried.failAll(delayMillis);
+    delayed.submit(task -> task.setDelayMillis(delayMillis));
+    dueWallMillis = System.currentTimeMillis() + eightTenthsMillis / 8 + marginMillis;
+    burst.submit(task -> task.setDueWallMillis(dueWallMillis));
+  }
+
+  @Override
+  public void drain() {
+    observeBurst();
+    burst.completeAll();
+    mixed.completeAll();
+    for (Backlog backlog : List.of(retried, delayed)) {
+      backlog.awaitDue(delayMillis);
+      backlog.completeAll();
+    }
+  }
+
+  private void observeBurst() {
+    Caller caller = load.newCaller();
+    long term = load.term();
+    long waiting = burst.notDue(caller);
+    long leftMillis = dueWallMillis - System.currentTimeMillis();
+    verify(waiting == tenth || leftMillis <= 0, "tasks fell due %d ms early", leftMillis);
+    figures.put("delayed_after_restart", waiting + retried.notDue(caller) + delayed.notDue(caller));
+    figures.put("burst_tasks", waiting, waiting == tenth);
+    System.err.println(
+        leftMillis > 0
+            ? "the burst is due in " + Text.millis(leftMillis)
+            : "the burst began before the restart ended; increase --margin-seconds");
+    burst.awaitDue(leftMillis);
+    long lateMillis = System.currentTimeMillis() - dueWallMillis;
+    verify(lateMillis >= 0, "tasks fell due %d ms early", -lateMillis);
+    figures.put("burst_ready_millis", lateMillis);
+    long elections = load.term() - term;
+    figures.put("burst_elections", elections, elections == 0);
+  }
+}
