@@ -69,6 +69,7 @@ class ConclusiveRunTest {
             Optional.empty(),
             true,
             true,
+            false,
             FileSystem.XFS);
     return new RunResult(config, List.of(checks), Map.of(), Map.of());
   }

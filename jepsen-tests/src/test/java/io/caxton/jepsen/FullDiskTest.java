@@ -17,7 +17,9 @@ import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.TaskState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +73,7 @@ class FullDiskTest {
 
     // then it has stopped by itself, the others went on, and nothing is lost
     assertThat(small.awaitEnd(Clusters.PATIENCE)).as("the node on the full disk ends").isPresent();
+    assertThat(small.lastWords(500)).contains("The disk is full");
     System.out.printf(
         "full disk: exit code %d, %d acknowledged%n",
         small.awaitEnd(Duration.ZERO).getAsInt(), acknowledged.size());
@@ -83,6 +86,47 @@ class FullDiskTest {
     ReplicaAgreement.check(cluster.nodes().stream().map(TestNode::raw).toList());
     cluster.transferLeadershipTo(small);
     assertThat(StoredTasks.of(client, "full").keySet()).containsAll(acknowledged);
+  }
+
+  @Test
+  void shouldRejectWorkBeforeTheDiskFillsAndReleaseTheSpaceAfterADrain() {
+    // given a node that accepts tasks until its disk is low
+    Needs.root();
+    SmallDisk disk = clusters.closing(SmallDisk.of(clusters.folder().resolve("disk"), 600));
+    TestCluster cluster = clusters.of(1).set("data-dir", disk.mount().resolve("data")).start();
+    CaxtonClient client =
+        clusters.closing(cluster.client(b -> b.callTimeout(Duration.ofSeconds(4))));
+    Ask ask = new Ask(client);
+    List<String> accepted = new ArrayList<>();
+    CaxtonException refused =
+        catchThrowableOfType(
+            CaxtonException.class,
+            () -> {
+              while (true) {
+                String id = "t" + accepted.size();
+                ask.submit(
+                    NewTask.newBuilder().setId(id).setQueue("full").setPayload(PAYLOAD).build());
+                accepted.add(id);
+              }
+            });
+    assertThat(refused.reason()).isEqualTo(ErrorReason.DISK_LOW);
+
+    // when a worker drains the queue, then every task is there
+    GrantedTasks agent = ask.agent("a1", LEASE);
+    for (String id : accepted) {
+      Grant grant = Ask.claim(agent, "full", 1, LEASE, Ask.WAIT).getFirst();
+      assertThat(grant.getTaskId()).isEqualTo(id);
+      Ask.complete(agent, grant);
+    }
+    CaxtonException.join(client.queues().delete("full"));
+    client.close();
+
+    // and the idle node releases its table files and its log, and accepts work again
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(90))
+        .untilAsserted(
+            () -> assertThat(disk.mount().toFile().getUsableSpace() >> 20).isGreaterThan(570));
+    new Ask(clusters.closing(cluster.client())).submit("after", "full");
   }
 
   @Test

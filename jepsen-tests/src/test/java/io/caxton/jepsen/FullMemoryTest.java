@@ -1,6 +1,7 @@
 package io.caxton.jepsen;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
@@ -11,12 +12,13 @@ import io.caxton.jepsen.node.TestNode;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.Schedule;
+import io.caxton.v1.ScheduleSpec;
 import io.caxton.v1.TaskState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,12 +28,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class FullMemoryTest {
   private static final int HEAP_MEGABYTES = 224;
-  private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[4 << 10]);
+  private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[60 << 10]);
 
   /** More than such a heap could hold. */
-  private static final int TASKS = (HEAP_MEGABYTES << 20) / PAYLOAD.size();
+  private static final int SCHEDULES = (HEAP_MEGABYTES << 20) / PAYLOAD.size();
 
-  private static final int TASKS_AT_ONCE = 250;
   private static final String QUEUE = "full";
   private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -47,9 +48,13 @@ class FullMemoryTest {
     CaxtonClient client = clusters.closing(cluster.client());
     Ask ask = new Ask(client);
 
-    // when nobody takes what is submitted, then at some time no more is taken, and no node dies
-    CaxtonException refused = fill(client).orElseThrow(() -> new AssertionError("all were taken"));
-    assertThat(refused.reason()).as(refused.toString()).isEqualTo(ErrorReason.MEMORY_LOW);
+    ask.submit("t1", QUEUE);
+    ask.submit("t2", QUEUE);
+    List<String> schedules = new ArrayList<>();
+
+    // when the state keeps growing, then at some time no more is taken, and no node dies
+    assertMemoryLow(() -> fill(client, schedules));
+    assertMemoryLow(() -> ask.submit("t3", QUEUE));
     assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
 
     // and new workers can finish tasks
@@ -59,10 +64,13 @@ class FullMemoryTest {
     cluster.killAll();
     cluster.restartDown();
     finishOne(ask, "a2");
-    assertThat(fill(client)).map(CaxtonException::reason).contains(ErrorReason.MEMORY_LOW);
+    assertMemoryLow(() -> fill(client, schedules));
 
-    // and there is room again once the queue is purged
-    while (CaxtonException.join(client.queues().purge(QUEUE, 1_000)).getLeft() > 0) {}
+    // and there is room again once the schedules are deleted
+    schedules.stream()
+        .map(id -> client.schedules().delete(id, OptionalLong.empty()))
+        .toList()
+        .forEach(CaxtonException::join);
     Awaitility.await()
         .ignoreExceptionsMatching(CaxtonException.class::isInstance)
         .untilAsserted(() -> ask.submit("after", QUEUE));
@@ -76,22 +84,26 @@ class FullMemoryTest {
     assertThat(ask.task(grant.getTaskId()).getState()).isEqualTo(TaskState.TASK_STATE_COMPLETED);
   }
 
-  /** Submits until it is refused; gives the first refusal. */
-  private static Optional<CaxtonException> fill(CaxtonClient client) {
-    // Tasks with a key stay in memory while they wait.
-    NewTask.Builder task = NewTask.newBuilder().setQueue(QUEUE).setPayload(PAYLOAD);
-    for (int i = 0; i < TASKS; i += TASKS_AT_ONCE) {
-      List<CompletableFuture<?>> submits = new ArrayList<>();
-      for (int j = 0; j < TASKS_AT_ONCE; j++) {
-        submits.add(client.tasks().submit(task.setOrderingKey(i + "/" + j).build()));
-      }
-      try {
-        submits.forEach(CaxtonException::join);
-      } catch (CaxtonException refused) {
-        System.out.printf("after %d tasks: %s%n", i, refused.getMessage());
-        return Optional.of(refused);
-      }
+  private static void assertMemoryLow(Runnable call) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(
+            CaxtonException.class,
+            refused -> assertThat(refused.reason()).isEqualTo(ErrorReason.MEMORY_LOW));
+  }
+
+  /** Adds schedules, which stay on the heap, until one is rejected. */
+  static void fill(CaxtonClient client, List<String> ids) {
+    ScheduleSpec.At.Builder nextWeek =
+        ScheduleSpec.At.newBuilder()
+            .setWallMillis(System.currentTimeMillis() + Duration.ofDays(7).toMillis());
+    Schedule.Builder schedule =
+        Schedule.newBuilder()
+            .setSpec(ScheduleSpec.newBuilder().setAt(nextWeek))
+            .setTask(NewTask.newBuilder().setQueue(QUEUE).setPayload(PAYLOAD));
+    while (ids.size() < SCHEDULES) {
+      CaxtonException.join(
+          client.schedules().put(schedule.setId("s" + ids.size()).build(), OptionalLong.empty()));
+      ids.add(schedule.getId());
     }
-    return Optional.empty();
   }
 }

@@ -60,6 +60,17 @@ class JepsenTest {
     assertThat(result.toMap().toString()).containsPattern("kept_apart=[1-9]");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"keys", "runs", "conversation"})
+  @Tag("long")
+  void shouldSurvivePowerLossDuringConstantFlushingAndCompaction(String workload)
+      throws InterruptedException {
+    ownHosts();
+    RunResult result =
+        ConclusiveRun.of(number -> run(workload, List.of("power-loss"), 3, false, true, number));
+    assertThat(result.toMap().toString()).containsPattern("flushes=[1-9]\\d+, compactions=[1-9]");
+  }
+
   /** From the build that was released to this one, back, and forth again, as operators do it. */
   @ParameterizedTest
   @ValueSource(strings = {"upgrade", "upgrade-1a072859"})
@@ -80,10 +91,16 @@ class JepsenTest {
   private RunResult assertValid(String workload, List<String> nemeses, int nodes, boolean plain)
       throws InterruptedException {
     Needs.linux("proxies that identify a caller through /proc");
-    return ConclusiveRun.of(number -> run(workload, nemeses, nodes, plain, number));
+    return ConclusiveRun.of(number -> run(workload, nemeses, nodes, plain, false, number));
   }
 
-  private RunResult run(String workload, List<String> nemeses, int nodes, boolean plain, int number)
+  private RunResult run(
+      String workload,
+      List<String> nemeses,
+      int nodes,
+      boolean plain,
+      boolean storageStress,
+      int number)
       throws InterruptedException {
     long seed = clusters.random().nextInt(1_000_000);
     RunConfig config =
@@ -98,6 +115,7 @@ class JepsenTest {
             Optional.empty(),
             plain,
             true,
+            storageStress,
             FileSystem.XFS);
     System.out.println(config.again());
     return JepsenRun.run(config, Workloads.named(workload).orElseThrow());

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -247,14 +248,7 @@ final class NodeFaults {
   /** From then on the steady work is refused. */
   private void fillTheHeap() {
     node.shim().slowSync(Duration.ZERO);
-    // Tasks with a key stay in memory while they wait.
-    NewTask large =
-        NewTask.newBuilder()
-            .setQueue("nobody")
-            .setOrderingKey("k")
-            .setPayload(ByteString.copyFrom(new byte[256 << 10]))
-            .build();
-    assertThatThrownBy(() -> Stream.generate(() -> large).limit(1_000).forEach(ask::submit))
+    assertThatThrownBy(() -> FullMemoryTest.fill(client, new ArrayList<>()))
         .matches(refused -> ((CaxtonException) refused).reason() == ErrorReason.MEMORY_LOW);
   }
 

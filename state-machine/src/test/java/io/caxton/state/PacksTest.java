@@ -321,7 +321,7 @@ class PacksTest {
       damaged.write(old ^ 4);
     }
     AtomicInteger told = new AtomicInteger();
-    store.onDamagedRows(told::incrementAndGet);
+    store.onDamagedRows(cause -> told.incrementAndGet());
 
     // when
     assertThatThrownBy(() -> finish(worker, 0, TASKS)).isInstanceOf(UncheckedIOException.class);

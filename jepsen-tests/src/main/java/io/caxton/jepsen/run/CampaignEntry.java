@@ -99,6 +99,7 @@ record CampaignEntry(
         bug,
         false,
         false,
+        false,
         fileSystem);
   }
 }

@@ -203,6 +203,7 @@ public final class JepsenCommand implements Callable<Integer> {
         seededBug,
         options.plain,
         options.relaxed,
+        options.storageStress,
         options.fileSystem);
   }
 

@@ -86,6 +86,9 @@ public final class JepsenRun {
         throw new IllegalStateException("the nemesis '" + nemesis.name() + "' needs " + lack.get());
       }
     }
+    if (config.storageStress()) {
+      StorageStress.configure(bed);
+    }
     bed.start();
     try (LeaderWatch watch = new LeaderWatch(bed::nodes, counters, this::event);
         Reporter live = new Reporter(System.err, tally, watch::leader);
@@ -159,6 +162,9 @@ public final class JepsenRun {
     checks.add(Check.safety("logs", NodeLogs.check(nodes, nemeses)));
     checks.add(Judge.findings(List.copyOf(findings)));
     checks.addAll(early);
+    if (config.storageStress()) {
+      checks.add(Check.other("storage", StorageStress.check(bed)));
+    }
     checks.add(Judge.workers(crew.failures()));
     countPackets();
     checks.add(Judge.bitten(nemeses, counters));

@@ -91,7 +91,7 @@ final class NodeLogs {
   }
 
   /** Line by line; a torn character is no error. */
-  private static List<String> readAll(Path log) throws IOException {
+  static List<String> readAll(Path log) throws IOException {
     return new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();
   }
 }

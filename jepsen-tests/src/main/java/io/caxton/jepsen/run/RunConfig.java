@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param rate operations a second at most, of all workers together; 0: as the workload likes
  * @param plain without root's means even for root
  * @param relaxed election time-outs of 500 to 1 000 ms instead of the product's 200 to 400 ms
+ * @param storageStress see {@link StorageStress}
  */
 public record RunConfig(
     String workload,
@@ -27,20 +28,33 @@ public record RunConfig(
     Optional<String> seededBug,
     boolean plain,
     boolean relaxed,
+    boolean storageStress,
     LoopDisk.FileSystem fileSystem) {
 
   public Map<String, Object> toMap() {
     return Json.object(
-        "workload", workload,
-        "nemeses", nemeses,
-        "seconds", seconds,
-        "seed", seed,
-        "nodes", nodes,
-        "rate", rate,
-        "seeded_bug", seededBug.orElse(null),
-        "plain", plain,
-        "relaxed", relaxed,
-        "file_system", fileSystem.name().toLowerCase(java.util.Locale.ROOT));
+        "workload",
+        workload,
+        "nemeses",
+        nemeses,
+        "seconds",
+        seconds,
+        "seed",
+        seed,
+        "nodes",
+        nodes,
+        "rate",
+        rate,
+        "seeded_bug",
+        seededBug.orElse(null),
+        "plain",
+        plain,
+        "relaxed",
+        relaxed,
+        "storage_stress",
+        storageStress,
+        "file_system",
+        fileSystem.name().toLowerCase(java.util.Locale.ROOT));
   }
 
   /** The command line that does the same again. */
@@ -56,6 +70,6 @@ public record RunConfig(
     }
     seededBug.ifPresent(bug -> line.append(" --seeded-bug ").append(bug));
     line.append(plain ? " --plain" : "").append(relaxed ? " --relaxed" : "");
-    return line.toString();
+    return line.append(storageStress ? " --storage-stress" : "").toString();
   }
 }

@@ -59,6 +59,13 @@ final class RunOptions {
   boolean relaxed;
 
   @Option(
+      names = "--storage-stress",
+      description =
+          "Flush and compact the on-disk tables constantly. The run counts only if every node did"
+              + " both.")
+  boolean storageStress;
+
+  @Option(
       names = "--fs",
       paramLabel = "xfs|ext4",
       defaultValue = "xfs",

@@ -202,7 +202,7 @@ public final class Settings {
       Setting.number(
           "snapshot-log-bytes",
           67_108_864,
-          65_536,
+          4_096,
           4_294_967_296L,
           "The maximum growth of the Raft log before the node starts a snapshot, which "
               + "allows log compaction. A value that is too small causes constant snapshot "

@@ -162,7 +162,10 @@ public final class NodeServer implements AutoCloseable {
                 config.get(Settings.FEATURE_LEVEL_RAISE_MILLIS), storage::foundedAt),
             threads.blocking(),
             System::nanoTime);
-    TakenDigests digests = new TakenDigests(threads.background(), position -> rebuild().begin());
+    TakenDigests digests =
+        new TakenDigests(
+            threads.background(),
+            position -> rebuild().begin("its digest differs from the majority's"));
     ReplicaCheck replicas =
         new ReplicaCheck(
             selfId,
@@ -229,7 +232,7 @@ public final class NodeServer implements AutoCloseable {
     rebuild =
         new StateRebuild(
             engine, consensus, peerSnapshots::fetchCurrent, this::sendAway, threads.blocking());
-    storage.store().onDamagedRows(rebuild::begin);
+    storage.store().onDamagedRows(cause -> rebuild.begin(cause.getMessage()));
     Permissions gate = new Permissions(tls.callers(), api.gate());
     grpc =
         new GrpcServer(

@@ -47,12 +47,13 @@ public final class StateRebuild {
   }
 
   /** Returns at once; no-op while one is under way. */
-  public void begin() {
+  public void begin(String cause) {
     if (engine.doubt()) {
       count.incrementAndGet();
       LOG.error(
           "this node's state cannot be trusted: it rejects requests until it has copied"
-              + " the state from another node");
+              + " the state from another node. Cause: {}",
+          cause);
       blocking.execute(this::rebuild);
     }
   }

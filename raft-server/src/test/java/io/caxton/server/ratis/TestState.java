@@ -3,6 +3,7 @@ package io.caxton.server.ratis;
 import io.caxton.server.consensus.LogPosition;
 import io.caxton.server.consensus.Proposal;
 import io.caxton.server.consensus.Replicated;
+import io.caxton.server.consensus.Replicated.SnapshotFile;
 import io.caxton.server.consensus.SnapshotFetcher;
 import io.caxton.v1.Record;
 import java.io.IOException;
@@ -116,7 +117,8 @@ final class TestState implements Replicated {
           run(position), String.join(",", ticks.stream().map(String::valueOf).toList()));
       Files.writeString(
           directory.resolve("manifest." + position.term() + "." + position.index()),
-          "at " + position);
+          // As large as the manifest of a large state, which Ratis sends in several chunks.
+          "at " + position + " ".repeat(2 << 20));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

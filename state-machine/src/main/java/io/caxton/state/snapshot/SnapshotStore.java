@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -78,13 +79,13 @@ public final class SnapshotStore {
    * Hears, on the reader's thread, that a row of the state cannot be read from its file as it was
    * written. The reader gets an {@link java.io.UncheckedIOException}.
    */
-  public void onDamagedRows(Runnable listener) {
+  public void onDamagedRows(Consumer<IOException> listener) {
     files
         .pages()
         .onDamage(
-            () -> {
+            cause -> {
               if (!loading.contains(Thread.currentThread())) {
-                listener.run();
+                listener.accept(cause);
               }
             });
   }

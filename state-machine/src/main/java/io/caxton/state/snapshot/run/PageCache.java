@@ -1,8 +1,10 @@
 package io.caxton.state.snapshot.run;
 
 import io.caxton.state.hash.Hash64;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 
 /** The pages that were read last, of all files. Any thread; nobody changes a page. */
 public final class PageCache {
@@ -11,7 +13,7 @@ public final class PageCache {
   private final AtomicReferenceArray<Page> pages;
   private final AtomicLong fileIds = new AtomicLong();
 
-  private volatile Runnable onDamage = () -> {};
+  private volatile Consumer<IOException> onDamage = cause -> {};
 
   /**
    * @param pagesMax a power of two
@@ -24,12 +26,12 @@ public final class PageCache {
   }
 
   /** Hears of every page that cannot be read as it was written; must not wait. */
-  public void onDamage(Runnable listener) {
+  public void onDamage(Consumer<IOException> listener) {
     onDamage = listener;
   }
 
-  void damaged() {
-    onDamage.run();
+  void damaged(IOException cause) {
+    onDamage.accept(cause);
   }
 
   long newFileId() {

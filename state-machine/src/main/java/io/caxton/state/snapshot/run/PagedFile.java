@@ -113,11 +113,12 @@ public final class PagedFile implements PackFile {
         throw new DamagedFileException(path, "page " + number + " does not match its checksum");
       }
     } catch (IOException e) {
-      cache.damaged();
-      throw new UncheckedIOException(
+      IOException damage =
           e instanceof DamagedFileException
               ? e
-              : new DamagedFileException(path, "cannot be read: " + e.getMessage(), e));
+              : new DamagedFileException(path, "cannot be read: " + e.getMessage(), e);
+      cache.damaged(damage);
+      throw new UncheckedIOException(damage);
     }
     return page;
   }
