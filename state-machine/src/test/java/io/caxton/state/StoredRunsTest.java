@@ -31,6 +31,7 @@ import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewSagaStep;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.Part;
 import io.caxton.v1.PutQueueRequest;
 import io.caxton.v1.Queue;
 import io.caxton.v1.RaiseFeatureLevel;
@@ -98,6 +99,28 @@ class StoredRunsTest {
     assertThat(replica.grant(agent).getTaskId()).isEqualTo("t77");
     assertThat(effects("t77")).hasSize(10).allMatch(effect -> effect.getResult().equals(REPLY));
     assertThat(table(FleetTable.QUESTIONS).count(RowKeys.open().build())).isEqualTo(199);
+  }
+
+  @Test
+  void shouldMergeOnlyTheOutputOfRetainedRuns() throws Exception {
+    replica.raiseLevel();
+    put(Queue.newBuilder().setRetentionTasks(1));
+    List<Long> streams = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      Grant grant = run("t" + i, 0, REPLY);
+      advance(grant, item("").setPart(Part.newBuilder().setSeq(1).setBody(REPLY)));
+      streams.add(table(FleetTable.RUNS).get(replica.task("t" + i).getRunId()).getOrder());
+      replica.completeOne(agent, grant);
+      restart();
+    }
+    replica.pass(1_000);
+
+    var merged = store.mergeBodies(replica.machine.freezeBodyRuns(), Pacer.UNLIMITED).orElseThrow();
+    replica.machine.bodiesMerged(merged.inputs(), merged.output());
+    restart();
+
+    assertThat(replica.machine.bodies().get(streams.getFirst(), 1)).isEmpty();
+    assertThat(replica.machine.bodies().get(streams.getLast(), 1)).isPresent();
   }
 
   @Test

@@ -265,12 +265,16 @@ public final class SnapshotStore {
   /** The same, unless the new run would take more than {@code bytesMax} of the disk. */
   public Optional<MergedBodies> mergeBodies(FrozenBodies bodies, long bytesMax, Pacer pacer)
       throws IOException, InterruptedException {
-    List<BodyRun> due = BodyMergePlan.due(bodies);
-    return due.isEmpty() || Math.min(BodyMergePlan.bytes(due), bodies.liveBytes()) > bytesMax
-        ? Optional.empty()
-        : Optional.of(
-            new MergedBodies(
-                due, new BodyRuns(files, layout, pacer).merge(due, bodies.liveness())));
+    try {
+      List<BodyRun> due = BodyMergePlan.due(bodies);
+      return due.isEmpty() || Math.min(BodyMergePlan.bytes(due), bodies.liveBytes()) > bytesMax
+          ? Optional.empty()
+          : Optional.of(
+              new MergedBodies(
+                  due, new BodyRuns(files, layout, pacer).merge(due, bodies.liveness())));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   /** The newest snapshot of which every byte is as it was written. */
