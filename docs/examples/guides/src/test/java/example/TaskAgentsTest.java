@@ -45,6 +45,14 @@ class TaskAgentsTest extends ExampleTestBase {
   }
 
   @Test
+  void shouldRememberEarlierNotes() {
+    closing(NotesAgent.start(client));
+    result(submit(task("notes", "tea").setId("001")));
+
+    assertThat(result(submit(task("notes", "milk").setId("002")))).isEqualTo("milk, tea");
+  }
+
+  @Test
   void shouldStreamItsResult() {
     closing(StreamingAgent.start(client));
     String id = submit(task("stories", ""));

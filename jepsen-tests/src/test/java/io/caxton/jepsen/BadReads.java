@@ -14,6 +14,7 @@ import io.caxton.v1.ConflictsGrpc;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.CutOffRequest;
+import io.caxton.v1.DocumentsGrpc;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExplainRecoveryRequest;
 import io.caxton.v1.ExplainRouteRequest;
@@ -22,6 +23,7 @@ import io.caxton.v1.GetAgentRequest;
 import io.caxton.v1.GetConflictRequest;
 import io.caxton.v1.GetConversationRequest;
 import io.caxton.v1.GetDigestRequest;
+import io.caxton.v1.GetDocumentsRequest;
 import io.caxton.v1.GetGroupRequest;
 import io.caxton.v1.GetJournalRequest;
 import io.caxton.v1.GetQuestionRequest;
@@ -41,6 +43,7 @@ import io.caxton.v1.ListCheckpointsRequest;
 import io.caxton.v1.ListConflictsRequest;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListDeadMessagesRequest;
+import io.caxton.v1.ListDocumentsRequest;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListObligationsRequest;
 import io.caxton.v1.ListQuestionsRequest;
@@ -89,6 +92,7 @@ final class BadReads {
     reads.lists();
     reads.stories();
     reads.conditions();
+    reads.documents();
     reads.cluster();
     return reads.calls;
   }
@@ -297,6 +301,21 @@ final class BadReads {
 
   private static Label label(String key) {
     return Fields.label(key);
+  }
+
+  private void documents() {
+    var get = DocumentsGrpc.getGetDocumentsMethod();
+    reading(get, GetDocumentsRequest.newBuilder().addKeys("a").build());
+    invalid(get, GetDocumentsRequest.newBuilder(), "keys");
+    invalid(get, GetDocumentsRequest.newBuilder().addKeys(""), "keys[0]");
+    var list = DocumentsGrpc.getListDocumentsMethod();
+    ListDocumentsRequest range = ListDocumentsRequest.newBuilder().setEndKey("m").build();
+    reading(list, range);
+    with(list, range, "prefix", "x".repeat(1_025));
+    with(list, range, "start_key", "z");
+    with(list, range, "page.size", 1_001);
+    with(list, range, "page.token", BAD);
+    with(list, range, "page.token", "0.YQ");
   }
 
   private void cluster() {

@@ -36,6 +36,7 @@ class GuideExamplesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "how-to/documents.md",
         "how-to/manage-queues.md",
         "how-to/ordering-and-rate-limits.md",
         "how-to/retries-and-timeouts.md",

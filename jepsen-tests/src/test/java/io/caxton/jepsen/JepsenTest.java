@@ -47,6 +47,12 @@ class JepsenTest {
   }
 
   @Test
+  @Tag("long")
+  void shouldKeepDocumentsLinearizable() throws InterruptedException {
+    assertValid("documents", List.of("kill", "pause", "partition"), 3, true);
+  }
+
+  @Test
   void shouldGrantNothingTwiceBehindProxies() throws InterruptedException {
     assertValid("tasks", List.of("kill", "pause", "partition"), 3, true);
   }

@@ -7,6 +7,7 @@ import io.caxton.jepsen.workload.commit.CommitWorkload;
 import io.caxton.jepsen.workload.conversation.ConversationWorkload;
 import io.caxton.jepsen.workload.counter.CounterWorkload;
 import io.caxton.jepsen.workload.dead.DeadWorkload;
+import io.caxton.jepsen.workload.documents.DocumentsWorkload;
 import io.caxton.jepsen.workload.journal.JournalWorkload;
 import io.caxton.jepsen.workload.leases.LeasesWorkload;
 import io.caxton.jepsen.workload.recovery.RecoveryWorkload;
@@ -45,7 +46,8 @@ public final class Workloads {
         new SchedulesWorkload(),
         new RunsWorkload(),
         new ApartWorkload(),
-        new SumsWorkload());
+        new SumsWorkload(),
+        new DocumentsWorkload());
   }
 
   public static Optional<Workload> named(String name) {

@@ -10,6 +10,7 @@ import io.caxton.jepsen.workload.conversation.ConversationChecker;
 import io.caxton.jepsen.workload.counter.CounterChecker;
 import io.caxton.jepsen.workload.counter.CounterModel;
 import io.caxton.jepsen.workload.dead.DeadChecker;
+import io.caxton.jepsen.workload.documents.DocumentsModel;
 import io.caxton.jepsen.workload.journal.JournalChecker;
 import io.caxton.jepsen.workload.leases.EpochModel;
 import io.caxton.jepsen.workload.leases.LeaseChecker;
@@ -69,6 +70,7 @@ class RecordedHistoriesTest {
   private static Checker checker(String name) {
     return switch (name) {
       case "register" -> new Linearizable(new RegisterModel());
+      case "documents" -> new Linearizable(new DocumentsModel());
       case "counter" -> new Linearizable(new CounterModel());
       case "agent" -> new Linearizable(new EpochModel());
       case "exactly-once" -> new CounterChecker();

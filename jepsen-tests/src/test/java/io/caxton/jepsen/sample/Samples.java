@@ -34,6 +34,7 @@ public final class Samples {
     samples.addAll(SagaSamples.of(story));
     samples.addAll(RunSamples.of(story));
     samples.addAll(ValueSamples.of(story));
+    samples.addAll(DocumentSamples.of(story));
     samples.addAll(ScheduleSamples.of(story));
     samples.addAll(ConversationSamples.begin(story));
     samples.addAll(MemorySamples.of(story));

@@ -9,6 +9,7 @@ import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.CommitsGrpc;
 import io.caxton.v1.ConflictsGrpc;
 import io.caxton.v1.ConversationsGrpc;
+import io.caxton.v1.DocumentsGrpc;
 import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.QuestionsGrpc;
@@ -43,6 +44,7 @@ class SamplesTest {
             GroupsGrpc.getServiceDescriptor(),
             BudgetsGrpc.getServiceDescriptor(),
             ValuesGrpc.getServiceDescriptor(),
+            DocumentsGrpc.getServiceDescriptor(),
             ConflictsGrpc.getServiceDescriptor(),
             SchedulesGrpc.getServiceDescriptor(),
             ConversationsGrpc.getServiceDescriptor(),

@@ -14,6 +14,7 @@ import io.caxton.v1.Command.RequestCase;
 import io.caxton.v1.CommitsGrpc;
 import io.caxton.v1.ConflictsGrpc;
 import io.caxton.v1.ConversationsGrpc;
+import io.caxton.v1.DocumentsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.Reply;
@@ -49,6 +50,7 @@ class CommandCallsTest {
           SagasGrpc.getServiceDescriptor(),
           BudgetsGrpc.getServiceDescriptor(),
           ValuesGrpc.getServiceDescriptor(),
+          DocumentsGrpc.getServiceDescriptor(),
           ConflictsGrpc.getServiceDescriptor());
 
   private static final List<Class<?>> WITH_METHODS =
@@ -64,6 +66,7 @@ class CommandCallsTest {
           SagasService.class,
           BudgetsService.class,
           ValuesService.class,
+          DocumentsService.class,
           ConflictsService.class,
           CommitsService.class);
 

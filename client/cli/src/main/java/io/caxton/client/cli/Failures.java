@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
@@ -43,6 +44,10 @@ final class Failures implements IExecutionExceptionHandler {
         exitCode = ExitCode.FAILED;
         error.put("message", describe(failure.getCause()));
         error.put("advice", "");
+      }
+      case CompletionException wrapped
+          when wrapped.getCause() instanceof UncheckedIOException cause -> {
+        return handleExecutionException(cause, command, parsed);
       }
       default -> throw thrown;
     }

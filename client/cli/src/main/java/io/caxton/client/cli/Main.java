@@ -6,6 +6,7 @@ import io.caxton.client.cli.cluster.ClusterCommand;
 import io.caxton.client.cli.cluster.DevCommand;
 import io.caxton.client.cli.conversation.ConversationCommand;
 import io.caxton.client.cli.dead.DeadCommand;
+import io.caxton.client.cli.document.DocumentCommand;
 import io.caxton.client.cli.drill.DrillCommand;
 import io.caxton.client.cli.queue.QueueCommand;
 import io.caxton.client.cli.route.RouteCommand;
@@ -73,6 +74,7 @@ public final class Main {
           EffectCommand.class,
           QuestionCommand.class,
           BudgetCommand.class,
+          DocumentCommand.class,
           ValueCommand.class,
           ConflictCommand.class,
           StoreCommand.class,

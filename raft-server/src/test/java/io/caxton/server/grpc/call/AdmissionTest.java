@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.StateMemory;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.storage.FreeSpace;
+import io.caxton.state.Commands;
 import io.caxton.state.frame.Priority;
 import io.caxton.v1.AppendEventsRequest;
 import io.caxton.v1.BeginCheckpointRequest;
@@ -96,6 +98,23 @@ class AdmissionTest {
     for (Command request : WITH_BODIES) {
       assertThatCode(() -> admission.check(request, Priority.NEW_WORK)).doesNotThrowAnyException();
     }
+  }
+
+  @Test
+  void shouldAdmitOnlyDeletesOfDocumentsWhenDiskAndMemoryAreFull() throws IOException {
+    Admission admission = new Admission(disk(Long.MAX_VALUE), state, memory);
+    memory.set(1_000);
+    stateBytes = 2 * state.bytesMax();
+    state.look();
+    Command.Builder command = Command.newBuilder();
+
+    command.getPurgeDocumentsBuilder();
+    admission.check(command.build(), Commands.priority(command.build()));
+    command.getWriteDocumentsBuilder().addWritesBuilder().setDelete(true);
+    admission.check(command.build(), Commands.priority(command.build()));
+
+    command.getWriteDocumentsBuilder().addWritesBuilder().setValue(ByteString.EMPTY);
+    assertRefused(admission, command.build(), Priority.ORDINARY, ErrorReason.DISK_LOW);
   }
 
   @Test

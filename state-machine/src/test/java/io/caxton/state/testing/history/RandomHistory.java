@@ -144,6 +144,12 @@ public final class RandomHistory {
 
   private void fill(Command.Builder command) {
     if (runs
+        && state.header().getFeatureLevel() >= FeatureLevel.TABLES
+        && random.nextInt(16) == 0) {
+      RandomDocuments.fill(command, random, this);
+      return;
+    }
+    if (runs
         && state.header().getFeatureLevel() >= FeatureLevel.INCIDENTS
         && random.nextInt(6) == 0) {
       new RandomRuns(random, this).fill(command);

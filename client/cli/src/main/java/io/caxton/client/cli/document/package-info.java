@@ -1,0 +1,2 @@
+/** The commands for documents. */
+package io.caxton.client.cli.document;
