@@ -43,7 +43,8 @@ class BenchTest {
     "tasks --size=5000 --ordering-keys=20 --margin-seconds=5, burst_elections",
     "large-runs --size=100, resume_max_millis",
     "small-runs --size=1000 --compare-tenth, restart_ratio",
-    "conversations --size=500, remaining_state_bytes"
+    "conversations --size=500, remaining_state_bytes",
+    "documents --size=2500, remaining_state_bytes"
   })
   void shouldDrainEverythingAfterAKill(String scenario, String figure) {
     Needs.linux("CPU times from /proc");

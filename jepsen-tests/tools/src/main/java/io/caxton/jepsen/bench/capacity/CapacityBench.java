@@ -39,7 +39,8 @@ public final class CapacityBench extends Bench {
     TASKS(10_000_000),
     LARGE_RUNS(100_000),
     SMALL_RUNS(1_000_000),
-    CONVERSATIONS(1_000_000);
+    CONVERSATIONS(1_000_000),
+    DOCUMENTS(10_000_000);
 
     private final int defaultSize;
 
@@ -149,6 +150,7 @@ public final class CapacityBench extends Bench {
       case SMALL_RUNS ->
           new RunScenario(load, workload, figures, new RunHistory(1, workload.payloadBytes()));
       case CONVERSATIONS -> new ConversationScenario(load, workload);
+      case DOCUMENTS -> new DocumentScenario(load, workload);
     };
   }
 

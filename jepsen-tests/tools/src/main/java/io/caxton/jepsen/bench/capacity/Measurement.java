@@ -2,7 +2,6 @@ package io.caxton.jepsen.bench.capacity;
 
 import static io.caxton.jepsen.bench.capacity.Checklist.verify;
 
-import io.caxton.client.CaxtonException;
 import io.caxton.jepsen.bench.run.BenchHome;
 import io.caxton.jepsen.bench.run.Costs;
 import io.caxton.jepsen.bench.run.LiveHeap;
@@ -15,7 +14,7 @@ import java.time.Duration;
 record Measurement(BenchHome home, Load load, Figures figures) {
   private static final long HEAP_BYTES_MAX = 960L << 20;
   private static final Duration RESTART = Duration.ofMinutes(5);
-  private static final int RECLAIM_SNAPSHOTS_MAX = 30;
+  private static final Duration RECLAIM = Duration.ofMinutes(2);
   private static final long EMPTY_NODE_BYTES_MAX = 1 << 20;
 
   /** The figures that must not grow with the size. */
@@ -76,21 +75,16 @@ record Measurement(BenchHome home, Load load, Figures figures) {
     return millis;
   }
 
-  /** Files are deleted when no retained snapshot needs them, so this requests new snapshots. */
+  /** Only watches, because idle nodes must release the space without being asked. */
   private void reclaim(long targetBytes) throws IOException {
-    Caller caller = load.newCaller();
-    int snapshots = 0;
+    System.err.println("waiting for the nodes to release disk space ...");
+    long began = System.nanoTime();
     long bytes = DiskUse.withoutLog(home.cluster());
-    while (bytes > targetBytes && snapshots < RECLAIM_SNAPSHOTS_MAX) {
-      caller.renewAgent();
-      for (String address : home.cluster().addresses()) {
-        CaxtonException.join(home.client().cluster().node(address).takeSnapshot());
-      }
-      snapshots++;
-      Calls.sleep(1_000);
+    while (bytes > targetBytes && System.nanoTime() - began < RECLAIM.toNanos()) {
+      Calls.sleep(500);
       bytes = DiskUse.withoutLog(home.cluster());
     }
-    figures.put("reclaim_snapshots", snapshots);
+    figures.put("reclaim_millis", (System.nanoTime() - began) / 1_000_000);
     figures.put("remaining_state_bytes", bytes, bytes <= targetBytes);
   }
 }

@@ -11,6 +11,8 @@ import java.util.List;
 
 /** Waiting tasks of ten kinds in equal shares. One kind falls due all at the same time. */
 final class TaskScenario implements Scenario {
+  private static final int CLOCK_TOLERANCE_MILLIS = 100;
+
   private final Load load;
   private final Workload workload;
   private final Figures figures;
@@ -76,17 +78,21 @@ final class TaskScenario implements Scenario {
     long term = load.term();
     long waiting = burst.notDue(caller);
     long leftMillis = dueWallMillis - System.currentTimeMillis();
-    verify(waiting == tenth || leftMillis <= 0, "tasks fell due %d ms early", leftMillis);
     figures.put("delayed_after_restart", waiting + retried.notDue(caller) + delayed.notDue(caller));
     figures.put("burst_tasks", waiting, waiting == tenth);
     System.err.println(
         leftMillis > 0
             ? "the burst is due in " + Text.millis(leftMillis)
             : "the burst began before the restart ended; increase --margin-seconds");
-    burst.awaitDue(leftMillis);
-    long lateMillis = System.currentTimeMillis() - dueWallMillis;
-    verify(lateMillis >= 0, "tasks fell due %d ms early", -lateMillis);
-    figures.put("burst_ready_millis", lateMillis);
+    Load.awaitZero("first burst task due", leftMillis, () -> burst.notDue(caller) == tenth ? 1 : 0);
+    long began = System.currentTimeMillis();
+    verify(
+        began >= dueWallMillis - CLOCK_TOLERANCE_MILLIS,
+        "tasks fell due %d ms early",
+        dueWallMillis - began);
+    figures.put("burst_start_lag_millis", began - dueWallMillis);
+    burst.awaitDue(0);
+    figures.put("burst_ready_millis", System.currentTimeMillis() - began);
     long elections = load.term() - term;
     figures.put("burst_elections", elections, elections == 0);
   }
