@@ -43,6 +43,17 @@ public final class Keys {
     return key;
   }
 
+  /** Orders ids like their UTF-8 bytes, which {@link String#compareTo} does not do above U+FFFF. */
+  static int compareIds(String a, String b) {
+    int shared = Math.min(a.length(), b.length());
+    for (int i = 0; i < shared; i++) {
+      if (a.charAt(i) != b.charAt(i)) {
+        return Integer.compare(a.codePointAt(i), b.codePointAt(i));
+      }
+    }
+    return Integer.compare(a.length(), b.length());
+  }
+
   /** The length of a resource's key up to and with the byte between fleet and id. */
   public static int prefixLength(byte[] key) {
     for (int i = 0; i < key.length; i++) {

@@ -71,7 +71,7 @@ public final class Tables {
         table.name(),
         packedApart && rows instanceof TableView<V> onDisk ? onDisk.resident() : rows,
         changed,
-        Comparator.naturalOrder(),
+        Keys::compareIds,
         id -> Keys.of(prefix, id));
   }
 }
