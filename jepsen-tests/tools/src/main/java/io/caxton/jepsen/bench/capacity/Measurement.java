@@ -15,7 +15,9 @@ record Measurement(BenchHome home, Load load, Figures figures) {
   private static final long HEAP_BYTES_MAX = 960L << 20;
   private static final Duration RESTART = Duration.ofMinutes(5);
   private static final Duration RECLAIM = Duration.ofMinutes(2);
-  private static final long EMPTY_NODE_BYTES_MAX = 1 << 20;
+
+  /** Snapshot files are padded, and a node takes no snapshot to release a small amount. */
+  private static final long EMPTY_NODE_BYTES_MAX = 4 << 20;
 
   /** The figures that must not grow with the size. */
   record Times(double fillMicrosEach, long restartMillis, double drainMicrosEach) {}
