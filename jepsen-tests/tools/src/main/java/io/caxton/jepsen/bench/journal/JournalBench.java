@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "By default, each node has at most 960 MiB of heap. node_peak_rss_bytes is each node's peak"
+      "CAXTON_SERVER_HEAP sets the heap of each node. node_peak_rss_bytes is each node's peak"
           + " resident memory, including mapped files.",
       "",
       "Example:",
