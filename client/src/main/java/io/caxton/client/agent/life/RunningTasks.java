@@ -57,10 +57,11 @@ final class RunningTasks {
 
   /** Grants as they come from the stream against credit. */
   void granted(List<Grant> grants) {
+    // The grants count as open first, or the watchdog could offer their slots a second time.
+    grants.forEach(this::take);
     synchronized (this) {
       creditGiven -= grants.size();
     }
-    grants.forEach(this::take);
   }
 
   /**
