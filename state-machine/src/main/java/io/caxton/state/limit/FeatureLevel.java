@@ -39,8 +39,11 @@ public final class FeatureLevel {
   /** Waiting work and history are stored in on-disk tables, and documents exist. */
   public static final int TABLES = 9;
 
+  /** Runs have steps, sleeps, signals, children, cleanups and forks, and record times. */
+  public static final int HISTORY = 10;
+
   /** The highest that this build knows. */
-  public static final int NEWEST = TABLES;
+  public static final int NEWEST = HISTORY;
 
   private FeatureLevel() {}
 

@@ -171,7 +171,7 @@ final class AdvanceRuns {
       case DELEGATE -> delegate(fleet, run, item);
       case PART ->
           runs.parts.add(run, item).map(AdvanceRuns::refused).orElseGet(RunResult::newBuilder);
-      case SPENDING, ACTION_NOT_SET -> throw new IllegalStateException("was not checked: " + item);
+      default -> throw new IllegalStateException("was not checked: " + item);
     };
   }
 

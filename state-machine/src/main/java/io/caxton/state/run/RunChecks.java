@@ -73,7 +73,7 @@ final class RunChecks {
       case SPENDING ->
           ChargeChecks.charges(
               checks, path.in("spending"), "spent", item.getSpending().getSpentList());
-      case ACTION_NOT_SET -> checks.fail(path, "action", "not given", "this field is required");
+      default -> checks.fail(path, "action", "not given", "this field is required");
     }
   }
 

@@ -80,6 +80,8 @@ public final class Grants {
                   .addAllLabels(task.getLabelsList())
                   .setProgress(task.getProgress())
                   .setCompensatesTaskId(task.getCompensatesTaskId())
+                  .setRunId(task.getRunId())
+                  .setOrderingKey(task.getOrderingKey())
                   .setTraceparent(task.getTraceparent())
                   .setTracestate(task.getTracestate())
                   .build());
