@@ -7,13 +7,23 @@ import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AdvanceRunsResponse;
 import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.DiscardEffectResponse;
+import io.caxton.v1.ForkRunRequest;
+import io.caxton.v1.ForkRunResponse;
+import io.caxton.v1.GetRunRequest;
+import io.caxton.v1.GetRunResponse;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListEffectsResponse;
 import io.caxton.v1.Part;
+import io.caxton.v1.PreviewForkRequest;
+import io.caxton.v1.PreviewForkResponse;
 import io.caxton.v1.ReadPartsRequest;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.RunsGrpc;
+import io.caxton.v1.SettleEffectRequest;
+import io.caxton.v1.SettleEffectResponse;
+import io.caxton.v1.SignalTasksRequest;
+import io.caxton.v1.SignalTasksResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -49,6 +59,96 @@ public final class Runs {
         RunsGrpc.getDiscardEffectMethod(),
         call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
         0);
+  }
+
+  /** Reads one page of a run's history. Sets the fleet. */
+  public CompletableFuture<GetRunResponse> get(GetRunRequest request) {
+    return calls.read(
+        RunsGrpc.getGetRunMethod(), request.toBuilder().setFleet(fleet).build(), request.getRead());
+  }
+
+  /**
+   * Reads every page of a run's history into one response. An unfinished run can advance between
+   * pages. Sets the fleet.
+   */
+  public CompletableFuture<GetRunResponse> getAll(GetRunRequest request) {
+    return get(request).thenCompose(first -> remainingPages(request, first.toBuilder()));
+  }
+
+  /**
+   * Sends signals to unfinished tasks. The batch is not atomic, so check each result for a refusal.
+   * Sets the fleet.
+   */
+  public CompletableFuture<SignalTasksResponse> signal(SignalTasksRequest request) {
+    return calls.mutate(
+        RunsGrpc.getSignalTasksMethod(),
+        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        0);
+  }
+
+  /** Records what happened to an effect whose outcome is unknown. Sets the fleet. */
+  public CompletableFuture<SettleEffectResponse> settle(SettleEffectRequest request) {
+    return calls.mutate(
+        RunsGrpc.getSettleEffectMethod(),
+        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        0);
+  }
+
+  /**
+   * Submits a copy of a finished or dead task that reuses the results recorded before a key. Sets
+   * the fleet.
+   */
+  public CompletableFuture<ForkRunResponse> fork(ForkRunRequest request) {
+    return calls.mutate(
+        RunsGrpc.getForkRunMethod(),
+        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        0);
+  }
+
+  /** Reads one page of what {@link #fork} would reuse and run again. Sets the fleet. */
+  public CompletableFuture<PreviewForkResponse> previewFork(PreviewForkRequest request) {
+    return calls.read(
+        RunsGrpc.getPreviewForkMethod(),
+        request.toBuilder().setFleet(fleet).build(),
+        request.getRead());
+  }
+
+  /** Reads every page of a fork's preview into one response. Sets the fleet. */
+  public CompletableFuture<PreviewForkResponse> previewForkAll(PreviewForkRequest request) {
+    return previewFork(request).thenCompose(first -> remainingPages(request, first.toBuilder()));
+  }
+
+  private CompletableFuture<GetRunResponse> remainingPages(
+      GetRunRequest request, GetRunResponse.Builder all) {
+    if (all.getNextPageToken().isEmpty()) {
+      return CompletableFuture.completedFuture(all.build());
+    }
+    return get(request.toBuilder()
+            .setPage(request.getPage().toBuilder().setToken(all.getNextPageToken()))
+            .build())
+        .thenCompose(
+            page ->
+                remainingPages(
+                    request,
+                    all.addAllEntries(page.getEntriesList())
+                        .setNextPageToken(page.getNextPageToken())));
+  }
+
+  private CompletableFuture<PreviewForkResponse> remainingPages(
+      PreviewForkRequest request, PreviewForkResponse.Builder all) {
+    if (all.getNextPageToken().isEmpty()) {
+      return CompletableFuture.completedFuture(all.build());
+    }
+    return previewFork(
+            request.toBuilder()
+                .setPage(request.getPage().toBuilder().setToken(all.getNextPageToken()))
+                .build())
+        .thenCompose(
+            page ->
+                remainingPages(
+                    request,
+                    all.addAllEntries(page.getEntriesList())
+                        .setNextPageToken(page.getNextPageToken())));
   }
 
   /**
