@@ -22,6 +22,14 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
     <!-- For programs that have OpenTelemetry themselves. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
@@ -96,6 +104,8 @@
             <sourceFileInclude>io/caxton/client/*.java</sourceFileInclude>
             <sourceFileInclude>io/caxton/client/agent/*.java</sourceFileInclude>
             <sourceFileInclude>io/caxton/client/agent/state/*.java</sourceFileInclude>
+            <sourceFileInclude>io/caxton/client/codec/*.java</sourceFileInclude>
+            <sourceFileInclude>io/caxton/client/durable/*.java</sourceFileInclude>
             <sourceFileInclude>io/caxton/client/langchain4j/*.java</sourceFileInclude>
             <sourceFileInclude>io/caxton/client/run/*.java</sourceFileInclude>
             <sourceFileInclude>io/caxton/client/store/*.java</sourceFileInclude>

@@ -42,6 +42,7 @@ class ArchitectureTest {
     "io.caxton.client.run",
     "io.caxton.client.store",
     "io.caxton.client.value",
+    "io.caxton.client.codec",
     "io.caxton.client.langchain4j"
   };
 
@@ -177,7 +178,20 @@ class ArchitectureTest {
         .resideInAnyPackage(PROGRAMS)
         .orShould()
         .dependOnClassesThat()
-        .resideInAnyPackage("picocli..", "com.google.gson..", "me.tongfei..")
+        .resideInAnyPackage("picocli..", "me.tongfei..")
+        .check(CLIENT);
+  }
+
+  @Test
+  void shouldUseGsonOnlyInTheCodec() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(PROGRAMS)
+        .and()
+        .resideOutsideOfPackage("io.caxton.client.codec")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("com.google.gson..")
         .check(CLIENT);
   }
 }
