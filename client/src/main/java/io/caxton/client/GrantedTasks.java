@@ -2,11 +2,13 @@ package io.caxton.client;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.batch.Batcher;
+import io.caxton.client.batch.CompletionCommits;
 import io.caxton.client.batch.TaskBatches;
 import io.caxton.client.call.Calls;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.Completion;
+import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Extension;
 import io.caxton.v1.Grant;
 import io.caxton.v1.OpenGrants;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * The calls of one agent, in one epoch, on tasks granted to it. All carry the grant's fence. All
@@ -33,11 +36,13 @@ public final class GrantedTasks {
   private final Batcher<io.caxton.v1.Failure, ?, ?, TaskState> failures;
   private final Batcher<Release, ?, ?, TaskState> releases;
   private final Batcher<Extension, ?, ?, Integer> extensions;
+  private final CompletionCommits commits;
 
   GrantedTasks(Calls calls, String fleet, AgentEpoch agent) {
     this.calls = calls;
     this.fleet = fleet;
     this.agent = agent;
+    commits = new CompletionCommits(calls, fleet, agent.agentId(), agent.epoch());
     completions = new Batcher<>(calls, TaskBatches.complete(fleet, agent.agentId(), agent.epoch()));
     failures = new Batcher<>(calls, TaskBatches.fail(fleet, agent.agentId(), agent.epoch()));
     releases = new Batcher<>(calls, TaskBatches.release(fleet, agent.agentId(), agent.epoch()));
@@ -74,12 +79,50 @@ public final class GrantedTasks {
    * result parked.
    */
   public CompletableFuture<TaskState> complete(Grant grant, ByteString result) {
-    return completions.offer(
-        Completion.newBuilder()
-            .setTaskId(grant.getTaskId())
-            .setFence(grant.getFence())
-            .setResult(calls.references().slim(result))
-            .build());
+    return completions.offer(completion(grant, result));
+  }
+
+  /**
+   * Completes the task and writes a document atomically. A late result is always rejected. If the
+   * document's condition does not hold, the call fails with REVISION_MISMATCH and the task keeps
+   * running.
+   */
+  public CompletableFuture<TaskState> complete(
+      Grant grant, ByteString result, DocumentWrite document) {
+    Completion completion = completion(grant, result);
+    DocumentWrite write = calls.references().slim(document);
+    CompletableFuture<TaskState> state = new CompletableFuture<>();
+    var unused =
+        commits
+            .shared(completion, write)
+            .exceptionallyCompose(
+                failure ->
+                    mayConcernAnotherTask(failure)
+                        ? commits.alone(completion, write)
+                        : CompletableFuture.failedFuture(failure))
+            .handle(
+                (response, failure) ->
+                    failure == null
+                        ? state.complete(TaskState.TASK_STATE_COMPLETED)
+                        : state.completeExceptionally(
+                            failure instanceof CompletionException ? failure.getCause() : failure));
+    return state;
+  }
+
+  private static boolean mayConcernAnotherTask(Throwable failure) {
+    return failure instanceof CaxtonException rejection
+        && switch (rejection.reason()) {
+          case INVALID_ARGUMENT, LEASE_LOST, TASK_FINISHED, NOT_FOUND, REVISION_MISMATCH -> true;
+          default -> false;
+        };
+  }
+
+  private Completion completion(Grant grant, ByteString result) {
+    return Completion.newBuilder()
+        .setTaskId(grant.getTaskId())
+        .setFence(grant.getFence())
+        .setResult(calls.references().slim(result))
+        .build();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.caxton.client.agent;
 
 import com.google.protobuf.ByteString;
+import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Label;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,21 @@ public interface TaskContext {
   ByteString payload();
 
   List<Label> labels();
+
+  /** The task's ordering key; empty if it has none, or if the server is too old to send it. */
+  default String orderingKey() {
+    return "";
+  }
+
+  /**
+   * Writes one document atomically with the task's result, if the handler returns normally. A later
+   * call replaces the write. If the write's condition does not hold, the attempt fails.
+   */
+  default void writeOnCompletion(DocumentWrite document) {
+    throw new UnsupportedOperationException(
+        "writeOnCompletion() is available only on a TaskContext that an Agent passed to its"
+            + " handler");
+  }
 
   /** How far an earlier attempt said it was; empty if none did. */
   String progress();

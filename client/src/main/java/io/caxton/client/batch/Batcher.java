@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class Batcher<I, Q, R, V> implements Calls.Ticked {
   /** So many share what a further call costs, and then it is worth more than it takes away. */
-  private static final int ITEMS_WORTH_A_CALL = 16;
+  static final int ITEMS_WORTH_A_CALL = 16;
 
   private final Calls calls;
   private final BatchKind<I, Q, R, V> kind;
@@ -65,13 +65,17 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
 
   /** For items that come in bursts, and whose caller waits for the last one anyway. */
   public Batcher(Calls calls, BatchKind<I, Q, R, V> kind, int itemsWorthACall) {
+    this(calls, kind, itemsWorthACall, ClientConfig.ITEMS_MAX);
+  }
+
+  Batcher(Calls calls, BatchKind<I, Q, R, V> kind, int itemsWorthACall, int itemsPerCallMax) {
     this.itemsWorthACall = itemsWorthACall;
     this.calls = calls;
     this.kind = kind;
     linger = new Linger(calls.timer()::nanoTime);
     boolean gather = calls.config().gather();
     callsMax = gather ? calls.config().callsInFlight() : Integer.MAX_VALUE;
-    itemsMax = gather ? ClientConfig.ITEMS_MAX : 1;
+    itemsMax = gather ? itemsPerCallMax : 1;
   }
 
   Calls calls() {

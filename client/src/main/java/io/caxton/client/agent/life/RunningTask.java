@@ -10,6 +10,7 @@ import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.store.References;
 import io.caxton.client.trace.CurrentTrace;
+import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
 import io.caxton.v1.RunItem;
@@ -51,6 +52,7 @@ public final class RunningTask implements TaskContext {
   private boolean extending;
   private Optional<LiveRun> live = Optional.empty();
   private volatile ByteString payload;
+  private volatile Optional<DocumentWrite> document = Optional.empty();
 
   RunningTask(AgentLife agent, Grant grant, long countedFromNanos) {
     this.agent = agent;
@@ -280,6 +282,7 @@ public final class RunningTask implements TaskContext {
   public <T> T handling(Callable<T> call) throws Exception {
     synchronized (this) {
       live = Optional.empty();
+      document = Optional.empty();
     }
     T result = LiveRun.around(call, this::live);
     awaitTimeout();
@@ -332,6 +335,21 @@ public final class RunningTask implements TaskContext {
   @Override
   public List<Label> labels() {
     return grant.getLabelsList();
+  }
+
+  @Override
+  public String orderingKey() {
+    return grant.getOrderingKey();
+  }
+
+  @Override
+  public void writeOnCompletion(DocumentWrite write) {
+    document = Optional.of(references().slim(write));
+  }
+
+  /** The write that must be committed together with the result. */
+  public Optional<DocumentWrite> document() {
+    return document;
   }
 
   @Override

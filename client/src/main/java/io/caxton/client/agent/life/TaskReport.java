@@ -1,5 +1,6 @@
 package io.caxton.client.agent.life;
 
+import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.GrantedTasks;
 import io.caxton.v1.Grant;
@@ -39,7 +40,7 @@ public final class TaskReport {
     GrantedTasks granted = agent.granted();
     Grant grant = run.grant();
     switch (outcome) {
-      case HandlerOutcome.Completed c -> on(granted.complete(grant, c.result()), this::completed);
+      case HandlerOutcome.Completed c -> on(complete(c.result()), this::completed);
       case HandlerOutcome.Failed f ->
           on(
               f.delay().isPresent()
@@ -52,6 +53,12 @@ public final class TaskReport {
               state -> AttemptEnds.released(agent, run, g.reason(), state));
       case HandlerOutcome.Expired e -> on(granted.extend(grant, PROBE), this::probed);
     }
+  }
+
+  private CompletableFuture<TaskState> complete(ByteString result) {
+    return run.document()
+        .map(document -> agent.granted().complete(run.grant(), result, document))
+        .orElseGet(() -> agent.granted().complete(run.grant(), result));
   }
 
   private void sendInstead(HandlerOutcome.Told other) {
@@ -100,9 +107,7 @@ public final class TaskReport {
    */
   CompletableFuture<Void> sendLate() {
     HandlerOutcome.Completed late = (HandlerOutcome.Completed) outcome;
-    return agent
-        .granted()
-        .complete(run.grant(), late.result())
+    return complete(late.result())
         .handle(
             (state, failure) -> {
               completed(state);
@@ -148,6 +153,8 @@ public final class TaskReport {
           lost();
         }
       }
+      case REVISION_MISMATCH ->
+          sendInstead(new HandlerOutcome.Failed(cut(refusal.getMessage()), false));
       case UNSUPPORTED -> sendWithoutDelay();
       default -> again();
     }
@@ -156,6 +163,10 @@ public final class TaskReport {
   private void sendWithoutDelay() {
     String problem = "the cluster accepts a retry delay only after all its nodes are upgraded, so ";
     switch (outcome) {
+      case HandlerOutcome.Completed c when run.document().isPresent() ->
+          sendInstead(
+              new HandlerOutcome.Failed(
+                  "the cluster accepts documents only after all its nodes are upgraded", false));
       case HandlerOutcome.Failed f when f.delay().isPresent() -> {
         run.warn(problem + "the task's own backoff applies");
         sendInstead(new HandlerOutcome.Failed(f.message(), false));

@@ -99,11 +99,13 @@ public final class Steps<S> {
             Optional.of(Milestone.TASK_RECEIVED),
             () -> decided[0] = orEmpty(run.handling(() -> handler.handle(memory.state(), run))),
             request ->
-                request.addCompletions(
-                    Completion.newBuilder()
-                        .setTaskId(run.taskId())
-                        .setFence(run.fence())
-                        .setResult(decided[0].result())));
+                request
+                    .addAllDocuments(run.document().stream().toList())
+                    .addCompletions(
+                        Completion.newBuilder()
+                            .setTaskId(run.taskId())
+                            .setFence(run.fence())
+                            .setResult(decided[0].result())));
     return end == End.COUNTS
         ? new HandlerOutcome.Settled()
         : new HandlerOutcome.GivenBack("the attempt had already ended");
