@@ -37,6 +37,7 @@ class GuideExamplesTest {
   @ValueSource(
       strings = {
         "how-to/documents.md",
+        "how-to/inspect-and-fork-runs.md",
         "how-to/manage-queues.md",
         "how-to/ordering-and-rate-limits.md",
         "how-to/retries-and-timeouts.md",
@@ -114,6 +115,7 @@ class GuideExamplesTest {
     return output
         .lines()
         .map(line -> line.replaceAll("\\d+", "0").replaceAll("\\s+", " ").strip())
+        .map(line -> line.replace("+0.0 s", "+0 ms"))
         .filter(line -> !line.isEmpty() && !line.equals("..."))
         .toList();
   }

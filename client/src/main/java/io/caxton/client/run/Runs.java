@@ -80,17 +80,19 @@ public final class Runs {
    * Sets the fleet.
    */
   public CompletableFuture<SignalTasksResponse> signal(SignalTasksRequest request) {
+    SignalTasksRequest slim = calls.references().slim(request);
     return calls.mutate(
         RunsGrpc.getSignalTasksMethod(),
-        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        call -> slim.toBuilder().setCall(call).setFleet(fleet).build(),
         0);
   }
 
   /** Records what happened to an effect whose outcome is unknown. Sets the fleet. */
   public CompletableFuture<SettleEffectResponse> settle(SettleEffectRequest request) {
+    SettleEffectRequest slim = calls.references().slim(request);
     return calls.mutate(
         RunsGrpc.getSettleEffectMethod(),
-        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        call -> slim.toBuilder().setCall(call).setFleet(fleet).build(),
         0);
   }
 
@@ -99,9 +101,10 @@ public final class Runs {
    * the fleet.
    */
   public CompletableFuture<ForkRunResponse> fork(ForkRunRequest request) {
+    ForkRunRequest slim = calls.references().slim(request);
     return calls.mutate(
         RunsGrpc.getForkRunMethod(),
-        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        call -> slim.toBuilder().setCall(call).setFleet(fleet).build(),
         0);
   }
 

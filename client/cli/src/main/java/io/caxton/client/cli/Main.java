@@ -13,6 +13,7 @@ import io.caxton.client.cli.route.RouteCommand;
 import io.caxton.client.cli.run.BudgetCommand;
 import io.caxton.client.cli.run.EffectCommand;
 import io.caxton.client.cli.run.QuestionCommand;
+import io.caxton.client.cli.run.RunCommand;
 import io.caxton.client.cli.run.StoreCommand;
 import io.caxton.client.cli.saga.SagaCommand;
 import io.caxton.client.cli.schedule.ScheduleCommand;
@@ -71,6 +72,7 @@ public final class Main {
           RouteCommand.class,
           ScheduleCommand.class,
           SagaCommand.class,
+          RunCommand.class,
           EffectCommand.class,
           QuestionCommand.class,
           BudgetCommand.class,

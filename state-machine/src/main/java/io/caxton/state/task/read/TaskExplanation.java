@@ -49,6 +49,9 @@ public final class TaskExplanation {
     answer.addAllRemarks(remarks.all(able.size(), allFull, attemptsLeft, waitingClaims));
     if (!ended) {
       next(answer, state, task);
+      answer.setNextWallMillis(
+          sooner(
+              answer.getNextWallMillis(), new RunWait(state.fleet(fleet), task).nextWallMillis()));
     }
     return answer.build();
   }

@@ -44,11 +44,9 @@ final class TaskRemarks {
     } else if (TaskPhase.isGranted(task)) {
       running();
     } else if (!task.getWaitsFor().isEmpty()) {
-      say(
-          Kind.KIND_SUSPENDED,
-          "The task is waiting for %s%s.",
-          task.getWaitsFor(),
-          WaitWords.of(state.fleet(fleet), task.getWaitsFor()));
+      new RunWait(state.fleet(fleet), task)
+          .sentences()
+          .forEach(text -> say(Kind.KIND_SUSPENDED, "%s", text));
       unfitCharge();
     } else {
       pending();

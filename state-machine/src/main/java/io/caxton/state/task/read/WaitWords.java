@@ -20,7 +20,8 @@ final class WaitWords {
     return switch (words[0]) {
       case "question" -> question(fleet.rows(FleetTable.QUESTIONS).get(words[1]));
       case "group" -> group(fleet.rows(FleetTable.GROUPS).get(words[1]));
-      default -> budget(fleet.rows(FleetTable.BUDGETS).get(words[1]));
+      case "budget" -> budget(fleet.rows(FleetTable.BUDGETS).get(words[1]));
+      default -> "";
     };
   }
 

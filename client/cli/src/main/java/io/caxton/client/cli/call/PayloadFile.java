@@ -49,10 +49,11 @@ public final class PayloadFile {
   }
 
   public ByteString read(Encoding encoding) throws IOException {
-    int bytesMax =
-        command.commandLine().getParseResult().hasMatchedOption("--store")
-            ? STORED_BYTES_MAX
-            : BYTES_MAX;
+    return read(file, encoding, command.commandLine().getParseResult().hasMatchedOption("--store"));
+  }
+
+  static ByteString read(String file, Encoding encoding, boolean hasStore) throws IOException {
+    int bytesMax = hasStore ? STORED_BYTES_MAX : BYTES_MAX;
     byte[] bytes;
     try (InputStream in = Encoding.open(file)) {
       bytes = in.readNBytes(bytesMax + 1);
@@ -70,12 +71,15 @@ public final class PayloadFile {
     byte[] text = encoding.utf8(new ByteArrayInputStream(bytes), file).readAllBytes();
     Encoding.check(text, 1, file);
     if (json) {
-      checkJson(new String(text, StandardCharsets.UTF_8));
+      checkJson(
+          new String(text, StandardCharsets.UTF_8),
+          Path.of(file).getFileName().toString(),
+          "Fix the file, or send it unchecked with --encoding bytes.");
     }
     return ByteString.copyFrom(text);
   }
 
-  private void checkJson(String text) throws IOException {
+  static void checkJson(String text, String name, String advice) {
     JsonReader reader = new JsonReader(new StringReader(text));
     reader.setStrictness(Strictness.STRICT);
     try {
@@ -87,10 +91,8 @@ public final class PayloadFile {
       Matcher place = PLACE.matcher(String.valueOf(e.getMessage()));
       throw new CommandFailure(
           ExitCode.USAGE,
-          Path.of(file).getFileName()
-              + " is not valid JSON"
-              + (place.find() ? ", " + place.group(1) : ""),
-          "Fix the file, or send it unchecked with --encoding bytes.");
+          name + " is not valid JSON" + (place.find() ? ", " + place.group(1) : ""),
+          advice);
     }
   }
 }

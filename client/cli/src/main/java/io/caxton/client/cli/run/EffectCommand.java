@@ -22,11 +22,11 @@ import picocli.CommandLine.Parameters;
     name = "effect",
     mixinStandardHelpOptions = true,
     description = {
-      "Lists and discards effects, the external calls that handlers have recorded.",
+      "Lists, settles and discards effects, the external calls that handlers have recorded.",
       "When a handler is retried, it receives an effect's recorded result instead of making the"
           + " call again."
     },
-    subcommands = {EffectCommand.ListAll.class, EffectCommand.Discard.class})
+    subcommands = {EffectCommand.ListAll.class, EffectSettle.class, EffectCommand.Discard.class})
 public final class EffectCommand {
   @Command(
       name = "list",

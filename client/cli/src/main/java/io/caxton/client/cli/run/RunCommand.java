@@ -1,0 +1,14 @@
+package io.caxton.client.cli.run;
+
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "run",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Inspects, signals and forks durable runs.",
+      "A run is the execution of one task across all its attempts. Its history records each step,"
+          + " external call and wait under a key. To find runs, use 'caxton task list'."
+    },
+    subcommands = {RunShow.class, RunExport.class, RunSignal.class, RunFork.class})
+public final class RunCommand {}
