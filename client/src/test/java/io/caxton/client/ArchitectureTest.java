@@ -39,6 +39,7 @@ class ArchitectureTest {
     "io.caxton.client",
     "io.caxton.client.agent",
     "io.caxton.client.agent.state",
+    "io.caxton.client.durable",
     "io.caxton.client.run",
     "io.caxton.client.store",
     "io.caxton.client.value",

@@ -18,6 +18,11 @@ public interface EffectCall<T> {
 
     /** What it has used of one of the policy's charges; else all of that counts. */
     void spent(Charge used);
+
+    /** Reports the amount actually used, which replaces the reservation on that budget. */
+    default void spent(String budget, String unit, long amount) {
+      spent(Charge.newBuilder().setKey(budget).setUnit(unit).setAmount(amount).build());
+    }
   }
 
   /**

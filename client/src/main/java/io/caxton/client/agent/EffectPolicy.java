@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** How an effect is tried, and how it goes on when its outcome is unknown. Immutable. */
 public final class EffectPolicy {
@@ -75,6 +76,12 @@ public final class EffectPolicy {
   /** Reserved before each try; the run waits while a budget has no room. */
   public EffectPolicy charging(Charge... amounts) {
     return with(copy -> copy.charges = List.of(amounts));
+  }
+
+  /** Adds an amount that is reserved from a budget before each try. */
+  public EffectPolicy charging(String budget, String unit, long amount) {
+    Charge charge = Charge.newBuilder().setKey(budget).setUnit(unit).setAmount(amount).build();
+    return with(copy -> copy.charges = Stream.concat(charges.stream(), Stream.of(charge)).toList());
   }
 
   /**

@@ -19,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>What has to wait throws {@link Suspended}. The handler is called anew when it can go on; no
  * attempt is charged. Thread-safe.
+ *
+ * <p>{@code io.caxton.client.durable.DurableRun} adds typed values, steps, sleeps, signals and
+ * races.
  */
 public interface Run {
   /**

@@ -3,6 +3,7 @@ package io.caxton.client.run;
 import io.caxton.client.batch.BatchKind;
 import io.caxton.client.batch.Batcher;
 import io.caxton.client.call.Calls;
+import io.caxton.client.failure.CallFailure;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AdvanceRunsResponse;
 import io.caxton.v1.DiscardEffectRequest;
@@ -22,6 +23,8 @@ import io.caxton.v1.RunResult;
 import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SettleEffectRequest;
 import io.caxton.v1.SettleEffectResponse;
+import io.caxton.v1.Signal;
+import io.caxton.v1.SignalResult;
 import io.caxton.v1.SignalTasksRequest;
 import io.caxton.v1.SignalTasksResponse;
 import java.util.Optional;
@@ -85,6 +88,19 @@ public final class Runs {
         RunsGrpc.getSignalTasksMethod(),
         call -> slim.toBuilder().setCall(call).setFleet(fleet).build(),
         0);
+  }
+
+  /** Sends one signal and fails if it is rejected. The result is false for a duplicate. */
+  public CompletableFuture<Boolean> signal(Signal signal) {
+    return signal(SignalTasksRequest.newBuilder().addSignals(signal).build())
+        .thenApply(
+            response -> {
+              SignalResult result = response.getResults(0);
+              if (result.hasRefusal()) {
+                throw calls.exception(CallFailure.of(result.getRefusal()));
+              }
+              return !result.getDuplicate();
+            });
   }
 
   /** Records what happened to an effect whose outcome is unknown. Sets the fleet. */

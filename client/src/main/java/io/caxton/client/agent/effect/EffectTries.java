@@ -13,6 +13,7 @@ import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
@@ -86,7 +87,10 @@ final class EffectTries {
   }
 
   ByteString run() {
-    RecordedEffect effect = attempt(1, "");
+    runId = run.runId();
+    Optional<RecordedEffect> failed = run.history.settled(key);
+    failureDetail = failed.map(entry -> run.references().load(entry.getResult()));
+    RecordedEffect effect = failed.orElseGet(() -> attempt(1, ""));
     while (effect.getState() != EffectState.EFFECT_STATE_DONE) {
       effect =
           effect.getState() == EffectState.EFFECT_STATE_FAILED
@@ -106,11 +110,7 @@ final class EffectTries {
     }
     if (failures > 0) {
       try {
-        Thread.sleep(
-            (long)
-                Math.min(
-                    PAUSE_MILLIS_MAX,
-                    Math.scalb((double) policy.pause().toMillis(), failures - 1)));
+        Thread.sleep(pauseMillis(policy, failures));
       } catch (InterruptedException e) {
         throw stopped(e);
       }
@@ -131,6 +131,7 @@ final class EffectTries {
         .filter(
             later ->
                 later.getState() == EffectState.EFFECT_STATE_DONE
+                    && later.getKind() == EntryKind.ENTRY_KIND_EFFECT
                     && later.getBegunPosition() > failedAt)
         .anyMatch(later -> adapter.reactsToFailure(run.references().load(later.getResult())));
   }
@@ -220,12 +221,12 @@ final class EffectTries {
                         .setSettled(settled)
                         .addAllCharges(policy.charges())));
     runId = intent.getRunId();
+    failureDetail = Optional.empty();
     if (!intent.getBegun()) {
       return intent.getEffect();
     }
     OneTry one = one(number);
     EndEffect.Builder end = EndEffect.newBuilder().setNumber(number);
-    failureDetail = Optional.empty();
     beforeTry.run();
     TryScope scope = run.open(parent, key);
     ByteString given;
@@ -336,13 +337,20 @@ final class EffectTries {
   }
 
   private RecordedEffect failed(EndEffect.Builder end, String why) {
-    return end(
-        end.setState(EffectState.EFFECT_STATE_FAILED)
-            .setFailure(why.substring(0, Math.min(why.length(), FAILURE_CHARACTERS_MAX))));
+    return end(end.setState(EffectState.EFFECT_STATE_FAILED).setFailure(shortened(why)));
   }
 
   private RecordedEffect end(EndEffect.Builder end) {
     return run.send(run.item(key).setEnd(end)).getEffect();
+  }
+
+  static String shortened(String failure) {
+    return failure.substring(0, Math.min(failure.length(), FAILURE_CHARACTERS_MAX));
+  }
+
+  static long pauseMillis(EffectPolicy policy, int failures) {
+    return (long)
+        Math.min(PAUSE_MILLIS_MAX, Math.scalb((double) policy.pause().toMillis(), failures - 1));
   }
 
   private OneTry one(int number) {

@@ -12,7 +12,7 @@ import io.caxton.client.store.References;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.client.trace.Traced;
 import io.caxton.v1.Charge;
-import io.caxton.v1.EffectState;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
@@ -42,7 +42,8 @@ import java.util.regex.Pattern;
 public final class LiveRun implements Run {
   private static final Pattern KEY = Pattern.compile("[A-Za-z0-9._:/-]{1,100}");
 
-  private final RunLine line;
+  final RunHistory history;
+  private final RunLog line;
   private final Map<Thread, TryScope> scopes = new ConcurrentHashMap<>();
   private final TryScope root = new TryScope();
   private final Thread handlerThread = Thread.currentThread();
@@ -56,16 +57,18 @@ public final class LiveRun implements Run {
   private final AdapterOutcomes adapters = new AdapterOutcomes();
   private final RunItem subject;
   private final BooleanSupplier stopped;
-  private final Map<String, ByteString> results = new ConcurrentHashMap<>();
+
   private final ReentrantLock reading = new ReentrantLock();
   private final PartWriter parts = new PartWriter(part -> send(item("").setPart(part)));
   private volatile String waitsFor = "";
 
   /**
    * @param subject names the task or message
+   * @param runId the run whose history is read; empty if it has none or the server does not say
    * @param stopped whether the handler was told to stop
    */
-  public LiveRun(RunLine line, RunItem.Builder subject, BooleanSupplier stopped) {
+  public LiveRun(RunLog line, RunItem.Builder subject, String runId, BooleanSupplier stopped) {
+    history = new RunHistory(line, runId);
     this.line = line;
     this.subject =
         subject.setToken(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)).build();
@@ -113,7 +116,7 @@ public final class LiveRun implements Run {
   @Override
   public ByteString effect(String key, EffectPolicy policy, EffectCall<ByteString> call) {
     TryScope scope = scope();
-    String whole = take(key);
+    String whole = takeEntry(key, EntryKind.ENTRY_KIND_EFFECT);
     return guarded(scope, possibleCallers(), whole, () -> perform(scope, whole, policy, call));
   }
 
@@ -122,9 +125,9 @@ public final class LiveRun implements Run {
     int from = parts.length();
     Runnable beforeTry = policy.says() ? () -> parts.rewind(from) : () -> {};
     ByteString result =
-        results.containsKey(key)
-            ? references().load(results.get(key))
-            : new EffectTries(this, scope, key, policy, call, beforeTry).run();
+        result(key)
+            .map(references()::load)
+            .orElseGet(() -> new EffectTries(this, scope, key, policy, call, beforeTry).run());
     if (policy.says()) {
       parts.endWith(from, result);
     }
@@ -157,6 +160,25 @@ public final class LiveRun implements Run {
       possibleCallers.forEach(caller -> caller.doubtful = true);
       throw thrown;
     }
+  }
+
+  <T> T guarded(String key, Supplier<T> work) {
+    return guarded(scope(), possibleCallers(), key, work);
+  }
+
+  /** Ends the attempt with this exception, even if the handler catches it. */
+  public RuntimeException fail(RuntimeException why) {
+    return scope().isClosed() ? why : abort(root, why);
+  }
+
+  /** Whether the attempt has ended and this thread is outside all steps and effects. */
+  public boolean mustLeaveHandler() {
+    return scope().equals(root) && (!waitsFor.isEmpty() || abort.get() != null);
+  }
+
+  RuntimeException interrupted(TryScope scope) {
+    Thread.currentThread().interrupt();
+    return abort(scope, new CancellationException("the handler was interrupted"));
   }
 
   RuntimeException abort(TryScope scope, RuntimeException why) {
@@ -202,7 +224,7 @@ public final class LiveRun implements Run {
     }
   }
 
-  private TryScope scope() {
+  TryScope scope() {
     return scopes.getOrDefault(Thread.currentThread(), root);
   }
 
@@ -215,22 +237,26 @@ public final class LiveRun implements Run {
   public CompletableFuture<ByteString> effectAsync(
       String key, EffectPolicy policy, EffectCall<ByteString> call) {
     TryScope scope = scope();
+    String whole = takeEntry(key, EntryKind.ENTRY_KIND_EFFECT);
+    return async(whole, () -> perform(scope, whole, policy, call));
+  }
+
+  <T> CompletableFuture<T> async(String key, Supplier<T> work) {
+    TryScope scope = scope();
     List<TryScope> callers = possibleCallers();
-    String whole = take(key);
-    CompletableFuture<ByteString> result = new CompletableFuture<>();
+    CompletableFuture<T> result = new CompletableFuture<>();
     Thread thread =
         Thread.ofVirtual()
             .unstarted(
                 CurrentTrace.OF_PROGRAM.carry(
                     () -> {
                       try {
-                        result.complete(
-                            guarded(
-                                scope, callers, whole, () -> perform(scope, whole, policy, call)));
+                        result.complete(guarded(scope, callers, key, work));
                       } catch (RuntimeException | Error failure) {
                         result.completeExceptionally(failure);
                       } finally {
                         scope.asyncEffects.remove(Thread.currentThread());
+                        scope.asyncEnded.release();
                       }
                     }));
     scope.asyncEffects.add(thread);
@@ -240,25 +266,31 @@ public final class LiveRun implements Run {
 
   @Override
   public Question ask(String key, NewQuestion question) {
-    return answered(scope(), take(key), question);
+    return answered(scope(), take(key, EntryKind.ENTRY_KIND_QUESTION), question);
   }
 
   Question answered(TryScope scope, String key, NewQuestion question) {
-    return line.question(begin(scope, item(key).setAsk(question)).getChildId());
+    return history
+        .answer(key, question)
+        .orElseGet(() -> line.question(begin(scope, item(key).setAsk(question)).getChildId()));
   }
 
   @Override
   public List<TaskOutcome> delegate(String key, NewGroup group) {
-    String whole = take(key);
+    String whole = take(key, EntryKind.ENTRY_KIND_GROUP);
+    Optional<List<TaskOutcome>> decided = history.outcomes(whole);
+    if (decided.isPresent()) {
+      return guarded(whole, () -> loaded(decided.get()));
+    }
     NewGroup traced =
         group.toBuilder().clearTasks().addAllTasks(Traced.tasks(group.getTasksList())).build();
     String groupId =
         begin(scope(), item(whole).setDelegate(references().slim(traced))).getChildId();
-    return guarded(scope(), possibleCallers(), whole, () -> outcomes(groupId));
+    return guarded(whole, () -> loaded(line.outcomes(groupId)));
   }
 
-  private List<TaskOutcome> outcomes(String groupId) {
-    return line.outcomes(groupId).stream()
+  private List<TaskOutcome> loaded(List<TaskOutcome> outcomes) {
+    return outcomes.stream()
         .map(
             outcome ->
                 outcome.toBuilder().setResult(references().load(outcome.getResult())).build())
@@ -284,7 +316,7 @@ public final class LiveRun implements Run {
   }
 
   /** Gives the key as it is recorded. */
-  private String take(String given) {
+  private String take(String given, EntryKind kind) {
     TryScope scope = scope();
     String key = scope.prefix + given;
     requireActive(scope);
@@ -303,7 +335,39 @@ public final class LiveRun implements Run {
                   + "' is used twice in one run. Keys must be unique; in a loop, add the iteration"
                   + " number"));
     }
+    return guarded(
+        key,
+        () -> {
+          history.reach(key, kind);
+          return key;
+        });
+  }
+
+  /** Also checks that the key was not recorded by another kind of operation. */
+  String takeEntry(String given, EntryKind kind) {
+    String key = take(given, kind);
+    EntryKind recorded = history.find(key).map(RecordedEffect::getKind).orElse(kind);
+    if (recorded != kind) {
+      throw abort(
+          scope(),
+          new FinalFailure(
+              "key '%s' was recorded as %s, but the handler now uses it as %s. Give the changed operation a new key"
+                  .formatted(key, name(recorded), name(kind))));
+    }
     return key;
+  }
+
+  private static String name(EntryKind kind) {
+    return kind.name().replace("ENTRY_KIND_", "");
+  }
+
+  /** Empty until the run has recorded something. */
+  public String runId() {
+    return history.runId();
+  }
+
+  RunLog log() {
+    return line;
   }
 
   private PartWriter parts() {
@@ -318,16 +382,13 @@ public final class LiveRun implements Run {
     return subject.toBuilder().setKey(key);
   }
 
-  References references() {
+  public References references() {
     return line.references();
   }
 
   /** Records something new, unless the handler is to stop. */
   RunResult begin(TryScope scope, RunItem.Builder item) {
-    requireActive(scope);
-    if (isStopped()) {
-      throw abort(scope, new CancellationException("the handler was told to stop"));
-    }
+    requireRunning(scope);
     RunResult result = send(item);
     if (!result.getWaitsFor().isEmpty()) {
       waitsFor = result.getWaitsFor();
@@ -337,11 +398,24 @@ public final class LiveRun implements Run {
   }
 
   RunResult send(RunItem.Builder item) {
-    return line.record(item.build());
+    RunResult result = line.record(item.build());
+    history.learnRunId(result.getRunId());
+    return result;
+  }
+
+  void requireRunning(TryScope scope) {
+    requireActive(scope);
+    if (isStopped()) {
+      throw abort(scope, new CancellationException("the handler was told to stop"));
+    }
   }
 
   boolean isStopped() {
     return stopped.getAsBoolean();
+  }
+
+  public void requireActive() {
+    requireActive(scope());
   }
 
   /** Throws if the attempt or this scope has to end. */
@@ -364,14 +438,20 @@ public final class LiveRun implements Run {
   ByteString recorded(String runId, String key) {
     reading.lock();
     try {
-      if (!results.containsKey(key)) {
+      if (result(key).isEmpty()) {
         line.effects(runId).stream()
-            .filter(effect -> effect.getState() == EffectState.EFFECT_STATE_DONE)
-            .forEach(effect -> results.put(effect.getKey(), effect.getResult()));
+            .filter(
+                effect ->
+                    RunHistory.isDone(effect) && effect.getKind() == EntryKind.ENTRY_KIND_EFFECT)
+            .forEach(history::put);
       }
     } finally {
       reading.unlock();
     }
-    return references().load(results.get(key));
+    return references().load(result(key).orElseThrow());
+  }
+
+  private Optional<ByteString> result(String key) {
+    return history.find(key).filter(RunHistory::isDone).map(RecordedEffect::getResult);
   }
 }

@@ -8,6 +8,8 @@ import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetGroupRequest;
 import io.caxton.v1.GetGroupResponse;
+import io.caxton.v1.GetRunRequest;
+import io.caxton.v1.GetRunResponse;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListEffectsResponse;
 import io.caxton.v1.Page;
@@ -25,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** How the runs of one instance of an agent reach the cluster. */
-public final class RunLine {
+public final class RunLine implements RunLog {
   private static final long PAUSE_NANOS = 100_000_000;
   private static final int PAGE_SIZE = 1_000;
 
@@ -41,15 +43,18 @@ public final class RunLine {
     recorder = fleet.runs().recorder(agent.agentId(), agent.epoch());
   }
 
-  References references() {
+  @Override
+  public References references() {
     return fleet.references();
   }
 
-  RunResult record(RunItem item) {
+  @Override
+  public RunResult record(RunItem item) {
     return patiently(() -> CaxtonException.join(recorder.apply(item)));
   }
 
-  void discard(RunItem holder, String key) {
+  @Override
+  public void discard(RunItem holder, String key) {
     String subject =
         holder.hasMessage()
             ? holder.getMessage().getConversationId() + '#' + holder.getMessage().getSeq()
@@ -65,11 +70,13 @@ public final class RunLine {
                     .build()));
   }
 
-  Question question(String id) {
+  @Override
+  public Question question(String id) {
     return patiently(() -> CaxtonException.join(fleet.questions().get(id)));
   }
 
-  List<RecordedEffect> effects(String runId) {
+  @Override
+  public List<RecordedEffect> effects(String runId) {
     return all(
         page ->
             fleet
@@ -79,7 +86,8 @@ public final class RunLine {
         ListEffectsResponse::getNextPageToken);
   }
 
-  List<TaskOutcome> outcomes(String groupId) {
+  @Override
+  public List<TaskOutcome> outcomes(String groupId) {
     return all(
         page ->
             fleet
@@ -87,6 +95,22 @@ public final class RunLine {
                 .get(GetGroupRequest.newBuilder().setGroupId(groupId).setPage(page).build()),
         GetGroupResponse::getOutcomesList,
         GetGroupResponse::getNextPageToken);
+  }
+
+  @Override
+  public List<RecordedEffect> entries(String runId, List<String> keys) {
+    return all(
+        page ->
+            fleet
+                .runs()
+                .get(
+                    GetRunRequest.newBuilder()
+                        .setRunId(runId)
+                        .addAllKeys(keys)
+                        .setPage(page)
+                        .build()),
+        GetRunResponse::getEntriesList,
+        GetRunResponse::getNextPageToken);
   }
 
   private <R, T> List<T> all(

@@ -3,6 +3,7 @@ package io.caxton.client.agent.effect;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /**
  * One try of an effect, or the handler itself. Effects started inside it get its key as a prefix.
@@ -11,6 +12,11 @@ final class TryScope {
   final String prefix;
   final Set<String> keys = ConcurrentHashMap.newKeySet();
   final Set<Thread> asyncEffects = ConcurrentHashMap.newKeySet();
+  final Semaphore asyncEnded = new Semaphore(0);
+
+  /** The running steps that lost a race. The scope does not wait for their results. */
+  final Set<StepTries> losers = ConcurrentHashMap.newKeySet();
+
   private final Optional<TryScope> parent;
 
   /** Something inside it ended the attempt, so what it returns or throws is not its outcome. */
@@ -40,7 +46,12 @@ final class TryScope {
     return closed || parent.filter(TryScope::isClosed).isPresent();
   }
 
+  boolean isBusy() {
+    return asyncEffects.size() > losers.size();
+  }
+
   void awaitAsyncEffects() {
+    losers.forEach(StepTries::abandon);
     while (!asyncEffects.isEmpty()) {
       try {
         for (Thread thread : asyncEffects) {

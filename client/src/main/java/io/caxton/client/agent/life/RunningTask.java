@@ -51,14 +51,23 @@ public final class RunningTask implements TaskContext {
   private Stop stop = Stop.NO;
   private boolean extending;
   private Optional<LiveRun> live = Optional.empty();
+  private String runId;
+
   private volatile ByteString payload;
+
   private volatile Optional<DocumentWrite> document = Optional.empty();
 
   RunningTask(AgentLife agent, Grant grant, long countedFromNanos) {
     this.agent = agent;
     this.grant = grant;
+    runId = grant.getRunId();
     key = GrantKey.of(grant);
     lease = new Lease(countedFromNanos, grant.getLeaseMillis());
+  }
+
+  /** Renews more often while the agent holds tasks, because a renewal reports cancelled tasks. */
+  public void watchForCancellation() {
+    agent.renewals().hurryWhileRunning();
   }
 
   Grant grant() {
@@ -273,6 +282,7 @@ public final class RunningTask implements TaskContext {
               new LiveRun(
                   agent.line(),
                   RunItem.newBuilder().setTaskId(taskId()).setFence(fence()),
+                  runId,
                   this::cancelled));
     }
     return live.get();
@@ -281,6 +291,7 @@ public final class RunningTask implements TaskContext {
   /** Calls the handler; each call has a run of its own, once it asks for it. */
   public <T> T handling(Callable<T> call) throws Exception {
     synchronized (this) {
+      runId = live.map(LiveRun::runId).orElse(runId);
       live = Optional.empty();
       document = Optional.empty();
     }

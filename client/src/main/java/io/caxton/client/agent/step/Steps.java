@@ -71,6 +71,7 @@ public final class Steps<S> {
                   RunItem.newBuilder()
                       .setMessage(AgentMessages.id(message))
                       .setFence(message.getDeliveryCount()),
+                  "",
                   stopped);
           return LiveRun.around(
               () -> handler.handle(memory.state(), whole, run), () -> Optional.of(run));

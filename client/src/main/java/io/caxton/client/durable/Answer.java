@@ -1,0 +1,19 @@
+package io.caxton.client.durable;
+
+import io.caxton.v1.Question;
+import io.caxton.v1.QuestionState;
+
+/**
+ * The answer to an {@link Ask}.
+ *
+ * @param expired true if no one answered in time, so that the text is the default answer
+ */
+public record Answer(String text, String by, String note, boolean expired) {
+  static Answer of(Question question) {
+    return new Answer(
+        question.getAnswer(),
+        question.getAnsweredBy(),
+        question.getNote(),
+        question.getState() == QuestionState.QUESTION_STATE_EXPIRED);
+  }
+}

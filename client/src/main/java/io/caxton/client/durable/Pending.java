@@ -1,0 +1,53 @@
+package io.caxton.client.durable;
+
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.RunEntries;
+import io.caxton.client.agent.effect.StartedEntry;
+import io.caxton.v1.RecordedEffect;
+import java.util.function.Function;
+
+/**
+ * Something that a run has started. Wait for it with {@link #get}, {@link DurableRun#any} or {@link
+ * DurableRun#all}.
+ */
+public final class Pending<T> {
+  final StartedEntry entry;
+  private final LiveRun run;
+  private final Function<RecordedEffect, T> outcome;
+
+  Pending(LiveRun run, StartedEntry entry, Function<RecordedEffect, T> outcome) {
+    this.run = run;
+    this.entry = entry;
+    this.outcome = outcome;
+  }
+
+  /** The key in the run's history, including its scopes. */
+  public String key() {
+    return entry.key();
+  }
+
+  /**
+   * Returns the result, suspending the run until there is one. Throws the recorded failure as
+   * {@link StepFailed}, {@link io.caxton.client.agent.EffectFailed}, {@link ChildFailed} or {@link
+   * WaitCancelled}.
+   */
+  public T get() {
+    return HandlerExit.guard(
+        run,
+        () -> {
+          RecordedEffect settled = new RunEntries(run).await(entry);
+          if (settled.getCancelled()) {
+            throw new WaitCancelled(key());
+          }
+          return outcome.apply(settled);
+        });
+  }
+
+  /**
+   * Cancels it unless it already has an outcome. An effect cannot be cancelled: trying to fails the
+   * run.
+   */
+  public void cancel() {
+    HandlerExit.guardAction(run, () -> new RunEntries(run).cancel(entry));
+  }
+}

@@ -1,0 +1,112 @@
+package io.caxton.client.durable;
+
+import com.google.protobuf.ByteString;
+import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.EffectUnknown;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.RunEntries;
+import io.caxton.client.agent.effect.StartedEntry;
+import io.caxton.client.codec.Codec;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.RecordedEffect;
+import java.lang.reflect.Type;
+import java.util.concurrent.Callable;
+
+/**
+ * Runs steps and effects through a codec. The first pass decodes the recorded bytes, as a replay
+ * does.
+ */
+@SuppressWarnings("TypeParameterUnusedInFormals") // DurableRun holds the Class or TypeRef of T.
+record TypedCalls(LiveRun run, RunEntries entries, Codec codec, String prefix) {
+  <T> T step(String key, Type type, StepPolicy policy, Callable<T> body) {
+    return HandlerExit.guard(
+        run,
+        () ->
+            stepResult(
+                entries.step(prefix + key, policy.policy, () -> encode(key, body.call(), type)),
+                type));
+  }
+
+  <T> Pending<T> startStep(String key, Type type, StepPolicy policy, Callable<T> body) {
+    StartedEntry started =
+        HandlerExit.guard(
+            run,
+            () ->
+                entries.startStep(
+                    prefix + key, policy.policy, () -> encode(key, body.call(), type)));
+    return new Pending<>(run, started, entry -> stepResult(entry, type));
+  }
+
+  <T> T effect(String key, Type type, EffectPolicy policy, EffectCall<T> call) {
+    return HandlerExit.guard(
+        run,
+        () ->
+            effectResult(
+                prefix + key,
+                run.effect(prefix + key, checked(policy), one -> encode(key, call.call(one), type)),
+                type));
+  }
+
+  <T> Pending<T> startEffect(String key, Type type, EffectPolicy policy, EffectCall<T> call) {
+    StartedEntry started =
+        HandlerExit.guard(
+            run,
+            () ->
+                entries.startEffect(
+                    prefix + key, checked(policy), one -> encode(key, call.call(one), type)));
+    return new Pending<>(
+        run, started, entry -> effectResult(entry.getKey(), entry.getResult(), type));
+  }
+
+  private EffectPolicy checked(EffectPolicy policy) {
+    if (policy.says()) {
+      throw run.fail(
+          new FinalFailure(
+              "EffectPolicy.saying() would stream the encoded result. Use run.untyped().textEffect"
+                  + " for streamed text"));
+    }
+    return policy;
+  }
+
+  /**
+   * The call has succeeded, so a result that cannot be stored must not be recorded as its failure.
+   */
+  private ByteString encode(String key, Object value, Type type) {
+    try {
+      return Payloads.encode(
+          codec, value, type, run.references(), "the result of '" + prefix + key + "'");
+    } catch (FinalFailure unstorable) {
+      throw new EffectUnknown(unstorable.getMessage(), run.fail(unstorable));
+    }
+  }
+
+  private <T> T stepResult(RecordedEffect entry, Type type) {
+    if (entry.getState() == EffectState.EFFECT_STATE_FAILED) {
+      throw new StepFailed(entry.getKey(), entry.getFailure());
+    }
+    try {
+      return decode(entry.getKey(), entry.getResult(), type);
+    } catch (FinalFailure incompatible) {
+      throw run.fail(incompatible);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // T is String.
+  private <T> T effectResult(String key, ByteString result, Type type) {
+    try {
+      return decode(key, result, type);
+    } catch (FinalFailure incompatible) {
+      if (type.equals(String.class)) {
+        // An operator who settles an unknown outcome types plain text.
+        return (T) result.toStringUtf8();
+      }
+      throw run.fail(incompatible);
+    }
+  }
+
+  private <T> T decode(String key, ByteString result, Type type) {
+    return Payloads.decode(codec, result, type, "the recorded result of '" + key + "'");
+  }
+}
