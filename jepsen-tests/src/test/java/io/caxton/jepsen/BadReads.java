@@ -30,6 +30,7 @@ import io.caxton.v1.GetQuestionRequest;
 import io.caxton.v1.GetQueueRequest;
 import io.caxton.v1.GetQueueStatsRequest;
 import io.caxton.v1.GetRouteRequest;
+import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetSagaRequest;
 import io.caxton.v1.GetScheduleRequest;
 import io.caxton.v1.GetTaskRequest;
@@ -56,6 +57,7 @@ import io.caxton.v1.ListValuesRequest;
 import io.caxton.v1.MergeStepsRequest;
 import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NoteDrillRequest;
+import io.caxton.v1.PreviewForkRequest;
 import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ReadTasksRequest;
@@ -226,6 +228,13 @@ final class BadReads {
 
   private void lists() {
     list(RunsGrpc.getListEffectsMethod(), ListEffectsRequest.getDefaultInstance());
+    list(RunsGrpc.getGetRunMethod(), GetRunRequest.newBuilder().setTaskId("nobody").build());
+    unknown(RunsGrpc.getGetRunMethod(), GetRunRequest.newBuilder().setTaskId("nobody"));
+    list(
+        RunsGrpc.getPreviewForkMethod(),
+        PreviewForkRequest.newBuilder().setTaskId("nobody").build());
+    unknown(RunsGrpc.getPreviewForkMethod(), PreviewForkRequest.newBuilder().setTaskId("nobody"));
+    invalid(RunsGrpc.getGetRunMethod(), GetRunRequest.newBuilder(), "task_id");
     list(QuestionsGrpc.getListQuestionsMethod(), ListQuestionsRequest.getDefaultInstance());
     list(BudgetsGrpc.getListBudgetsMethod(), ListBudgetsRequest.getDefaultInstance());
     unknown(

@@ -71,11 +71,12 @@ final class Stores {
     SubmitTasks submits = new SubmitTasks(replica, queues, tasks);
     questions = new QuestionStore(replica, waits, mail, submits);
     groups = new GroupStore(replica, tasks, submits, waits, mail);
-    runs = new RunStore(replica, waits, budgets, questions, groups);
+    runs = new RunStore(replica, waits, tasks, submits, budgets, questions, groups);
     conflicts = new ConflictStore(replica);
     values = new ValueStore(replica, conflicts);
     documents = new DocumentStore(replica);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
+    questions.onEnded(runs::questionEnded);
     inboxes.onDeliveryEnded(runs::deliveryEnded);
     mailRouting.onAcked(runs::acked);
     mailRouting.onRedelivered(runs::redelivered);

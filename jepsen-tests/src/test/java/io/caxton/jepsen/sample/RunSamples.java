@@ -10,6 +10,7 @@ import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.DeleteBudgetRequest;
 import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.ForkRunRequest;
 import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
@@ -17,6 +18,9 @@ import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunsGrpc;
+import io.caxton.v1.SettleEffectRequest;
+import io.caxton.v1.Signal;
+import io.caxton.v1.SignalTasksRequest;
 import io.caxton.v1.SubmitGroupRequest;
 import java.util.List;
 
@@ -93,6 +97,29 @@ final class RunSamples {
                 () -> DiscardEffectRequest.newBuilder().setSubject(GOOD).setKey("k"))
             .malformed("subject", "", "x".repeat(513))
             .malformed("key", "", Fields.BAD)
-            .misfit(ErrorReason.NOT_FOUND, "subject", "nobody"));
+            .misfit(ErrorReason.NOT_FOUND, "subject", "nobody"),
+        new Sample<>(
+                story,
+                RunsGrpc.getSignalTasksMethod(),
+                () ->
+                    SignalTasksRequest.newBuilder()
+                        .addSignals(Signal.newBuilder().setTaskId("nobody").setName("go")))
+            .list("signals")
+            .malformed("signals[0].name", "", Fields.BAD)
+            .malformed("signals[0].id", "x".repeat(257)),
+        new Sample<>(
+                story,
+                RunsGrpc.getSettleEffectMethod(),
+                () -> SettleEffectRequest.newBuilder().setSubject(GOOD).setKey("k").setRetry(true))
+            .malformed("key", "", Fields.BAD)
+            .malformed("by", "x".repeat(129))
+            .misfit(ErrorReason.NOT_FOUND, "subject", "nobody"),
+        new Sample<>(
+                story,
+                RunsGrpc.getForkRunMethod(),
+                () -> ForkRunRequest.newBuilder().setTaskId(GOOD))
+            .malformed("from_key", Fields.BAD)
+            .malformed("new_task_id", Fields.BAD)
+            .misfit(ErrorReason.NOT_FOUND, "task_id", "nobody"));
   }
 }

@@ -14,8 +14,10 @@ import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Reserves and settles. Invariant: a budget's reserved amount is that of all grants and intents.
@@ -109,6 +111,24 @@ public final class BudgetStore implements TaskFollower {
                 .setSpent(Math.min(SPENT_MAX, now.getSpent() + spent)));
       }
     }
+  }
+
+  /** Adds the reported amount of each reservation, or else all of it, to earlier spending. */
+  public static List<Charge> addSpent(
+      List<Charge> earlier, List<Charge> reserved, List<Charge> reported) {
+    Map<String, Charge> total = new TreeMap<>();
+    reserved.forEach(charge -> total.put(id(charge), charge));
+    reported.forEach(charge -> total.replace(id(charge), charge));
+    for (Charge charge : earlier) {
+      total.merge(
+          id(charge),
+          charge,
+          (one, other) ->
+              one.toBuilder()
+                  .setAmount(Math.min(SPENT_MAX, one.getAmount() + other.getAmount()))
+                  .build());
+    }
+    return List.copyOf(total.values());
   }
 
   /** What a running task has reserved itself: it needs that again, too, when it is woken. */

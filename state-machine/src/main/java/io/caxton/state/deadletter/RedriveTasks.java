@@ -2,8 +2,8 @@ package io.caxton.state.deadletter;
 
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.queue.QueueState;
+import io.caxton.state.queue.TaskMaker;
 import io.caxton.state.queue.TaskStore;
-import io.caxton.state.queue.TimeOuts;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -14,7 +14,6 @@ import io.caxton.v1.RedriveTasksResponse;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.Task;
-import io.caxton.v1.TaskState;
 import java.util.Optional;
 
 /** Submits dead letters again, each as a new task with all attempts before it. */
@@ -77,7 +76,7 @@ final class RedriveTasks {
             .setRevision(now.position())
             .build();
     tasks.replace(queue, dead, redriven);
-    if (!dead.getRunId().isEmpty()) {
+    if (!dead.getRunId().isEmpty() || !dead.getParentRunId().isEmpty()) {
       Task next = queue.fleet().tasks().get(id);
       tasks.followers().forEach(follower -> follower.redriven(queue.fleet(), next));
     }
@@ -85,44 +84,14 @@ final class RedriveTasks {
   }
 
   private Task anew(Task dead, String id, int index) {
-    Progress now = replica.progress();
-    Task.Builder task =
-        Task.newBuilder()
-            .setId(id)
-            .setQueue(dead.getQueue())
-            .setState(TaskState.TASK_STATE_PENDING)
-            .setPayload(dead.getPayload())
-            .addAllLabels(dead.getLabelsList())
-            .setPriority(dead.getPriority())
-            .setAttemptTimeoutMillis(dead.getAttemptTimeoutMillis())
-            .setLeaseMillis(dead.getLeaseMillis())
-            .setOrderingKey(dead.getOrderingKey())
-            .setCapability(dead.getCapability())
-            .setLateResults(dead.getLateResults())
-            .setRedrivenFrom(dead.getId())
-            .setRunId(dead.getRunId())
-            .setOutcomeTo(dead.getOutcomeTo())
-            .addAllCharges(dead.getChargesList())
-            .setTraceparent(dead.getTraceparent())
-            .setTracestate(dead.getTracestate())
-            .setSubmittedPosition(now.position())
-            .setSubmittedIndex(index)
-            .setSubmittedWallMillis(now.wallMillis())
-            .setOrder(now.nextOrder())
-            .setRevision(now.position());
-    if (dead.hasRetry()) {
-      task.setRetry(dead.getRetry());
-    }
-    if (dead.hasCompensation()) {
-      task.setCompensation(dead.getCompensation());
-    }
-    if (dead.getDeadlineWallMillis() > now.wallMillis()) {
-      task.setDeadlineWallMillis(dead.getDeadlineWallMillis());
-    }
-    TimeOuts.begin(task, dead.getStartTimeoutMillis(), dead.getTotalTimeoutMillis(), 0, now.tick());
-    if (dead.getDueWallMillis() > now.wallMillis()) {
-      TimeOuts.dueAt(task, dead.getDueWallMillis(), now);
-    }
-    return task.build();
+    return TaskMaker.again(replica.progress(), dead)
+        .setId(id)
+        .setSubmittedIndex(index)
+        .setRedrivenFrom(dead.getId())
+        .setRunId(dead.getRunId())
+        .setOutcomeTo(dead.getOutcomeTo())
+        .setParentRunId(dead.getParentRunId())
+        .setParentKey(dead.getParentKey())
+        .build();
   }
 }

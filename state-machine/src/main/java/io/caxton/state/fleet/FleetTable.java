@@ -38,6 +38,7 @@ import io.caxton.v1.SharedValue;
 import io.caxton.v1.StoredDocument;
 import io.caxton.v1.StoredDocumentValue;
 import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredSignal;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.StoredWriter;
 import io.caxton.v1.Task;
@@ -127,6 +128,9 @@ public final class FleetTable<V extends Message> {
   public static final FleetTable<StoredDocumentValue> DOCUMENT_VALUES =
       new FleetTable<>("document_values", StoredDocumentValue.parser(), 100)
           .onDisk(row -> List.of());
+
+  public static final FleetTable<StoredSignal> SIGNALS =
+      new FleetTable<>("signals", StoredSignal.parser(), 300).onDisk(HistoryKeys::of);
 
   public static final List<FleetTable<?>> ALL = List.copyOf(DECLARED);
 

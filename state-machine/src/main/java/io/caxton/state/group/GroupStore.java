@@ -12,6 +12,7 @@ import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.DiskTable;
 import io.caxton.state.task.PlannedSubmits;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.state.wait.Waits;
@@ -84,6 +85,11 @@ public final class GroupStore implements TaskFollower {
       }
       named.add(task);
     }
+    if (replica.progress().recordsHistory() && !group.getRunId().isEmpty()) {
+      group
+          .setBegunPosition(replica.progress().position())
+          .setBegunWallMillis(replica.progress().wallMillis());
+    }
     int needed = asked.getNeeded() == 0 ? named.size() : asked.getNeeded();
     rows.put(
         fleet,
@@ -93,7 +99,7 @@ public final class GroupStore implements TaskFollower {
             .setOrder(replica.progress().nextOrder())
             .build());
     for (int i = 0; i < named.size(); i++) {
-      submits.submitMember(fleet, named.get(i), i, group.getId());
+      submits.submitLinked(fleet, named.get(i), i, row -> row.setGroupId(group.getId()));
     }
     return Optional.empty();
   }
@@ -120,7 +126,7 @@ public final class GroupStore implements TaskFollower {
     }
   }
 
-  private static TaskOutcome outcome(Task task) {
+  public static TaskOutcome outcome(Task task) {
     TaskOutcome.Builder outcome =
         TaskOutcome.newBuilder()
             .setTaskId(task.getId())
@@ -159,6 +165,9 @@ public final class GroupStore implements TaskFollower {
                   body(outcome)))
           .setDueWallMillis(
               group.getRunId().isEmpty() ? replica.progress().wallMillis() + RETENTION_MILLIS : 0);
+      if (group.getBegunWallMillis() != 0) {
+        group.setEndedWallMillis(replica.progress().wallMillis());
+      }
       cancelRest(fleet, before);
       waits.wake(fleet, "group " + group.getId());
     }
@@ -179,7 +188,33 @@ public final class GroupStore implements TaskFollower {
   public void withdraw(Fleet fleet, String runId) {
     for (TaskGroup group : rows.scan(fleet, RowKeys.ownedBy(runId)).toList()) {
       cancelRest(fleet, group);
-      forget(fleet, group);
+      if (!replica.progress().recordsHistory()) {
+        forget(fleet, group);
+      }
+    }
+  }
+
+  /** Deletes the groups that were kept as part of a run's history. */
+  public void deleteAll(Fleet fleet, String runId) {
+    ofRun(fleet, runId).forEach(group -> forget(fleet, group));
+  }
+
+  /** Copies a finished group and its outcomes into a fork. */
+  public void copy(Fleet fleet, TaskGroup finished, String runId) {
+    String id = runId + finished.getId().substring(finished.getRunId().length());
+    if (get(fleet, id) != null) {
+      return;
+    }
+    rows.put(
+        fleet,
+        finished.toBuilder()
+            .setId(id)
+            .setRunId(runId)
+            .setOrder(replica.progress().nextOrder())
+            .build());
+    DiskTable<TaskOutcome> outcomes = fleet.table(FleetTable.GROUP_OUTCOMES);
+    for (int i = 0; i < finished.getSize(); i++) {
+      outcomes.put(id + '/' + i, outcomes.get(finished.getId() + '/' + i));
     }
   }
 

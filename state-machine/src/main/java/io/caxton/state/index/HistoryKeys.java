@@ -4,6 +4,7 @@ import io.caxton.state.table.IndexKey;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredSignal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,13 +24,16 @@ public final class HistoryKeys {
   public static List<byte[]> of(RecordedEffect effect) {
     String runId = effect.getRunId();
     List<byte[]> keys = new ArrayList<>(2);
-    keys.add(
-        effect(runId, effect.getKey())
-            .number(effect.getBegunPosition())
-            .number(effect.getIndex())
-            .build());
+    IndexKey byKey = effect(runId, effect.getKey());
+    if (effect.getEndedWallMillis() != 0) {
+      byKey.number(effect.getEndedWallMillis()).number(effect.getEndedPosition());
+    }
+    keys.add(byKey.number(effect.getBegunPosition()).number(effect.getIndex()).build());
     if (effect.getState() == EffectState.EFFECT_STATE_BEGUN) {
       keys.add(intents(runId).text(effect.getKey()).build());
+    }
+    if (effect.getState() == EffectState.EFFECT_STATE_WAITING) {
+      keys.add(waiting(runId).number(effect.getIndex()).build());
     }
     if (effect.getFailures() > 0 || effect.getUnknowns() > 0) {
       keys.add(unsuccessful(runId).number(effect.getIndex()).build());
@@ -37,9 +41,50 @@ public final class HistoryKeys {
     return keys;
   }
 
-  /** The prefix of one effect's key, which ends with {@link #begunPosition} and {@link #index}. */
+  public static List<byte[]> of(StoredSignal signal) {
+    List<byte[]> keys = new ArrayList<>(2);
+    if (!signal.getId().isEmpty()) {
+      keys.add(signalWithId(signal.getRunId(), signal.getId()).build());
+    }
+    if (!signal.getConsumed()) {
+      keys.add(
+          buffered(signal.getRunId()).text(signal.getName()).number(signal.getIndex()).build());
+    }
+    return keys;
+  }
+
+  public static IndexKey signalWithId(String runId, String id) {
+    return RowKeys.ownedBy(runId).text(id);
+  }
+
+  /** The prefix of a run's unconsumed signals, by name and order of arrival. */
+  public static IndexKey buffered(String runId) {
+    return IndexKey.of('b').text(runId).partition();
+  }
+
+  /** The prefix of a run's entries that are waiting. */
+  public static IndexKey waiting(String runId) {
+    return IndexKey.of('w').text(runId).partition();
+  }
+
+  /**
+   * The prefix of one entry's key. The time and position of its outcome follow if it has both, and
+   * then {@link #begunPosition} and {@link #index}.
+   */
   public static IndexKey effect(String runId, String key) {
     return RowKeys.ownedBy(runId).text(key);
+  }
+
+  public static boolean hasEnd(byte[] effectKey, byte[] prefix) {
+    return effectKey.length == prefix.length + 4 * Long.BYTES;
+  }
+
+  public static long endedWallMillis(byte[] effectKey) {
+    return IndexKey.numberFromEnd(effectKey, 3);
+  }
+
+  public static long endedPosition(byte[] effectKey) {
+    return IndexKey.numberFromEnd(effectKey, 2);
   }
 
   public static long begunPosition(byte[] effectKey) {

@@ -17,11 +17,13 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.Performative;
 import io.caxton.v1.Question;
 import io.caxton.v1.QuestionState;
+import io.caxton.v1.StoredRunOrBuilder;
 import io.caxton.v1.Task;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -29,11 +31,15 @@ import java.util.stream.Stream;
 public final class QuestionStore {
   private static final long RETENTION_MILLIS = 604_800_000;
 
+  /** How much of the hash of the permitted call appears in an id. */
+  private static final int HASH_CHARACTERS = 8;
+
   private final Replica replica;
   private final Waits waits;
   private final OutcomeMail mail;
   private final SubmitTasks submits;
   final IndexedRows<Question> rows;
+  private BiConsumer<Fleet, Question> onEnded = (fleet, question) -> {};
 
   public QuestionStore(Replica replica, Waits waits, OutcomeMail mail, SubmitTasks submits) {
     this.replica = replica;
@@ -55,6 +61,23 @@ public final class QuestionStore {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  public void onEnded(BiConsumer<Fleet, Question> listener) {
+    onEnded = listener;
+  }
+
+  public static String idInRun(String runId, String key, NewQuestion question) {
+    String hash = sha256(question);
+    return runId + '/' + key + (hash.isEmpty() ? "" : '/' + hash.substring(0, HASH_CHARACTERS));
+  }
+
+  /** The inverse of {@link #idInRun}. */
+  public static String keyInRun(Question question) {
+    int suffix = question.getPermitsSha256().isEmpty() ? 0 : HASH_CHARACTERS + 1;
+    return question
+        .getId()
+        .substring(question.getRunId().length() + 1, question.getId().length() - suffix);
   }
 
   public static boolean isOpen(Question question) {
@@ -104,6 +127,7 @@ public final class QuestionStore {
             .setDueWallMillis(now.wallMillis() + RETENTION_MILLIS)
             .build());
     waits.wake(fleet, "question " + question.getId());
+    onEnded.accept(fleet, question.build());
     mail.send(
         fleet,
         question.getAnswerTo(),
@@ -118,7 +142,31 @@ public final class QuestionStore {
   public void withdraw(Fleet fleet, String runId) {
     for (Question open :
         rows.scan(fleet, RowKeys.ownedBy(runId)).filter(QuestionStore::isOpen).toList()) {
-      end(fleet, open.toBuilder(), QuestionState.QUESTION_STATE_WITHDRAWN);
+      withdraw(fleet, open);
+    }
+  }
+
+  /** Withdraws the question if it is open, and returns it as it is then. */
+  public Question withdraw(Fleet fleet, Question question) {
+    Question.Builder closed = question.toBuilder();
+    if (isOpen(question)) {
+      end(fleet, closed, QuestionState.QUESTION_STATE_WITHDRAWN);
+    }
+    return closed.build();
+  }
+
+  /** Copies a closed question into a fork. */
+  public void copy(Fleet fleet, Question closed, StoredRunOrBuilder fork) {
+    String id = idInRun(fork.getId(), keyInRun(closed), closed.getAsked());
+    if (get(fleet, id) == null) {
+      rows.put(
+          fleet,
+          closed.toBuilder()
+              .setId(id)
+              .setRunId(fork.getId())
+              .setSubject(fork.getSubject())
+              .setOrder(replica.progress().nextOrder())
+              .build());
     }
   }
 

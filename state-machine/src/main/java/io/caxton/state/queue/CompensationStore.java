@@ -55,14 +55,25 @@ public final class CompensationStore {
   /** Submits the compensation that the stored task names. */
   void follow(Fleet fleet, Task ended, Task stored) {
     if (ended.hasCompensation() && !stored.getCompensationTaskId().isEmpty()) {
-      QueueState queue = queue(fleet, ended.getCompensation(), ended.getQueue());
-      insert(
-          queue,
-          TaskMaker.of(replica.progress(), queue.name(), ended.getCompensation(), stored.getId())
-              .setId(stored.getCompensationTaskId())
-              .setTraceparent(ended.getTraceparent())
-              .setTracestate(ended.getTracestate()));
+      submit(fleet, stored.getCompensationTaskId(), ended.getCompensation(), ended);
     }
+  }
+
+  /** Submits a cleanup that a cancelled task had registered, and returns its id. */
+  public String submitCleanup(Fleet fleet, String wantedId, Compensation cleanup, Task cancelled) {
+    String id = freeId(fleet, wantedId);
+    submit(fleet, id, cleanup, cancelled);
+    return id;
+  }
+
+  private void submit(Fleet fleet, String id, Compensation compensation, Task ended) {
+    QueueState queue = queue(fleet, compensation, ended.getQueue());
+    insert(
+        queue,
+        TaskMaker.of(replica.progress(), queue.name(), compensation, ended.getId())
+            .setId(id)
+            .setTraceparent(ended.getTraceparent())
+            .setTracestate(ended.getTracestate()));
   }
 
   /** The step of this number, from 1; gives its task's id. */

@@ -67,6 +67,39 @@ public final class TaskMaker {
     return builder;
   }
 
+  /** A new task with the payload and settings of one that has ended. Its timeouts restart. */
+  public static Task.Builder again(Progress now, Task ended) {
+    Task.Builder task =
+        begin(now, ended.getQueue())
+            .setState(TaskState.TASK_STATE_PENDING)
+            .setPayload(ended.getPayload())
+            .addAllLabels(ended.getLabelsList())
+            .setPriority(ended.getPriority())
+            .setAttemptTimeoutMillis(ended.getAttemptTimeoutMillis())
+            .setLeaseMillis(ended.getLeaseMillis())
+            .setOrderingKey(ended.getOrderingKey())
+            .setCapability(ended.getCapability())
+            .setLateResults(ended.getLateResults())
+            .addAllCharges(ended.getChargesList())
+            .setTraceparent(ended.getTraceparent())
+            .setTracestate(ended.getTracestate());
+    if (ended.hasRetry()) {
+      task.setRetry(ended.getRetry());
+    }
+    if (ended.hasCompensation()) {
+      task.setCompensation(ended.getCompensation());
+    }
+    if (ended.getDeadlineWallMillis() > now.wallMillis()) {
+      task.setDeadlineWallMillis(ended.getDeadlineWallMillis());
+    }
+    TimeOuts.begin(
+        task, ended.getStartTimeoutMillis(), ended.getTotalTimeoutMillis(), 0, now.tick());
+    if (ended.getDueWallMillis() > now.wallMillis()) {
+      TimeOuts.dueAt(task, ended.getDueWallMillis(), now);
+    }
+    return task;
+  }
+
   /** What undoes the task of this id. */
   static Task.Builder of(Progress now, String queue, Compensation task, String undone) {
     long holdAfter = task.getHoldAfterMillis() == 0 ? HOLD_AFTER_MILLIS : task.getHoldAfterMillis();

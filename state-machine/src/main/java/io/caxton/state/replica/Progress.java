@@ -262,6 +262,10 @@ public final class Progress {
     return position;
   }
 
+  public boolean recordsHistory() {
+    return featureLevel() >= FeatureLevel.HISTORY;
+  }
+
   /** For what waits without a bound: a year from now. */
   public long farTick() {
     return tick + 31_536_000_000L;

@@ -29,8 +29,6 @@ import java.util.Optional;
 
 /** Records what handlers do, for who holds the task or message now. */
 final class AdvanceRuns {
-  /** Of the hash of what a question permits, in its id. */
-  private static final int HASH_CHARACTERS = 8;
 
   private final Replica replica;
   private final TaskStore tasks;
@@ -38,6 +36,7 @@ final class AdvanceRuns {
   private final QuestionStore questions;
   private final GroupStore groups;
   private final RunStore runs;
+  private final WaitItems waitItems;
 
   AdvanceRuns(
       Replica replica,
@@ -52,6 +51,7 @@ final class AdvanceRuns {
     this.questions = questions;
     this.groups = groups;
     this.runs = runs;
+    waitItems = new WaitItems(replica, waits, questions, runs);
   }
 
   Reply apply(AdvanceRunsRequest request) {
@@ -117,7 +117,7 @@ final class AdvanceRuns {
         OwnerGuard.check(
             fleet, task, item.getTaskId(), item.getFence(), agent.getId(), agent.getEpoch());
     if (lost.isPresent()) {
-      return refused(lost.get());
+      return Entries.rejected(lost.get());
     }
     if (item.hasSpending()) {
       tasks.extend(
@@ -126,14 +126,7 @@ final class AdvanceRuns {
       return RunResult.newBuilder();
     }
     if (task.getRunId().isEmpty()) {
-      task =
-          task.toBuilder()
-              .setRunId(
-                  runs.begin(
-                      fleet,
-                      task.getId(),
-                      Hash64.mix(task.getSubmittedWallMillis()) + task.getSubmittedPosition()))
-              .build();
+      task = task.toBuilder().setRunId(runs.begin(fleet, task)).build();
       tasks.extend(fleet, task);
     }
     return advance(fleet, task.getRunId(), agent, item);
@@ -146,11 +139,11 @@ final class AdvanceRuns {
         || message.getDeadTick() != 0
         || !message.getToAgent().equals(agent.getId())
         || message.getDeliveredEpoch() != agent.getEpoch()) {
-      return refused(
+      return Entries.rejected(
           Refusals.of(ErrorReason.LEASE_LOST, "message " + subject + " is not this agent's now"));
     }
     if (message.getRunId().isEmpty()) {
-      String id = runs.begin(fleet, subject, Hash64.mix(replica.progress().wallMillis()));
+      String id = runs.begin(fleet, subject, Hash64.mix(replica.progress().wallMillis()), false);
       waits.amend(fleet, subject, row -> row.setRunId(id));
     }
     return advance(fleet, fleet.inbox().get(subject).getRunId(), agent, item);
@@ -170,18 +163,17 @@ final class AdvanceRuns {
       case ASK -> ask(fleet, run, item);
       case DELEGATE -> delegate(fleet, run, item);
       case PART ->
-          runs.parts.add(run, item).map(AdvanceRuns::refused).orElseGet(RunResult::newBuilder);
-      default -> throw new IllegalStateException("was not checked: " + item);
+          runs.parts.add(run, item).map(Entries::rejected).orElseGet(RunResult::newBuilder);
+      case STEP -> runs.effects.step(fleet, run, agent, item);
+      case SLEEP, RECEIVE, CHILD, QUESTION, JOIN, CLEANUP, CANCEL, ACTION_NOT_SET ->
+          waitItems.apply(fleet, run, agent, item);
+      case SPENDING -> throw new IllegalStateException("was not checked: " + item);
     };
   }
 
   private RunResult.Builder ask(Fleet fleet, StoredRun.Builder run, RunItem item) {
     String hash = QuestionStore.sha256(item.getAsk());
-    String id =
-        run.getId()
-            + '/'
-            + item.getKey()
-            + (hash.isEmpty() ? "" : '/' + hash.substring(0, HASH_CHARACTERS));
+    String id = QuestionStore.idInRun(run.getId(), item.getKey(), item.getAsk());
     Question question = questions.get(fleet, id);
     if (question == null) {
       if (RunStore.isFull(run)) {
@@ -198,7 +190,7 @@ final class AdvanceRuns {
                   .setSubject(run.getSubject()));
     } else if (!question.getPermitsSha256().equals(hash)
         || !question.getRunId().equals(run.getId())) {
-      return refused(Refusals.taken("question", id));
+      return Entries.rejected(Refusals.taken("question", id));
     }
     return QuestionStore.isOpen(question)
         ? waitFor(fleet, run, "question ", id)
@@ -216,11 +208,11 @@ final class AdvanceRuns {
           groups.submit(
               fleet, TaskGroup.newBuilder().setId(id).setRunId(run.getId()), item.getDelegate());
       if (refusal.isPresent()) {
-        return refused(refusal.get());
+        return Entries.rejected(refusal.get());
       }
       run.setChildren(run.getChildren() + 1);
     } else if (!group.getRunId().equals(run.getId())) {
-      return refused(Refusals.taken("group", id));
+      return Entries.rejected(Refusals.taken("group", id));
     }
     return GroupStore.isOpen(groups.get(fleet, id))
         ? waitFor(fleet, run, "group ", id)
@@ -230,9 +222,5 @@ final class AdvanceRuns {
   private RunResult.Builder waitFor(Fleet fleet, StoredRun.Builder run, String noun, String id) {
     waits.add(fleet, run.getSubject(), noun + id, 0);
     return RunResult.newBuilder().setChildId(id).setWaitsFor(noun + id);
-  }
-
-  private static RunResult.Builder refused(Refusal refusal) {
-    return RunResult.newBuilder().setRefusal(refusal);
   }
 }

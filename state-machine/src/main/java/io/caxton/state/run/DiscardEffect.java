@@ -67,6 +67,9 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
     if (target == null) {
       return Refusals.reply(Refusals.notFound("effect", fleet.name(), key));
     }
+    if (!Entries.isCall(target)) {
+      return rejected(key, "it is not an effect or a step");
+    }
     if (!isDone(target) && !isFailed(target)) {
       return rejected(key, "its outcome is unknown");
     }
@@ -75,7 +78,7 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
 
     Optional<String> dependent =
         later(fleet, target, outer)
-            .filter(effect -> !isFailed(effect))
+            .filter(effect -> !isFailed(effect) || !Entries.isCall(effect))
             .map(effect -> "effect '" + effect.getKey() + "'")
             .findFirst()
             .or(
@@ -101,7 +104,8 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
     DiscardEffectResponse.Builder response =
         DiscardEffectResponse.newBuilder().setApplied(replica.applied());
     // Enclosing effects that failed because of the result also get their tries back.
-    Stream<RecordedEffect> enclosing = outer.stream().filter(DiscardEffect::isFailed);
+    Stream<RecordedEffect> enclosing =
+        outer.stream().filter(DiscardEffect::isFailed).filter(Entries::isCall);
     for (RecordedEffect effect :
         Stream.concat(Stream.of(target), Stream.concat(later(fleet, target, outer), enclosing))
             .toList()) {

@@ -12,8 +12,11 @@ import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.TableView;
 import io.caxton.v1.Agent;
 import io.caxton.v1.BeginEffect;
+import io.caxton.v1.Charge;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
@@ -71,11 +74,82 @@ final class EffectStore {
     return rows.first(fleet, HistoryKeys.effect(runId, key));
   }
 
+  /** A new entry. It takes its place in the run when it is stored with {@link #put}. */
+  RecordedEffect.Builder next(StoredRun.Builder run, Agent agent, RunItem item) {
+    return RecordedEffect.newBuilder()
+        .setRunId(run.getId())
+        .setKey(item.getKey())
+        .setIndex(run.getEffects())
+        .setAgentId(agent.getId())
+        .setEpoch(agent.getEpoch())
+        .setFence(item.getFence())
+        .setBegunPosition(replica.progress().position())
+        .setBegunWallMillis(wallMillis());
+  }
+
+  RecordedEffect put(Fleet fleet, StoredRun.Builder run, RecordedEffect.Builder entry) {
+    if (Entries.isSettled(entry) && entry.getEndedPosition() == 0) {
+      entry.setEndedPosition(replica.progress().position());
+      if (entry.getEndedWallMillis() == 0) {
+        entry.setEndedWallMillis(wallMillis());
+      }
+    }
+    RecordedEffect row = entry.build();
+    run.setEffects(Math.max(run.getEffects(), row.getIndex() + 1));
+    if (Entries.isSettled(row)) {
+      run.setBytes(run.getBytes() + row.getSerializedSize());
+    }
+    return rows.put(fleet, row);
+  }
+
+  /** 0, which is not stored, at the feature levels that record no times. */
+  private long wallMillis() {
+    return replica.progress().recordsHistory() ? replica.progress().wallMillis() : 0;
+  }
+
+  RunResult.Builder step(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
+    RecordedEffect known = find(fleet, run.getId(), item.getKey());
+    RecordedEffect.Builder entry = next(run, agent, item);
+    if (known != null) {
+      if (!Entries.isCall(known)) {
+        return Entries.otherKind(known);
+      }
+      if (known.getState() == EffectState.EFFECT_STATE_DONE
+          || (known.getState() == EffectState.EFFECT_STATE_FAILED && known.getFailures() > 0)) {
+        return Entries.reply(known);
+      }
+      entry
+          .setIndex(known.getIndex())
+          .setTries(known.getTries())
+          .addAllSpent(abandon(fleet, known).getSpentList());
+    } else if (RunStore.isFull(run)) {
+      return RunStore.full();
+    }
+    RecordStep step = item.getStep();
+    int tries = Math.max(1, step.getTries());
+    boolean failed = !step.getFailure().isEmpty();
+    put(
+        fleet,
+        run,
+        entry
+            .setKind(step.getValue() ? EntryKind.ENTRY_KIND_VALUE : EntryKind.ENTRY_KIND_STEP)
+            .setState(failed ? EffectState.EFFECT_STATE_FAILED : EffectState.EFFECT_STATE_DONE)
+            .setResult(step.getResult())
+            .setFailure(step.getFailure())
+            .setTries(entry.getTries() + tries)
+            .setFailures(failed ? tries : 0)
+            .setBegunWallMillis(Math.max(0, wallMillis() - step.getDurationMillis())));
+    return RunResult.newBuilder().setEffect(RecordedEffect.newBuilder().setState(entry.getState()));
+  }
+
   RunResult.Builder begin(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
     BeginEffect begin = item.getBegin();
     RecordedEffect known = find(fleet, run.getId(), item.getKey());
     if (known == null && RunStore.isFull(run)) {
       return RunStore.full();
+    }
+    if (known != null && !Entries.isCall(known)) {
+      return Entries.otherKind(known);
     }
     RecordedEffect effect =
         known != null
@@ -84,6 +158,7 @@ final class EffectStore {
                 .setRunId(run.getId())
                 .setKey(item.getKey())
                 .setIndex(run.getEffects())
+                .setBegunWallMillis(wallMillis())
                 .build();
     if (isBegun(effect) && effect.getToken() == item.getToken()) {
       return effect.getTries() == begin.getNumber()
@@ -111,6 +186,8 @@ final class EffectStore {
             .setToken(item.getToken())
             .setBegunPosition(replica.progress().position())
             .clearEndedPosition()
+            .clearEndedWallMillis()
+            .clearKind()
             .addAllReserved(begin.getChargesList())
             .build());
     return RunResult.newBuilder().setBegun(true);
@@ -142,8 +219,8 @@ final class EffectStore {
     return asItIs(
         rows.put(
             fleet,
-            effect.toBuilder()
-                .clearReserved()
+            charged(effect.toBuilder(), end.getSpentList())
+                .setEndedWallMillis(wallMillis())
                 .setState(end.getState())
                 .setResult(end.getResult())
                 .setFailure(end.getFailure())
@@ -159,7 +236,17 @@ final class EffectStore {
       return effect;
     }
     budgets.settle(fleet, effect.getReservedList(), List.of(), true);
-    return rows.put(fleet, unknown(effect).clearReserved().build());
+    return rows.put(fleet, charged(unknown(effect), List.of()).build());
+  }
+
+  /** Adds what {@link BudgetStore#settle} charged for the reservations to the entry's cost. */
+  private RecordedEffect.Builder charged(RecordedEffect.Builder effect, List<Charge> reported) {
+    if (effect.getReservedCount() > 0 && replica.progress().recordsHistory()) {
+      List<Charge> total =
+          BudgetStore.addSpent(effect.getSpentList(), effect.getReservedList(), reported);
+      effect.clearSpent().addAllSpent(total);
+    }
+    return effect.clearReserved();
   }
 
   static RecordedEffect.Builder unknown(RecordedEffect begun) {

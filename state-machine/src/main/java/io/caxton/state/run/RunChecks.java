@@ -14,6 +14,7 @@ import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
 import io.caxton.v1.Part;
+import io.caxton.v1.RecordStep;
 import io.caxton.v1.RunItem;
 
 /** What handlers record. */
@@ -22,6 +23,7 @@ final class RunChecks {
   private static final int BODY_BYTES_MAX = 256 << 10;
   private static final int FAILURE_BYTES_MAX = 1 << 10;
   private static final int SETTLED_BYTES_MAX = 256;
+  private static final int TRIES_MAX = 1_000_000;
   private static final int SUBJECT_BYTES_MAX = 512;
 
   private RunChecks() {}
@@ -38,11 +40,19 @@ final class RunChecks {
   static void discard(Checks checks, DiscardEffectRequest request) {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
-    if (request.getSubject().isEmpty()) {
+    effectOf(checks, request.getSubject(), request.getKey());
+  }
+
+  static void effectOf(Checks checks, String subject, String key) {
+    if (subject.isEmpty()) {
       checks.fail(Path.ROOT, "subject", "empty", "it must be a task id or conversation#seq");
     }
-    checks.textMax(Path.ROOT, "subject", request.getSubject(), SUBJECT_BYTES_MAX);
-    checks.name(Path.ROOT, "key", request.getKey(), Characters.ID, KEY_CHARACTERS_MAX);
+    checks.textMax(Path.ROOT, "subject", subject, SUBJECT_BYTES_MAX);
+    key(checks, Path.ROOT, "key", key);
+  }
+
+  static void key(Checks checks, Path path, String field, String key) {
+    checks.name(path, field, key, Characters.ID, KEY_CHARACTERS_MAX);
   }
 
   private static void subject(Checks checks, Path path, RunItem item) {
@@ -58,7 +68,7 @@ final class RunChecks {
     if (!ofTasksOnly) {
       checks.name(path, "key", item.getKey(), Characters.ID, KEY_CHARACTERS_MAX);
     }
-    if (item.hasBegin() && item.getToken() == 0) {
+    if ((item.hasBegin() || item.getWait()) && item.getToken() == 0) {
       checks.fail(path, "token", "0", "it must be a random number other than 0");
     }
   }
@@ -73,8 +83,17 @@ final class RunChecks {
       case SPENDING ->
           ChargeChecks.charges(
               checks, path.in("spending"), "spent", item.getSpending().getSpentList());
-      default -> checks.fail(path, "action", "not given", "this field is required");
+      case STEP -> step(checks, path.in("step"), item.getStep());
+      default -> WaitChecks.action(checks, path, item);
     }
+    WaitChecks.combination(checks, path, item);
+  }
+
+  private static void step(Checks checks, Path path, RecordStep step) {
+    checks.bytesMax(path, "result", step.getResult().size(), ResultLimits.BYTES_MAX);
+    checks.textMax(path, "failure", step.getFailure(), FAILURE_BYTES_MAX);
+    checks.range(path, "duration_millis", step.getDurationMillis(), 0, WaitChecks.YEAR_MILLIS);
+    checks.range(path, "tries", step.getTries(), 0, TRIES_MAX);
   }
 
   private static void begin(Checks checks, Path path, BeginEffect begin) {

@@ -7,6 +7,7 @@ import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.table.TableView;
 import io.caxton.state.wait.Waits;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.RecordedEffect;
@@ -53,13 +54,19 @@ public final class RunReads {
     // An iterator over a sorted stream would read all the results before it returned the first.
     return IntStream.of(indexes.toArray())
         .mapToObj(i -> table.get(EffectStore.id(run.getId(), i)))
-        .map(
-            stored ->
-                EffectStore.isBegun(stored) && !isHeld(fleet, run.getSubject(), stored)
-                    ? EffectStore.unknown(stored)
-                    : stored.toBuilder())
+        .map(stored -> current(fleet, run, stored))
+        .filter(
+            effect ->
+                effect.getKind() == EntryKind.ENTRY_KIND_EFFECT
+                    || effect.getKind() == EntryKind.ENTRY_KIND_STEP)
         .filter(effect -> !onlyUnknown || effect.getUnknowns() > 0)
         .map(effect -> effect.setSubject(run.getSubject()).build());
+  }
+
+  static RecordedEffect.Builder current(FleetView fleet, StoredRun run, RecordedEffect stored) {
+    return EffectStore.isBegun(stored) && !isHeld(fleet, run.getSubject(), stored)
+        ? EffectStore.unknown(stored)
+        : stored.toBuilder();
   }
 
   public static boolean isOfOneRun(ListEffectsRequest request) {

@@ -1,6 +1,8 @@
 package io.caxton.state.run;
 
 import static io.caxton.state.frame.CommandKind.finishing;
+import static io.caxton.state.frame.CommandKind.newWork;
+import static io.caxton.state.frame.CommandKind.ordinary;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.frame.CommandKind;
@@ -13,6 +15,9 @@ import io.caxton.state.wait.Waits;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Command;
 import io.caxton.v1.DiscardEffectRequest;
+import io.caxton.v1.ForkRunRequest;
+import io.caxton.v1.SettleEffectRequest;
+import io.caxton.v1.SignalTasksRequest;
 import java.util.List;
 
 /** What the frame knows of runs. */
@@ -22,11 +27,20 @@ public final class RunRoom implements Room {
           finishing(Command::getAdvanceRuns, AdvanceRunsRequest::getCall)
               .with(RunChecks::check, room -> room.advance::apply),
           finishing(Command::getDiscardEffect, DiscardEffectRequest::getCall)
-              .with(RunChecks::discard, room -> room.discard::apply));
+              .with(RunChecks::discard, room -> room.discard::apply),
+          ordinary(Command::getSignalTasks, SignalTasksRequest::getCall)
+              .with(HistoryChecks::signal, room -> room.signal::apply),
+          finishing(Command::getSettleEffect, SettleEffectRequest::getCall)
+              .with(HistoryChecks::settle, room -> room.settle::apply),
+          newWork(Command::getForkRun, ForkRunRequest::getCall)
+              .with(HistoryChecks::fork, room -> room.fork::apply));
 
   private final RunStore runs;
   private final AdvanceRuns advance;
   private final DiscardEffect discard;
+  private final SignalTasks signal;
+  private final SettleEffect settle;
+  private final ForkRun fork;
 
   public RunRoom(
       Replica replica,
@@ -36,6 +50,9 @@ public final class RunRoom implements Room {
       GroupStore groups,
       RunStore runs) {
     this.runs = runs;
+    signal = new SignalTasks(replica, tasks, runs);
+    settle = new SettleEffect(replica, questions, runs);
+    fork = new ForkRun(replica, tasks, questions, groups, runs);
     advance = new AdvanceRuns(replica, tasks, waits, questions, groups, runs);
     discard = new DiscardEffect(replica, questions, groups, runs);
   }

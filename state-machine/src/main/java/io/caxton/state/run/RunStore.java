@@ -11,25 +11,34 @@ import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskFollower;
+import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.task.SubmitTasks;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.InboxMessage;
+import io.caxton.v1.Question;
+import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredRunOrBuilder;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskOrBuilder;
+import io.caxton.v1.TaskState;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** How runs begin, end with their task or message, and are forgotten. */
 public final class RunStore implements TaskFollower {
-  private static final int ENTRIES_MAX = 10_000;
+  static final int ENTRIES_MAX = 10_000;
   private static final long RETENTION_MILLIS = 3_600_000;
   private static final long ENDED_BYTES_MAX = 32 << 20;
   private static final long ROW_BYTES = 700;
@@ -49,6 +58,9 @@ public final class RunStore implements TaskFollower {
   final IndexedRows<StoredRun> rows;
   final EffectStore effects;
   final RunParts parts;
+  final SignalStore signals;
+  final RunChildren children;
+  private final Set<String> resuming = new HashSet<>();
 
   // Only below FeatureLevel.TABLES, where finished runs share ENDED_BYTES_MAX of the heap.
   private final NavigableMap<Long, Ended> ended = new TreeMap<>();
@@ -57,6 +69,8 @@ public final class RunStore implements TaskFollower {
   public RunStore(
       Replica replica,
       Waits waits,
+      TaskStore tasks,
+      SubmitTasks submits,
       BudgetStore budgets,
       QuestionStore questions,
       GroupStore groups) {
@@ -67,6 +81,8 @@ public final class RunStore implements TaskFollower {
     rows = new IndexedRows<>(replica, FleetTable.RUNS, StoredRun::getId);
     effects = new EffectStore(replica, budgets);
     parts = new RunParts(replica.bodies());
+    signals = new SignalStore(replica);
+    children = new RunChildren(tasks, submits, questions, effects);
   }
 
   static boolean isFull(StoredRun.Builder run) {
@@ -78,12 +94,20 @@ public final class RunStore implements TaskFollower {
         .setRefusal(Refusals.limit("effects, questions and groups of a run", ENTRIES_MAX));
   }
 
+  String begin(Fleet fleet, TaskOrBuilder task) {
+    return begin(
+        fleet,
+        task.getId(),
+        Hash64.mix(task.getSubmittedWallMillis()) + task.getSubmittedPosition(),
+        replica.progress().recordsHistory() && task.getPayload().isEmpty());
+  }
+
   /**
    * Gives its id, which outside systems see: that of a task is the same after a restore.
    *
    * @param birth tells the subject from others that had its name
    */
-  String begin(Fleet fleet, String subject, long birth) {
+  String begin(Fleet fleet, String subject, long birth, boolean emptyInput) {
     String id = HexFormat.of().toHexDigits(Hash64.of(fleet.name() + ' ' + subject, birth));
     while (rows.get(fleet, id) != null) {
       id += "x";
@@ -94,6 +118,7 @@ public final class RunStore implements TaskFollower {
         StoredRun.newBuilder()
             .setId(id)
             .setSubject(subject)
+            .setEmptyInput(emptyInput)
             .setOrder(now.nextOrder())
             .setDueWallMillis(now.wallMillis() + LOOK_MILLIS)
             .build());
@@ -107,12 +132,91 @@ public final class RunStore implements TaskFollower {
         task.getRunId(),
         run -> {
           parts.close(run, task);
+          if (replica.progress().recordsHistory()) {
+            run.clearAwaited().setEndedWallMillis(replica.progress().wallMillis());
+            if (task.getState() == TaskState.TASK_STATE_CANCELLED || !TaskPhase.isFinished(task)) {
+              children.taskCancelled(fleet, run, task);
+            }
+          }
           if (TaskPhase.isDeadLetter(task)) {
             rows.put(fleet, run.build());
           } else {
             end(fleet, run);
           }
         });
+    if (!task.getParentRunId().isEmpty()) {
+      settleAfterwards(
+          fleet,
+          task.getParentRunId(),
+          task.getParentKey(),
+          task.getId(),
+          entry -> Entries.withOutcome(entry, GroupStore.outcome(task)));
+    }
+  }
+
+  public void questionEnded(Fleet fleet, Question question) {
+    if (!question.getRunId().isEmpty()) {
+      settleAfterwards(
+          fleet,
+          question.getRunId(),
+          QuestionStore.keyInRun(question),
+          question.getId(),
+          entry -> Entries.withQuestion(entry, question));
+    }
+  }
+
+  private void settleAfterwards(
+      Fleet fleet,
+      String runId,
+      String key,
+      String childId,
+      UnaryOperator<RecordedEffect.Builder> outcome) {
+    replica.afterwards(
+        () -> {
+          RecordedEffect entry = effects.find(fleet, runId, key);
+          if (entry == null || !Entries.isWaiting(entry) || !entry.getChildId().equals(childId)) {
+            return;
+          }
+          RecordedEffect.Builder ended = outcome.apply(entry.toBuilder());
+          // A question from RunItem.ask may share its key and id with a child.
+          if (ended.hasQuestion() == entry.hasQuestion()) {
+            StoredRun.Builder run = rows.get(fleet, runId).toBuilder();
+            effects.put(fleet, run, ended);
+            resume(fleet, run);
+          }
+        });
+  }
+
+  WaitEvaluation evaluation(Fleet fleet, StoredRun.Builder run) {
+    return new WaitEvaluation(replica, effects, signals, fleet, run);
+  }
+
+  /** Evaluates the run's waits once, at the end of the command. */
+  void resumeAfterwards(Fleet fleet, String runId) {
+    if (resuming.add(runId)) {
+      replica.afterwards(
+          () -> {
+            resuming.remove(runId);
+            resume(fleet, rows.get(fleet, runId).toBuilder());
+          });
+    }
+  }
+
+  /**
+   * Wakes the run if an entry that it waits for can be settled, and stores it with its next timer.
+   */
+  private void resume(Fleet fleet, StoredRun.Builder run) {
+    if (run.getAwaitedCount() > 0) {
+      WaitEvaluation evaluation = evaluation(fleet, run);
+      long next = replica.progress().wallMillis() + LOOK_MILLIS;
+      if (run.getAwaitedList().stream().anyMatch(evaluation::settle)) {
+        run.clearAwaited().setDueWallMillis(next);
+        waits.wakeSubject(fleet, run.getSubject());
+      } else {
+        run.setDueWallMillis(Math.min(next, evaluation.nextWallMillis()));
+      }
+    }
+    rows.put(fleet, run.build());
   }
 
   /** Its intents give up their reservations: the task may sleep until they do. */
@@ -147,8 +251,16 @@ public final class RunStore implements TaskFollower {
   /** What was done stays done; what failed has all its tries again. */
   @Override
   public void redriven(Fleet fleet, Task task) {
-    rows.put(fleet, rows.get(fleet, task.getRunId()).toBuilder().setSubject(task.getId()).build());
-    forgive(fleet, task.getRunId());
+    if (!task.getRunId().isEmpty()) {
+      rows.put(
+          fleet,
+          rows.get(fleet, task.getRunId()).toBuilder()
+              .setSubject(task.getId())
+              .clearEndedWallMillis()
+              .build());
+      forgive(fleet, task.getRunId());
+    }
+    afterwards(fleet, task.getParentRunId(), parent -> children.redriven(fleet, parent, task));
   }
 
   /** The same for a message that was put aside. */
@@ -177,6 +289,7 @@ public final class RunStore implements TaskFollower {
       waits.forget(fleet, run.getSubject());
     }
     abandonIntents(fleet, run.getId());
+    children.runEnded(fleet, run.clearAwaited());
     questions.withdraw(fleet, run.getId());
     groups.withdraw(fleet, run.getId());
     run.setEndedOrder(now.nextOrder()).setDueWallMillis(now.wallMillis() + RETENTION_MILLIS);
@@ -243,6 +356,10 @@ public final class RunStore implements TaskFollower {
     replica
         .bodies()
         .release(run.getOrder(), run.getParts() + 1, run.getParts(), run.getPartsBytes());
+    signals.deleteAll(fleet, run);
+    if (run.getChildren() > 0) {
+      groups.deleteAll(fleet, run.getId());
+    }
     rows.remove(fleet, run);
   }
 
@@ -250,9 +367,8 @@ public final class RunStore implements TaskFollower {
     if (run.getEndedOrder() != 0) {
       forget(fleet, run);
     } else if (isNeeded(fleet, run)) {
-      rows.put(
-          fleet,
-          run.toBuilder().setDueWallMillis(replica.progress().wallMillis() + LOOK_MILLIS).build());
+      resume(
+          fleet, run.toBuilder().setDueWallMillis(replica.progress().wallMillis() + LOOK_MILLIS));
     } else {
       end(fleet, run.toBuilder());
     }

@@ -30,7 +30,7 @@ public final class OwnerGuard {
     return Optional.of(leaseLost(task, fence));
   }
 
-  static Refusal finished(Task task) {
+  public static Refusal finished(Task task) {
     return Refusals.of(
         ErrorReason.TASK_FINISHED,
         "task \"" + task.getId() + "\" has ended: " + task.getState(),

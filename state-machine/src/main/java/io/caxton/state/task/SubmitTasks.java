@@ -23,6 +23,7 @@ import io.caxton.v1.Submitted;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Puts new tasks into their queues. */
 public final class SubmitTasks {
@@ -149,13 +150,13 @@ public final class SubmitTasks {
     return insert(queue == null ? queues.begin(fleet, name) : queue, task, index).getSubmitted();
   }
 
-  /** One that was checked and whose id is free, as the member of a group. */
-  public void submitMember(Fleet fleet, NewTask task, int index, String groupId) {
+  /** Submits a checked task whose id is free. {@code link} adds its group, parent or run. */
+  public void submitLinked(Fleet fleet, NewTask task, int index, UnaryOperator<Task.Builder> link) {
     String name = QueueDefaults.nameOf(task.getQueue());
     QueueState known = FleetQueues.of(fleet).get(name);
     QueueState queue = known == null ? queues.begin(fleet, name) : known;
     tasks.insert(
-        queue, toTask(queue, task, task.getId(), 0, index).toBuilder().setGroupId(groupId).build());
+        queue, link.apply(toTask(queue, task, task.getId(), 0, index).toBuilder()).build());
     if (isWithoutUndoQueue(fleet, task)) {
       queues.begin(fleet, task.getCompensation().getQueue());
     }

@@ -211,6 +211,10 @@ public final class TaskReturns {
             .setMessage(message)
             .setTick(replica.progress().tick())
             .setFence(task.getFence())
+            .setWallMillis(
+                replica.progress().recordsHistory() && !task.getRunId().isEmpty()
+                    ? replica.progress().wallMillis()
+                    : 0)
             .build());
   }
 }

@@ -70,6 +70,14 @@ public final class Waits implements TaskFollower {
             });
   }
 
+  /** Wakes the subject, whatever it waits for. */
+  public void wakeSubject(Fleet fleet, String subject) {
+    if (rows.get(fleet, subject) != null) {
+      forget(fleet, subject);
+      mark(fleet, subject, "");
+    }
+  }
+
   public void forget(Fleet fleet, String subject) {
     StoredWait row = rows.get(fleet, subject);
     if (row != null) {

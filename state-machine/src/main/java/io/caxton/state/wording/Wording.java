@@ -218,9 +218,9 @@ public final class Wording {
           limit("answers owed in a conversation", "outstanding replies per conversation"),
           limit("participants of a conversation", "participants per conversation"),
           limit("bytes of a run's parts", "bytes of streamed output per run"),
-          limit(
-              "effects, questions and groups of a run",
-              "effects, questions and task groups per run"),
+          limit("effects, questions and groups of a run", "history entries per run"),
+          limit("signals of a run", "signals per run"),
+          limit("bytes of a forked run", "bytes of history in a run that is forked"),
           limit("unfinished sagas of a fleet", "unfinished sagas per fleet"),
           limit("unfinished tasks of a queue", "unfinished tasks in this queue"),
           limit("parked results of a task", "parked late results per task"),

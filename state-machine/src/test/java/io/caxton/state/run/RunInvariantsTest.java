@@ -12,7 +12,9 @@ import io.caxton.state.testing.TestReplica;
 import io.caxton.state.testing.history.RandomHistory;
 import io.caxton.v1.Budget;
 import io.caxton.v1.Charge;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
 import java.util.List;
@@ -49,6 +51,7 @@ class RunInvariantsTest {
               .toList();
       reservationsAddUp(fleet, tasks);
       tasks.forEach(task -> isLookedAfter(fleet, task));
+      fleet.rows(FleetTable.EFFECTS).values().forEach(entry -> canBeSettled(fleet, entry));
       ran |= !fleet.rows(FleetTable.RUNS).isEmpty();
     }
     assertThat(ran).isTrue();
@@ -69,6 +72,25 @@ class RunInvariantsTest {
                   .filter(charge -> charge.getKey().equals(budget.getKey()))
                   .mapToLong(Charge::getAmount)
                   .sum());
+    }
+  }
+
+  private static void canBeSettled(FleetView fleet, RecordedEffect entry) {
+    StoredRun run = fleet.rows(FleetTable.RUNS).get(entry.getRunId());
+    assertThat(entry.getIndex()).isLessThan(run.getEffects());
+    if (run.getAwaitedList().contains(entry.getKey())) {
+      assertThat(entry).matches(Entries::isWaiting);
+      assertThat(
+              entry.getDueWallMillis() == 0 || run.getDueWallMillis() <= entry.getDueWallMillis())
+          .isTrue();
+    }
+    if (Entries.isWaiting(entry) && entry.getKind() == EntryKind.ENTRY_KIND_CHILD) {
+      assertThat(fleet.rows(FleetTable.TASKS).get(entry.getChildId()))
+          .matches(child -> !TaskPhase.isFinished(child));
+    }
+    if (Entries.isWaiting(entry) && entry.hasQuestion()) {
+      assertThat(fleet.rows(FleetTable.QUESTIONS).get(entry.getChildId()))
+          .matches(QuestionStore::isOpen);
     }
   }
 

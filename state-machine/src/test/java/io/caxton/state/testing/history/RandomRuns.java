@@ -39,10 +39,12 @@ import java.util.TreeMap;
 final class RandomRuns {
   private final Random random;
   private final RandomHistory history;
+  private final RandomWaits waits;
 
   RandomRuns(Random random, RandomHistory history) {
     this.random = random;
     this.history = history;
+    waits = new RandomWaits(random, history);
   }
 
   void fill(Command.Builder command) {
@@ -50,6 +52,11 @@ final class RandomRuns {
     if (history.state().header().getFeatureLevel() >= FeatureLevel.TIMING
         && random.nextInt(12) == 0) {
       command.setDiscardEffect(discard().setCall(call));
+      return;
+    }
+    if (hasWaits() && random.nextInt(5) == 0) {
+      DiscardEffectRequest.Builder target = discard();
+      waits.fill(command, call, target.getSubject().replace('#', '-'), target.getKey());
       return;
     }
     switch (random.nextInt(16)) {
@@ -84,6 +91,10 @@ final class RandomRuns {
           command.setSubmitTasks(SubmitTasksRequest.newBuilder().setCall(call).addTasks(task()));
       default -> command.setAdvanceRuns(advance().setCall(call));
     }
+  }
+
+  private boolean hasWaits() {
+    return history.state().header().getFeatureLevel() >= FeatureLevel.HISTORY;
   }
 
   private DiscardEffectRequest.Builder discard() {
@@ -164,6 +175,10 @@ final class RandomRuns {
     for (Task task : history.someOf(agent)) {
       for (int i = 0; i < 3; i++) {
         request.addItems(action(8).setTaskId(task.getId()).setFence(task.getFence()));
+      }
+      for (int i = hasWaits() ? random.nextInt(8) : 0; i > 0; i--) {
+        request.addItems(
+            waits.item(task(), question()).setTaskId(task.getId()).setFence(task.getFence()));
       }
     }
     InboxMessage message =

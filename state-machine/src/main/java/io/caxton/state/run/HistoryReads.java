@@ -1,0 +1,90 @@
+package io.caxton.state.run;
+
+import com.google.protobuf.ByteString;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.state.table.TableView;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.GetRunRequest;
+import io.caxton.v1.ParkedResult;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RunSummary;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
+import io.caxton.v1.TaskGroup;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Builds the response to GetRun. */
+public final class HistoryReads {
+  private HistoryReads() {}
+
+  /** Empty if the task or run does not exist. */
+  public static Optional<RunSummary> summary(FleetView fleet, GetRunRequest request) {
+    TableView<StoredRun> runs = fleet.table(FleetTable.RUNS);
+    if (request.getTaskId().isEmpty()) {
+      return Optional.ofNullable(runs.get(request.getRunId())).map(run -> summary(run).build());
+    }
+    Task task = fleet.table(FleetTable.TASKS).get(request.getTaskId());
+    if (task == null) {
+      return Optional.empty();
+    }
+    Task.Builder shown =
+        task.toBuilder()
+            .setPayload(shortened(task.getPayload(), request))
+            .setResult(shortened(task.getResult(), request));
+    shown.getParkedBuilderList().forEach(ParkedResult.Builder::clearResult);
+    StoredRun none = StoredRun.getDefaultInstance();
+    String parent =
+        task.getGroupId().isEmpty()
+            ? task.getParentRunId()
+            : fleet
+                .table(FleetTable.GROUPS)
+                .getOrDefault(task.getGroupId(), TaskGroup.getDefaultInstance())
+                .getRunId();
+    String subject = runs.getOrDefault(parent, none).getSubject();
+    return Optional.of(
+        summary(runs.getOrDefault(task.getRunId(), none))
+            .setTask(shown)
+            .setParentTaskId(Waits.isMessage(subject) ? "" : subject)
+            .build());
+  }
+
+  private static RunSummary.Builder summary(StoredRun run) {
+    return RunSummary.newBuilder()
+        .setRunId(run.getId())
+        .addAllAwaited(run.getAwaitedList())
+        .setEndedWallMillis(run.getEndedWallMillis())
+        .setForkedFrom(run.getForkedFrom())
+        .setForkedAtKey(run.getForkedAtKey());
+  }
+
+  public static Stream<RecordedEffect> entries(
+      FleetView fleet, String runId, GetRunRequest request) {
+    RunHistory history = RunHistory.of(fleet, runId);
+    Stream<RecordedEffect> entries =
+        request.getKeysCount() == 0
+            ? Stream.concat(history.entries(), history.bufferedSignals())
+            : request.getKeysList().stream().flatMap(key -> history.find(key).stream());
+    return entries.map(
+        stored -> {
+          RecordedEffect.Builder entry = RunReads.current(fleet, history.run(), stored);
+          if (stored.hasQuestion() && Entries.isWaiting(stored)) {
+            entry.setQuestion(history.questions().get(stored.getChildId()));
+          }
+          ByteString result = shortened(stored.getResult(), request);
+          if (result.size() < stored.getResult().size()) {
+            entry.setResult(result).setTruncated(true).setResultBytes(stored.getResult().size());
+          }
+          return entry.build();
+        });
+  }
+
+  private static ByteString shortened(ByteString bytes, GetRunRequest request) {
+    int max = request.getResultBytesMax();
+    // A substring would retain the whole result while the page is built.
+    return (max == 0 || bytes.size() <= max)
+        ? bytes
+        : ByteString.copyFrom(bytes.substring(0, max).asReadOnlyByteBuffer());
+  }
+}

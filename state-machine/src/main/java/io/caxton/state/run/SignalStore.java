@@ -1,0 +1,103 @@
+package io.caxton.state.run;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.hash.Hash64;
+import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.Signal;
+import io.caxton.v1.SignalResult;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredSignal;
+import java.util.Optional;
+
+/** Buffers a run's signals until its handler consumes them. */
+final class SignalStore {
+  private static final int SIGNALS_MAX = 10_000;
+
+  private final Replica replica;
+  private final IndexedRows<StoredSignal> rows;
+
+  SignalStore(Replica replica) {
+    this.replica = replica;
+    rows =
+        new IndexedRows<>(
+            replica, FleetTable.SIGNALS, row -> EffectStore.id(row.getRunId(), row.getIndex()));
+  }
+
+  /** The result of a signal whose id the run has seen. */
+  Optional<SignalResult> repeated(Fleet fleet, String runId, Signal signal) {
+    StoredSignal known =
+        signal.getId().isEmpty()
+            ? null
+            : rows.first(fleet, HistoryKeys.signalWithId(runId, signal.getId()));
+    if (known == null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        known.getContentHash() == hash(signal)
+            ? SignalResult.newBuilder().setDuplicate(true).build()
+            : rejected(Refusals.taken("signal", signal.getId())));
+  }
+
+  SignalResult add(Fleet fleet, StoredRun.Builder run, Signal signal) {
+    if (run.getSignals() >= SIGNALS_MAX) {
+      return rejected(Refusals.limit("signals of a run", SIGNALS_MAX));
+    }
+    rows.put(
+        fleet,
+        StoredSignal.newBuilder()
+            .setRunId(run.getId())
+            .setIndex(run.getSignals())
+            .setId(signal.getId())
+            .setName(signal.getName())
+            .setPayload(signal.getPayload())
+            .setContentHash(hash(signal))
+            .setWallMillis(replica.progress().wallMillis())
+            .setPosition(replica.progress().position())
+            .build());
+    run.setSignals(run.getSignals() + 1);
+    return SignalResult.getDefaultInstance();
+  }
+
+  static SignalResult rejected(Refusal refusal) {
+    return SignalResult.newBuilder().setRefusal(refusal).build();
+  }
+
+  private static long hash(Signal signal) {
+    return Hash64.of(signal.getName(), Hash64.of(signal.getPayload().toByteArray()));
+  }
+
+  /**
+   * The signal that this entry would consume. One that arrived after its timeout stays buffered.
+   */
+  Optional<StoredSignal> next(Fleet fleet, RecordedEffect entry) {
+    if (entry.getKind() != EntryKind.ENTRY_KIND_SIGNAL) {
+      return Optional.empty();
+    }
+    long due = entry.getDueWallMillis();
+    return Optional.ofNullable(
+            rows.first(fleet, HistoryKeys.buffered(entry.getRunId()).text(entry.getName())))
+        .filter(signal -> due == 0 || signal.getWallMillis() <= due);
+  }
+
+  void consume(Fleet fleet, StoredSignal signal) {
+    if (signal.getId().isEmpty()) {
+      rows.remove(fleet, signal);
+    } else {
+      rows.put(fleet, signal.toBuilder().clearPayload().setConsumed(true).build());
+    }
+  }
+
+  void deleteAll(Fleet fleet, StoredRun run) {
+    for (int i = 0; i < run.getSignals(); i++) {
+      fleet.table(FleetTable.SIGNALS).remove(EffectStore.id(run.getId(), i));
+      replica.work().count(0);
+    }
+  }
+}

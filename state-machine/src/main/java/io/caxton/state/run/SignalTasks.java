@@ -1,0 +1,63 @@
+package io.caxton.state.run;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.Fleets;
+import io.caxton.state.order.TaskPhase;
+import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.TaskStore;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.state.task.OwnerGuard;
+import io.caxton.v1.Reply;
+import io.caxton.v1.Signal;
+import io.caxton.v1.SignalResult;
+import io.caxton.v1.SignalTasksRequest;
+import io.caxton.v1.SignalTasksResponse;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
+
+/** Delivers signals to runs, and starts the run of a task that has recorded nothing yet. */
+record SignalTasks(Replica replica, TaskStore tasks, RunStore runs) {
+  Reply apply(SignalTasksRequest request) {
+    Fleet fleet = replica.fleets().get(request.getFleet());
+    SignalTasksResponse.Builder response =
+        SignalTasksResponse.newBuilder().setApplied(replica.applied());
+
+    for (Signal signal : request.getSignalsList()) {
+      Task task = fleet == null ? null : fleet.tasks().get(signal.getTaskId());
+      response.addResults(
+          task == null
+              ? SignalStore.rejected(
+                  Refusals.notFound("task", Fleets.nameOf(request.getFleet()), signal.getTaskId()))
+              : runs.signals
+                  .repeated(fleet, task.getRunId(), signal)
+                  .orElseGet(() -> deliver(fleet, task, signal)));
+    }
+
+    return Reply.newBuilder().setSignalTasks(response).build();
+  }
+
+  private SignalResult deliver(Fleet fleet, Task task, Signal signal) {
+    if (TaskPhase.isFinished(task)) {
+      return SignalStore.rejected(OwnerGuard.finished(task));
+    }
+    String runId = task.getRunId();
+    if (runId.isEmpty()) {
+      runId = runs.begin(fleet, task);
+      Task started = task.toBuilder().setRunId(runId).build();
+      if (TaskPhase.isGranted(task)) {
+        tasks.extend(fleet, started);
+      } else {
+        tasks.amend(
+            FleetQueues.of(fleet).get(task.getQueue()),
+            task,
+            started.toBuilder().setRevision(replica.progress().position()).build());
+      }
+    }
+    StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
+    SignalResult result = runs.signals.add(fleet, run, signal);
+    runs.rows.put(fleet, run.build());
+    runs.resumeAfterwards(fleet, runId);
+    return result;
+  }
+}

@@ -1,0 +1,188 @@
+package io.caxton.state.run;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredSignal;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+
+/**
+ * Settles the sleeps, signals and joins that a handler waits for, at one moment. They are evaluated
+ * only while they are awaited, so the loser of a race consumes no signal and needs no timer.
+ * Outcomes follow from when things became ready, not from when they are evaluated.
+ */
+final class WaitEvaluation {
+  private record Ready(String key, long wallMillis, long position) {}
+
+  private static final Comparator<Ready> EARLIEST =
+      Comparator.comparingLong(Ready::wallMillis).thenComparingLong(Ready::position);
+
+  private final Replica replica;
+  private final EffectStore effects;
+  private final SignalStore signals;
+  private final Fleet fleet;
+  private final StoredRun.Builder run;
+  private long nextWallMillis = Long.MAX_VALUE;
+
+  WaitEvaluation(
+      Replica replica,
+      EffectStore effects,
+      SignalStore signals,
+      Fleet fleet,
+      StoredRun.Builder run) {
+    this.replica = replica;
+    this.effects = effects;
+    this.signals = signals;
+    this.fleet = fleet;
+    this.run = run;
+  }
+
+  /** When the entries that are still waiting must be evaluated again. */
+  long nextWallMillis() {
+    return nextWallMillis;
+  }
+
+  /** Returns whether the entry is settled now. */
+  boolean settle(String key) {
+    return recorded(key).isPresent() || !Entries.isWaiting(settle(find(key)));
+  }
+
+  RecordedEffect settle(RecordedEffect entry) {
+    if (!Entries.isWaiting(entry)) {
+      return entry;
+    }
+    return switch (entry.getKind()) {
+      case ENTRY_KIND_ANY -> any(entry);
+      case ENTRY_KIND_ALL -> all(entry);
+      default -> ready(entry).map(ready -> consume(entry, ready)).orElse(entry);
+    };
+  }
+
+  private RecordedEffect any(RecordedEffect join) {
+    Optional<Ready> first =
+        join.getMembersList().stream()
+            .flatMap(key -> recorded(key).or(() -> ready(find(key))).stream())
+            .reduce(BinaryOperator.minBy(EARLIEST));
+    if (first.isEmpty()) {
+      return join;
+    }
+    settle(first.get().key());
+    return effects.put(
+        fleet,
+        run,
+        join.toBuilder().setState(EffectState.EFFECT_STATE_DONE).setWinner(first.get().key()));
+  }
+
+  private RecordedEffect all(RecordedEffect join) {
+    int settled = join.getMembersSettled();
+    while (settled < join.getMembersCount() && settle(join.getMembers(settled))) {
+      settled++;
+      if (replica.work().isReached()) {
+        nextWallMillis = replica.progress().wallMillis();
+        break;
+      }
+    }
+    if (settled == join.getMembersSettled()) {
+      return join;
+    }
+    return effects.put(
+        fleet,
+        run,
+        join.toBuilder()
+            .setMembersSettled(settled)
+            .setState(
+                settled == join.getMembersCount()
+                    ? EffectState.EFFECT_STATE_DONE
+                    : EffectState.EFFECT_STATE_WAITING));
+  }
+
+  private RecordedEffect consume(RecordedEffect entry, Ready ready) {
+    RecordedEffect.Builder ended =
+        entry.toBuilder()
+            .setState(EffectState.EFFECT_STATE_DONE)
+            .setEndedWallMillis(ready.wallMillis());
+    Optional<StoredSignal> signal = signals.next(fleet, entry);
+    if (signal.isPresent()) {
+      signals.consume(fleet, signal.get());
+      ended.setResult(signal.get().getPayload()).setChildId(signal.get().getId());
+    } else if (entry.getKind() == EntryKind.ENTRY_KIND_SIGNAL) {
+      ended.setState(EffectState.EFFECT_STATE_FAILED).setTimedOut(true).setFailure("timed out");
+    }
+    return effects.put(fleet, run, ended);
+  }
+
+  private Optional<Ready> ready(RecordedEffect entry) {
+    if (!Entries.isWaiting(entry)) {
+      return Optional.of(
+          new Ready(entry.getKey(), entry.getEndedWallMillis(), entry.getEndedPosition()));
+    }
+    Optional<Ready> signal =
+        signals
+            .next(fleet, entry)
+            .map(next -> new Ready(entry.getKey(), next.getWallMillis(), next.getPosition()));
+    long due = entry.getDueWallMillis();
+    if (signal.isPresent() || due == 0) {
+      return signal;
+    }
+    if (due <= replica.progress().wallMillis()) {
+      return Optional.of(new Ready(entry.getKey(), due, Long.MAX_VALUE));
+    }
+    nextWallMillis = Math.min(nextWallMillis, due);
+    return Optional.empty();
+  }
+
+  /**
+   * Why a join cannot wait for this key. The cluster must be able to settle it without the handler.
+   */
+  Optional<Refusal> checkMember(String key) {
+    if (recorded(key).isPresent()) {
+      return Optional.empty();
+    }
+    RecordedEffect entry = find(key);
+    if (entry == null) {
+      return Optional.of(Refusals.notFound("run entry", fleet.name(), key));
+    }
+    return Entries.isSettled(entry) || (isAwaitable(entry) && !Entries.isJoin(entry))
+        ? Optional.empty()
+        : Optional.of(notAwaitable(entry));
+  }
+
+  static boolean isAwaitable(RecordedEffect entry) {
+    return Entries.isWaiting(entry) && entry.getKind() != EntryKind.ENTRY_KIND_CLEANUP;
+  }
+
+  static Refusal notAwaitable(RecordedEffect entry) {
+    return Refusals.of(
+        ErrorReason.INVALID_ARGUMENT,
+        "cannot wait here for the unfinished "
+            + Entries.kindName(entry)
+            + " '"
+            + entry.getKey()
+            + "'");
+  }
+
+  /** Reads only the index, because a join may have thousands of members with large results. */
+  private Optional<Ready> recorded(String key) {
+    byte[] prefix = HistoryKeys.effect(run.getId(), key).build();
+    return Optional.ofNullable(fleet.table(FleetTable.EFFECTS).range(prefix).firstKey())
+        .filter(found -> HistoryKeys.hasEnd(found, prefix))
+        .map(
+            found ->
+                new Ready(
+                    key, HistoryKeys.endedWallMillis(found), HistoryKeys.endedPosition(found)));
+  }
+
+  private RecordedEffect find(String key) {
+    return effects.find(fleet, run.getId(), key);
+  }
+}

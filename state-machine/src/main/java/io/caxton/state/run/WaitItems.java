@@ -1,0 +1,168 @@
+package io.caxton.state.run;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.hash.Hash64;
+import io.caxton.state.question.QuestionStore;
+import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.Agent;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.NewQuestion;
+import io.caxton.v1.Question;
+import io.caxton.v1.ReceiveSignal;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.Refusal;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunResult;
+import io.caxton.v1.StoredRun;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the items that start, cancel or wait for an entry whose outcome the cluster produces. */
+record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore runs) {
+  RunResult.Builder apply(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
+    RecordedEffect entry = runs.effects.find(fleet, run.getId(), item.getKey());
+    Optional<EntryKind> kind = kind(item);
+    if (entry == null && kind.isEmpty()) {
+      return Entries.rejected(Refusals.notFound("run entry", fleet.name(), item.getKey()));
+    }
+    if (entry == null && RunStore.isFull(run)) {
+      return RunStore.full();
+    }
+    if (entry != null && kind.isPresent() && kind.get() != entry.getKind()) {
+      return Entries.otherKind(entry);
+    }
+    if (entry == null || isChanged(entry, item)) {
+      RecordedEffect.Builder started =
+          entry != null
+              ? entry.toBuilder()
+              : runs.effects
+                  .next(run, agent, item)
+                  .setKind(kind.get())
+                  .setState(EffectState.EFFECT_STATE_WAITING);
+      Optional<Refusal> refusal = start(fleet, run, started, item);
+      if (refusal.isPresent()) {
+        return Entries.rejected(refusal.get());
+      }
+      entry = runs.effects.put(fleet, run, started);
+    }
+    if (run.getAwaitedCount() > 0) {
+      // This item may settle an entry that another thread of the handler already waits for.
+      runs.resumeAfterwards(fleet, run.getId());
+    }
+    return item.hasCancel()
+        ? Entries.reply(runs.children.cancel(fleet, run, entry))
+        : evaluate(fleet, run, entry, item);
+  }
+
+  private static Optional<EntryKind> kind(RunItem item) {
+    return switch (item.getActionCase()) {
+      case SLEEP -> Optional.of(EntryKind.ENTRY_KIND_SLEEP);
+      case RECEIVE -> Optional.of(EntryKind.ENTRY_KIND_SIGNAL);
+      case CHILD -> Optional.of(EntryKind.ENTRY_KIND_CHILD);
+      case QUESTION -> Optional.of(EntryKind.ENTRY_KIND_QUESTION);
+      case CLEANUP -> Optional.of(EntryKind.ENTRY_KIND_CLEANUP);
+      case JOIN ->
+          Optional.of(
+              item.getJoin().getAll() ? EntryKind.ENTRY_KIND_ALL : EntryKind.ENTRY_KIND_ANY);
+      default -> Optional.empty();
+    };
+  }
+
+  private static boolean isChanged(RecordedEffect entry, RunItem item) {
+    return item.hasJoin()
+        ? Entries.isWaiting(entry) && !entry.getMembersList().equals(item.getJoin().getKeysList())
+        : item.hasQuestion()
+            && !entry.getQuestion().getAsked().getPermits().equals(item.getQuestion().getPermits());
+  }
+
+  private Optional<Refusal> start(
+      Fleet fleet, StoredRun.Builder run, RecordedEffect.Builder entry, RunItem item) {
+    long now = replica.progress().wallMillis();
+    switch (item.getActionCase()) {
+      case SLEEP ->
+          entry.setDueWallMillis(
+              Math.max(now + item.getSleep().getMillis(), item.getSleep().getUntilWallMillis()));
+      case RECEIVE -> {
+        ReceiveSignal receive = item.getReceive();
+        entry
+            .setName(receive.getName())
+            .setDueWallMillis(receive.hasTimeoutMillis() ? now + receive.getTimeoutMillis() : 0);
+      }
+      case CLEANUP -> entry.setCleanup(item.getCleanup()).setName(item.getCleanup().getQueue());
+      case CHILD -> {
+        return runs.children.start(fleet, entry, item.getChild());
+      }
+      case QUESTION -> {
+        return ask(fleet, run, entry, item.getQuestion());
+      }
+      case JOIN -> {
+        List<String> keys = item.getJoin().getKeysList();
+        entry.clearMembers().clearMembersSettled().addAllMembers(keys);
+        return keys.stream()
+            .map(runs.evaluation(fleet, run)::checkMember)
+            .flatMap(Optional::stream)
+            .findFirst();
+      }
+      default -> throw new IllegalStateException("this item starts no entry: " + item);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Refusal> ask(
+      Fleet fleet, StoredRun.Builder run, RecordedEffect.Builder entry, NewQuestion asked) {
+    String id = QuestionStore.idInRun(run.getId(), entry.getKey(), asked);
+    Question question = questions.get(fleet, id);
+    if (question == null) {
+      question =
+          questions.ask(
+              fleet,
+              Question.newBuilder()
+                  .setId(id)
+                  .setAsked(asked)
+                  .setRunId(run.getId())
+                  .setSubject(run.getSubject()));
+    } else if (!question.getAsked().getPermits().equals(asked.getPermits())
+        || !question.getRunId().equals(run.getId())) {
+      return Optional.of(Refusals.taken("question", id));
+    }
+    Entries.withQuestion(entry.clearReused(), question);
+    return Optional.empty();
+  }
+
+  private RunResult.Builder evaluate(
+      Fleet fleet, StoredRun.Builder run, RecordedEffect started, RunItem item) {
+    WaitEvaluation evaluation = runs.evaluation(fleet, run);
+    RecordedEffect entry =
+        (item.getWait() || item.hasJoin()) ? evaluation.settle(started) : started;
+    if (!item.getWait() || Entries.isSettled(entry)) {
+      return Entries.reply(entry);
+    }
+    if (!WaitEvaluation.isAwaitable(entry)) {
+      return Entries.rejected(WaitEvaluation.notAwaitable(entry));
+    }
+    String waitsFor =
+        Entries.kindName(entry)
+            + ' '
+            + switch (entry.getKind()) {
+              case ENTRY_KIND_SIGNAL -> entry.getName();
+              case ENTRY_KIND_CHILD, ENTRY_KIND_QUESTION -> entry.getChildId();
+              default -> entry.getKey();
+            };
+    // The fence keeps a client that reuses its token from being mistaken for one invocation.
+    long invocation = Hash64.mix(item.getFence()) + item.getToken();
+    boolean first = run.getAwaitedToken() != invocation;
+    if (first) {
+      run.clearAwaited().setAwaitedToken(invocation);
+    }
+    // If an earlier wait of this invocation has settled, suspending again would lose that wake-up.
+    if ((first || run.getAwaitedCount() > 0) && !run.getAwaitedList().contains(entry.getKey())) {
+      run.addAwaited(entry.getKey())
+          .setDueWallMillis(Math.min(run.getDueWallMillis(), evaluation.nextWallMillis()));
+      waits.add(fleet, run.getSubject(), waitsFor, 0);
+    }
+    return Entries.reply(entry).setWaitsFor(waitsFor);
+  }
+}
