@@ -322,6 +322,9 @@ public final class DurableRun {
   }
 
   public <P extends Pending<?>> P any(String key, List<P> members) {
+    if (members.stream().allMatch(member -> member.blockedByOwnKey)) {
+      members.forEach(Pending::requireAwaitable);
+    }
     return members.get(HandlerExit.guard(run, () -> entries.any(prefix + key, started(members))));
   }
 
@@ -329,6 +332,7 @@ public final class DurableRun {
    * Waits until every member has finished. Read each result or failure with {@link Pending#get}.
    */
   public void all(String key, Pending<?>... members) {
+    List.of(members).forEach(Pending::requireAwaitable);
     HandlerExit.guardAction(run, () -> entries.all(prefix + key, started(List.of(members))));
   }
 
@@ -408,19 +412,26 @@ public final class DurableRun {
       boolean detached,
       boolean wait,
       Function<ByteString, O> decode) {
+    HeldKeys held = HeldKeys.of(task);
+    if (wait) {
+      held.passTo(child);
+    }
     StartChild.Builder start =
         StartChild.newBuilder().setTask(Traced.task(child.build())).setDetached(detached);
-    return remote(
-        key,
-        EntryKind.ENTRY_KIND_CHILD,
-        RunItem.newBuilder().setChild(start),
-        wait,
-        entry -> {
-          if (entry.getState() == EffectState.EFFECT_STATE_FAILED) {
-            throw new ChildFailed(entry.getChildId(), entry.getFailure());
-          }
-          return decode.apply(entry.getResult());
-        });
+    Pending<O> pending =
+        remote(
+            key,
+            EntryKind.ENTRY_KIND_CHILD,
+            RunItem.newBuilder().setChild(start),
+            wait,
+            entry -> {
+              if (entry.getState() == EffectState.EFFECT_STATE_FAILED) {
+                throw new ChildFailed(entry.getChildId(), entry.getFailure());
+              }
+              return decode.apply(entry.getResult());
+            });
+    pending.blockedByOwnKey = held.blocks(child);
+    return pending;
   }
 
   private Pending<Void> timer(String key, StartSleep.Builder sleep, boolean wait) {

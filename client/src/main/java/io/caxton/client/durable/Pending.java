@@ -15,6 +15,9 @@ public final class Pending<T> {
   private final LiveRun run;
   private final Function<RecordedEffect, T> outcome;
 
+  /** True for a child that cannot start before this run has ended. */
+  boolean blockedByOwnKey;
+
   Pending(LiveRun run, StartedEntry entry, Function<RecordedEffect, T> outcome) {
     this.run = run;
     this.entry = entry;
@@ -32,6 +35,7 @@ public final class Pending<T> {
    * WaitCancelled}.
    */
   public T get() {
+    requireAwaitable();
     return HandlerExit.guard(
         run,
         () -> {
@@ -49,5 +53,12 @@ public final class Pending<T> {
    */
   public void cancel() {
     HandlerExit.guardAction(run, () -> new RunEntries(run).cancel(entry));
+    blockedByOwnKey = false;
+  }
+
+  void requireAwaitable() {
+    if (blockedByOwnKey) {
+      throw HeldKeys.deadlock("'" + key() + "'");
+    }
   }
 }

@@ -242,6 +242,7 @@ public final class RunHandle<O> {
   }
 
   private Optional<Task> awaitEnd(long nanos) {
+    HeldKeys.ofThisThread(client).requireAwaitable(this::latest);
     long begun = System.nanoTime();
     String taskId = id;
     while (true) {

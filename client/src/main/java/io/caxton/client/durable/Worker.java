@@ -116,13 +116,31 @@ public final class Worker implements AutoCloseable {
      * days with their input, so that they can be inspected and forked.
      */
     public <I, O> Builder handle(Workflow<I, O> workflow, WorkflowHandler<I, O> handler) {
-      return serve(
-          Queue.newBuilder()
-              .setName(workflow.name())
-              .setKeepPayload(true)
-              .setRetentionMillis(RETENTION.toMillis())
-              .build(),
-          workflow.taskHandler(handler));
+      return serve(defaults(workflow.name()), workflow.taskHandler(handler));
+    }
+
+    /**
+     * Serves a method of a keyed agent. The methods share a queue, so a worker must serve all of
+     * them.
+     */
+    public <S, I, O> Builder handle(KeyedMethod<S, I, O> method, KeyedHandler<S, I, O> handler) {
+      String queue = method.agent().name();
+      if (queues.containsKey(queue)
+          && queues.get(queue).handler() instanceof KeyedDispatcher existing) {
+        existing.add(method, handler);
+        return this;
+      }
+      KeyedDispatcher dispatcher = new KeyedDispatcher(client);
+      dispatcher.add(method, handler);
+      return serve(defaults(queue), dispatcher);
+    }
+
+    private static Queue defaults(String queue) {
+      return Queue.newBuilder()
+          .setName(queue)
+          .setKeepPayload(true)
+          .setRetentionMillis(RETENTION.toMillis())
+          .build();
     }
 
     Builder serve(Queue defaults, TaskHandler handler) {
