@@ -20,6 +20,9 @@ public final class ClockKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ClockKeeper.class);
   static final long STEP_MILLIS_MIN = 5_000;
 
+  /** Slewing would take minutes to make up for one election, and timers would be late meanwhile. */
+  private static final long CATCH_UP_MILLIS_MIN = 150;
+
   private final LeaderClock clock;
   private final PeerClocks clocks;
   private final TermProbe probe;
@@ -67,6 +70,8 @@ public final class ClockKeeper {
                 offset,
                 Instant.ofEpochMilli(agreed.getAsLong()));
         clock.stepWall(agreed.getAsLong());
+      } else if (offset > CATCH_UP_MILLIS_MIN) {
+        clock.catchUp(agreed.getAsLong());
       }
     }
     boolean heard = clocks.heardFromMajority(others.size() + 1);
@@ -86,6 +91,7 @@ public final class ClockKeeper {
           own);
     }
     disagreementMillis = alarm ? own : 0;
+    clock.outvoted(alarm);
     probe.confirm(status.term(), others);
   }
 }

@@ -28,6 +28,7 @@ public final class LeaderClock {
   private long wallMillis;
   private long slewCredit;
   private boolean running;
+  private boolean outvoted;
 
   public LeaderClock(LongSupplier nanoTime, LongSupplier wallClock) {
     this.nanoTime = nanoTime;
@@ -41,6 +42,7 @@ public final class LeaderClock {
     wallMillis = lastWallMillis == 0 ? wallClock.getAsLong() : lastWallMillis;
     slewCredit = 0;
     running = true;
+    outvoted = false;
   }
 
   public synchronized void stop() {
@@ -61,7 +63,7 @@ public final class LeaderClock {
   /** So much time has passed at once, for the tick too; only where nobody is there to disagree. */
   public synchronized void moveOn(long millis) {
     tick += millis;
-    wallMillis += millis;
+    wallMillis = Math.max(wallMillis + millis, wallClock.getAsLong());
   }
 
   /** Passes over the time since the last reading: no quorum saw it. */
@@ -71,8 +73,17 @@ public final class LeaderClock {
 
   /** A majority of the nodes' clocks agree on this wall time. */
   public synchronized void stepWall(long agreedMillis) {
+    // The time since the last reading is part of the step, so it must not be added again.
+    skip();
     wallMillis = agreedMillis;
     slewCredit = 0;
+  }
+
+  /** Moves the wall forward to a time that a majority of the nodes' clocks have reached. */
+  public synchronized void catchUp(long agreedMillis) {
+    if (running && advance().wallMillis() < agreedMillis) {
+      stepWall(agreedMillis);
+    }
   }
 
   /** The stamped wall as of the last reading. */
@@ -83,6 +94,18 @@ public final class LeaderClock {
   /** How far this node's wall clock is ahead of the stamped wall. */
   public synchronized long wallOffsetMillis() {
     return wallClock.getAsLong() - wallMillis;
+  }
+
+  /** Whether this node's clock is known to be far from the time that the cluster uses. */
+  public synchronized void outvoted(boolean outvoted) {
+    this.outvoted = outvoted;
+  }
+
+  /**
+   * The time that elections and pauses have cost the stamped wall, as far as this node can tell.
+   */
+  synchronized long wallLagMillis() {
+    return outvoted ? 0 : Math.max(0, wallOffsetMillis());
   }
 
   private void count(long millis) {

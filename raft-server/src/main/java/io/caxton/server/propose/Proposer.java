@@ -13,6 +13,7 @@ import io.caxton.state.result.Result;
 import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Record;
+import io.caxton.v1.RunItem;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -114,6 +115,14 @@ public final class Proposer {
         return CompletableFuture.failedFuture(
             RefusedException.retryLater(
                 ErrorReason.NOT_READY, "this node is not accepting writes at the moment", 10));
+      }
+      if (startsTimer(command) && clock.wallLagMillis() > LeaderClock.SLEWED_OFFSET_MILLIS_MAX) {
+        // Either the cluster was down or this node's clock is wrong. ClockKeeper finds out which.
+        return CompletableFuture.failedFuture(
+            RefusedException.retryLater(
+                ErrorReason.NOT_READY,
+                "the leader is still comparing its clock with the other nodes",
+                RETRY_DELAY_MILLIS));
       }
       if (pendingBytes + bytes > bounds.pendingBytesMax() / 1_000 * priority.perMille()) {
         return CompletableFuture.failedFuture(
@@ -231,8 +240,20 @@ public final class Proposer {
       pending += command.bytes;
       commands.add(command);
       record.addCommands(command.command);
+      if (startsTimer(command.command)) {
+        record.setWallLagMillis(clock.wallLagMillis());
+      }
     }
     return new Batch(record.build(), term, commands, pending, nanoTime.getAsLong());
+  }
+
+  private static boolean startsTimer(Command command) {
+    for (RunItem item : command.getAdvanceRuns().getItemsList()) {
+      if (item.hasSleep() || item.getReceive().hasTimeoutMillis()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** On a reply thread: room for the next record first, then the answers. */

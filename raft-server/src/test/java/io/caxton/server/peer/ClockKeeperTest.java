@@ -51,6 +51,18 @@ class ClockKeeperTest {
   }
 
   @Test
+  void shouldCatchUpAfterAShortElection() {
+    own.addAndGet(900);
+    clock.start(1, STAMPED);
+    keeper.look(leading());
+    assertThat(clock.wallMillis()).isEqualTo(STAMPED);
+    nanos.addAndGet(100_000_000);
+    clocks.heard("n2", own.addAndGet(100));
+    keeper.look(leading());
+    assertThat(clock.advance().wallMillis()).isEqualTo(own.get());
+  }
+
+  @Test
   void shouldNotBlameItsOwnClockForAnOutageBeforeTheOthersHaveAnswered() {
     // given a new leader after an outage: the stamped wall stood still, all clocks went on
     own.addAndGet(OUTAGE);

@@ -29,6 +29,7 @@ public final class Progress {
   private long position;
   private long tick;
   private long wallMillis;
+  private long wallLagMillis;
   private long generation;
   private long lastSessionId;
   private long lastOrder;
@@ -99,6 +100,12 @@ public final class Progress {
     }
     tick = record.getTick();
     wallMillis = record.getWallMillis();
+    wallLagMillis = record.getWallLagMillis();
+  }
+
+  /** The wall-clock time at which a duration that starts now has passed in real time. */
+  public long wallMillisAfter(long millis) {
+    return millis == 0 ? wallMillis : wallMillis + wallLagMillis + millis;
   }
 
   public void beginCommand() {

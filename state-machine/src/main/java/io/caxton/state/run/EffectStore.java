@@ -139,7 +139,11 @@ final class EffectStore {
             .setTries(entry.getTries() + tries)
             .setFailures(failed ? tries : 0)
             .setBegunWallMillis(Math.max(0, wallMillis() - step.getDurationMillis())));
-    return RunResult.newBuilder().setEffect(RecordedEffect.newBuilder().setState(entry.getState()));
+    return RunResult.newBuilder()
+        .setEffect(
+            RecordedEffect.newBuilder()
+                .setState(entry.getState())
+                .setEndedWallMillis(entry.getEndedWallMillis()));
   }
 
   RunResult.Builder begin(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {

@@ -68,7 +68,8 @@ public final class HistoryReads {
             : request.getKeysList().stream().flatMap(key -> history.find(key).stream());
     return entries.map(
         stored -> {
-          RecordedEffect.Builder entry = RunReads.current(fleet, history.run(), stored);
+          RecordedEffect.Builder entry =
+              RunReads.current(fleet, history.run(), stored).setSubject(history.run().getSubject());
           if (stored.hasQuestion() && Entries.isWaiting(stored)) {
             entry.setQuestion(history.questions().get(stored.getChildId()));
           }

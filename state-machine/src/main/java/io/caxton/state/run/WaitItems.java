@@ -3,6 +3,7 @@ package io.caxton.state.run;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.hash.Hash64;
 import io.caxton.state.question.QuestionStore;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.wait.Waits;
@@ -80,16 +81,19 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
 
   private Optional<Refusal> start(
       Fleet fleet, StoredRun.Builder run, RecordedEffect.Builder entry, RunItem item) {
-    long now = replica.progress().wallMillis();
+    Progress now = replica.progress();
     switch (item.getActionCase()) {
       case SLEEP ->
           entry.setDueWallMillis(
-              Math.max(now + item.getSleep().getMillis(), item.getSleep().getUntilWallMillis()));
+              Math.max(
+                  now.wallMillisAfter(item.getSleep().getMillis()),
+                  item.getSleep().getUntilWallMillis()));
       case RECEIVE -> {
         ReceiveSignal receive = item.getReceive();
         entry
             .setName(receive.getName())
-            .setDueWallMillis(receive.hasTimeoutMillis() ? now + receive.getTimeoutMillis() : 0);
+            .setDueWallMillis(
+                receive.hasTimeoutMillis() ? now.wallMillisAfter(receive.getTimeoutMillis()) : 0);
       }
       case CLEANUP -> entry.setCleanup(item.getCleanup()).setName(item.getCleanup().getQueue());
       case CHILD -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.testing.TestReplica;
+import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.Charge;
@@ -16,6 +17,7 @@ import io.caxton.v1.Grant;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.ReceiveSignal;
+import io.caxton.v1.Record;
 import io.caxton.v1.SettleEffectRequest;
 import io.caxton.v1.TaskState;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps, sleeps, signals, joins, children and cleanups. */
 class RunWaitsTest extends RunFixture {
+  @Test
+  void shouldNotShortenASleepWhenTheClockCatchesUp() {
+    AdvanceRunsRequest.Builder request =
+        AdvanceRunsRequest.newBuilder()
+            .setAgentId(agent.getId())
+            .setEpoch(agent.getEpoch())
+            .addItems(sleep("nap", 1_000).setTaskId("t").setFence(grant.getFence()));
+    replica.machine.apply(
+        Record.newBuilder()
+            .setVersion(1)
+            .setTick(replica.tick)
+            .setWallMillis(replica.wallMillis)
+            .setWallLagMillis(900)
+            .addCommands(Command.newBuilder().setAdvanceRuns(request))
+            .build(),
+        (index, result) -> {});
+    assertThat(entry("nap").getDueWallMillis()).isEqualTo(replica.wallMillis + 1_900);
+  }
+
   @Test
   void shouldKeepTheFirstResultOfAStep() {
     send(step("s", "first"));
