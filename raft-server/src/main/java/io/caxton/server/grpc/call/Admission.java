@@ -93,13 +93,15 @@ public final class Admission {
         || request.hasPutQueue()
         || request.hasPutRoute()
         || request.hasPutBudget()
-        || request.getAdvanceRuns().getItemsList().stream().anyMatch(item -> !item.hasEnd());
+        || request.getAdvanceRuns().getItemsList().stream()
+            .anyMatch(item -> !item.hasEnd() && !item.hasStep());
   }
 
   /** Events, messages, checkpoints and documents are kept in memory until a snapshot has them. */
   private static boolean bringsBodies(Command request) {
     return switch (request.getRequestCase()) {
-      case APPEND_EVENTS, SEND_MESSAGES, COMMIT, PUT_CHECKPOINT_CHUNK, ADVANCE_RUNS -> true;
+      case APPEND_EVENTS, SEND_MESSAGES, COMMIT, PUT_CHECKPOINT_CHUNK, ADVANCE_RUNS, SIGNAL_TASKS ->
+          true;
       case WRITE_DOCUMENTS ->
           request.getWriteDocuments().getWritesList().stream().anyMatch(DocumentWrite::hasValue);
       default -> false;
