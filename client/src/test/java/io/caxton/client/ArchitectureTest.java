@@ -129,10 +129,10 @@ class ArchitectureTest {
   }
 
   @Test
-  void shouldSpeakStatusInOneClassOnly() {
+  void shouldUseStatusOnlyInErrorMappingAndTheCallStream() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*\\.GrpcErrors(\\$.*)?")
+        .haveNameNotMatching(".*\\.(GrpcErrors|MultiplexedCalls)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.grpc\\.Status.*")

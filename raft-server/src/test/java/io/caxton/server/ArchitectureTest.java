@@ -69,7 +69,7 @@ class ArchitectureTest {
         .that()
         .haveNameNotMatching(".*\\.GrpcErrors(\\$.*)?")
         .and()
-        .resideOutsideOfPackage("io.caxton.server.http.call")
+        .resideOutsideOfPackages("io.caxton.server.http.call", "io.caxton.server.grpc.multiplex")
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.grpc\\.Status.*")

@@ -39,6 +39,7 @@ import io.caxton.v1.Record;
 import io.caxton.v1.Reply;
 import io.caxton.v1.SnapshotRun;
 import io.caxton.v1.Sweep;
+import io.caxton.v1.Task;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -290,6 +291,11 @@ public final class StateMachine {
     Fleet known = stores.replica.fleets().get(fleet);
     Agent agent = known == null ? null : known.agents().get(agentId);
     return agent != null && RecoveryStore.isRecovering(agent);
+  }
+
+  public Optional<Task> task(String fleet, String taskId) {
+    return Optional.ofNullable(stores.replica.fleets().get(fleet))
+        .map(known -> known.tasks().get(taskId));
   }
 
   /** The number of commands applied. */

@@ -56,6 +56,7 @@ public final class Calls implements AutoCloseable {
 
   private void tick(long nowNanos) {
     leader().tick(nowNanos);
+    nodes().all().forEach(node -> node.multiplexed().tick(nowNanos));
     sessions.tick(nowNanos);
     for (Ticked one : busy) {
       one.tick(nowNanos);

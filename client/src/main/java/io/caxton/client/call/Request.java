@@ -16,6 +16,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * One request until its one outcome: the same message is tried, from node to node, until it is
@@ -103,11 +104,20 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     if (toLeader()) {
       node.owes(waitNanos > 0);
     }
+    // A retry has its own gRPC call, in case the shared stream is the problem.
+    if (tries == 1
+        && toLeader()
+        && node.multiplexed().send(method, message, tryNanos, new Try(node, () -> true))) {
+      return;
+    }
     ClientCall<Q, R> call =
         node.channel()
             .newCall(
                 method, CallOptions.DEFAULT.withDeadline(calls.timer().deadlineAfter(tryNanos)));
-    ClientCalls.asyncUnaryCall(call, message, new Try(node, call));
+    ClientCalls.asyncUnaryCall(
+        call,
+        message,
+        new Try(node, () -> call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null));
   }
 
   /** Only a leader's silence is looked into; other tries just time out. */
@@ -173,12 +183,12 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
 
   private final class Try implements StreamObserver<R> {
     private final Node node;
-    private final ClientCall<Q, R> call;
+    private final BooleanSupplier sent;
     private R response;
 
-    Try(Node node, ClientCall<Q, R> call) {
+    Try(Node node, BooleanSupplier sent) {
       this.node = node;
-      this.call = call;
+      this.sent = sent;
     }
 
     @Override
@@ -188,8 +198,8 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
 
     @Override
     public void onError(Throwable error) {
-      boolean sent = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null;
-      CallFailure failure = GrpcErrors.failure(error, sent);
+
+      CallFailure failure = GrpcErrors.failure(error, sent.getAsBoolean());
       settled(node, failure.cause() == CallFailure.Cause.REFUSED);
       failed(node, failure);
     }

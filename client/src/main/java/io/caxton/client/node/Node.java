@@ -14,6 +14,7 @@ public final class Node {
   private final AtomicInteger shortTries = new AtomicInteger();
   private final AtomicInteger longTries = new AtomicInteger();
 
+  private final MultiplexedCalls multiplexed;
   private volatile ManagedChannel channel;
   private boolean closed;
 
@@ -26,11 +27,16 @@ public final class Node {
   Node(String address, Connections connections) {
     this.address = address;
     this.connections = connections;
+    multiplexed = new MultiplexedCalls(this, connections.timer());
     channel = connections.channels().open(address);
   }
 
   public String address() {
     return address;
+  }
+
+  public MultiplexedCalls multiplexed() {
+    return multiplexed;
   }
 
   public ManagedChannel channel() {

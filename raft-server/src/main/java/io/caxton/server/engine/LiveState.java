@@ -6,9 +6,12 @@ import io.caxton.server.schedule.ScheduleProposer;
 import io.caxton.state.StateMachine;
 import io.caxton.state.schedule.DueSchedule;
 import io.caxton.v1.Criticality;
+import io.caxton.v1.GetTaskResponse;
+import io.caxton.v1.ReadInfo;
 import io.caxton.v1.Sweep;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -100,6 +103,24 @@ public final class LiveState
   /** See {@link StateMachine#headSubmittedWallMillis}. */
   public long headSubmittedWallMillis(String fleet, String queue) {
     return askDisk(state -> state.headSubmittedWallMillis(fleet, queue), Long.MAX_VALUE);
+  }
+
+  /** The task and the position at which it was read; empty if it is unknown or unreadable. */
+  public Optional<GetTaskResponse> task(String fleet, String taskId) {
+    return askDisk(
+        state ->
+            state
+                .task(fleet, taskId)
+                .map(
+                    task ->
+                        GetTaskResponse.newBuilder()
+                            .setTask(task)
+                            .setInfo(
+                                ReadInfo.newBuilder()
+                                    .setPosition(state.position())
+                                    .setTickMillis(state.tick()))
+                            .build()),
+        Optional.empty());
   }
 
   /** What the agent can do. */

@@ -65,7 +65,7 @@ public final class Api implements AutoCloseable {
   private final WaitingReceives inboxes;
   private final WaitingRecoveries recoveries;
   private final PushStreams pushes = new PushStreams();
-  private final AwaitedTasks waiters = new AwaitedTasks();
+  private final AwaitedTasks waiters;
   private final WatchHub watches;
   private final StreamLimit streams;
   private final Health health;
@@ -117,6 +117,7 @@ public final class Api implements AutoCloseable {
 
   public Api(Node node, Bounds bounds) {
     String selfId = node.nodeId();
+    waiters = new AwaitedTasks(node.engine().live()::task, node.proposer()::proposedTick, selfId);
     gate =
         new LevelGate(
             node.engine()::featureLevel, node.levels()::foundedAt, node.engine()::inDoubt);

@@ -3,12 +3,14 @@ package io.caxton.server.grpc;
 import io.caxton.server.error.StartException;
 import io.caxton.server.grpc.call.CallThreads;
 import io.caxton.server.grpc.gate.RequestBound;
+import io.caxton.server.grpc.multiplex.MultiplexerService;
 import io.caxton.v1.ServiceHealth;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -51,10 +53,11 @@ public final class GrpcServer implements AutoCloseable {
       ServerInterceptor gate,
       long keepAliveMillis) {
     this.address = address;
+    CallThreads threads = new CallThreads(executor);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address, credentials)
             .directExecutor()
-            .callExecutor(new CallThreads(executor))
+            .callExecutor(threads)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .flowControlWindow(FLOW_WINDOW_BYTES)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
@@ -64,9 +67,10 @@ public final class GrpcServer implements AutoCloseable {
             .permitKeepAliveWithoutCalls(true)
             .addService(health.getHealthService())
             .addService(ProtoReflectionServiceV1.newInstance());
-    for (BindableService service : services) {
-      builder.addService(RequestBound.before(ServerInterceptors.intercept(service, gate)));
-    }
+    List<ServerServiceDefinition> gated =
+        services.stream().map(service -> ServerInterceptors.intercept(service, gate)).toList();
+    gated.forEach(service -> builder.addService(RequestBound.before(service)));
+    builder.addService(new MultiplexerService(gated, threads));
     this.server = builder.build();
     serving(false);
   }

@@ -255,12 +255,7 @@ final class TasksService extends TasksGrpc.TasksImplBase {
 
   @Override
   public void awaitTask(AwaitTaskRequest request, StreamObserver<AwaitTaskResponse> call) {
-    UnaryReplies.send(
-        call,
-        () -> {
-          writes.requireLeader();
-          return waiters.await(request, reads);
-        });
+    UnaryReplies.send(call, () -> waiters.await(request, reads, writes::requireLeader));
   }
 
   /** A view: most tasks of a long list are never asked for. */

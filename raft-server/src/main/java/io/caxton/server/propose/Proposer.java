@@ -63,6 +63,8 @@ public final class Proposer {
   private long term;
   private int gathering;
 
+  private volatile long proposedTick;
+
   public Proposer(
       Consensus consensus,
       LeaderClock clock,
@@ -86,6 +88,7 @@ public final class Proposer {
   public synchronized void open(long leadershipTerm) {
     open = true;
     term = leadershipTerm;
+    proposedTick = Long.MAX_VALUE;
   }
 
   /**
@@ -188,6 +191,11 @@ public final class Proposer {
     unknown.forEach(batch -> batch.fail(unknownOutcome()));
   }
 
+  /** A record of this node with a higher tick has not been proposed yet. */
+  public long proposedTick() {
+    return proposedTick;
+  }
+
   public synchronized long pendingBytes() {
     return pendingBytes;
   }
@@ -221,6 +229,7 @@ public final class Proposer {
 
   private Batch nextBatch() {
     LeaderClock.Stamp stamp = clock.advance();
+    proposedTick = stamp.tick();
     Record.Builder record =
         Record.newBuilder()
             .setVersion(RECORD_VERSION)

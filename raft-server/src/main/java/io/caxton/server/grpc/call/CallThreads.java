@@ -1,6 +1,9 @@
 package io.caxton.server.grpc.call;
 
+import io.caxton.v1.CommitsGrpc;
+import io.caxton.v1.DocumentsGrpc;
 import io.caxton.v1.JournalsGrpc;
+import io.caxton.v1.MultiplexerGrpc;
 import io.caxton.v1.NodeGrpc;
 import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.TasksGrpc;
@@ -23,6 +26,11 @@ public final class CallThreads implements ServerCallExecutorSupplier {
               TasksGrpc.getSubmitTasksMethod(),
               TasksGrpc.getStreamGrantsMethod(),
               TasksGrpc.getCompleteTasksMethod(),
+              TasksGrpc.getAwaitTaskMethod(),
+              TasksGrpc.getReleaseTasksMethod(),
+              CommitsGrpc.getCommitMethod(),
+              DocumentsGrpc.getWriteDocumentsMethod(),
+              MultiplexerGrpc.getStreamCallsMethod(),
               JournalsGrpc.getAppendEventsMethod(),
               RunsGrpc.getAdvanceRunsMethod(),
               NodeGrpc.getGetTermMethod())

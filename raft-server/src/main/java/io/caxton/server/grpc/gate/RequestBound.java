@@ -56,7 +56,7 @@ public final class RequestBound implements ServerInterceptor {
     };
   }
 
-  private static RefusedException tooLarge(int bytes) {
+  public static RefusedException tooLarge(int bytes) {
     return RefusedException.invalid(
         "request",
         "is at least "

@@ -6,6 +6,8 @@ import io.caxton.state.fleet.Fleets;
 import io.caxton.state.view.State;
 import io.caxton.v1.AwaitTaskRequest;
 import io.caxton.v1.AwaitTaskResponse;
+import io.caxton.v1.GetTaskResponse;
+import io.caxton.v1.ReadInfo;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.Task;
 import java.util.HashMap;
@@ -15,6 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Callers who wait for tasks to end; leader only. Thread-safe. */
 public final class AwaitedTasks {
@@ -22,31 +27,94 @@ public final class AwaitedTasks {
 
   private record Key(String fleet, String taskId) {}
 
-  /** One caller; {@code ended} completes when the task ended or the wait is over. */
-  private record Waiter(Key key, CompletableFuture<Void> ended) {}
+  /**
+   * One caller. {@code ended} completes with true when the task ends, and with false when the wait
+   * is over.
+   */
+  private record Waiter(Key key, CompletableFuture<Boolean> ended) {}
 
   private static final ReadOptions LINEARIZABLE = ReadOptions.getDefaultInstance();
 
   private final Map<Key, Set<Waiter>> waiters = new HashMap<>();
 
-  /** Answers when the task has ended: first listens, then reads, so that no end is missed. */
-  public CompletableFuture<AwaitTaskResponse> await(AwaitTaskRequest request, Reads reads) {
+  private final BiFunction<String, String, Optional<GetTaskResponse>> applied;
+  private final LongSupplier proposedTick;
+  private final String selfId;
+
+  /**
+   * @param applied reads a task from this node's state, without a read barrier
+   */
+  public AwaitedTasks(
+      BiFunction<String, String, Optional<GetTaskResponse>> applied,
+      LongSupplier proposedTick,
+      String selfId) {
+    this.applied = applied;
+    this.proposedTick = proposedTick;
+    this.selfId = selfId;
+  }
+
+  /** Responds when the task has ended. It listens before it reads, so that no end is missed. */
+  public CompletableFuture<AwaitTaskResponse> await(
+      AwaitTaskRequest request, Reads reads, Runnable requireLeader) {
+    requireLeader.run();
     Reads.check(request);
+    long sinceTick = proposedTick.getAsLong();
     Waiter waiter = listen(request.getFleet(), request.getTaskId(), request.getWaitMillis());
+    Supplier<CompletableFuture<AwaitTaskResponse>> atEnd =
+        () ->
+            waiter.ended.thenCompose(
+                ended ->
+                    (ended
+                            ? endedAfter(waiter.key, sinceTick)
+                            : Optional.<AwaitTaskResponse>empty())
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> read(request, reads)));
+    boolean unfinished =
+        applied
+            .apply(waiter.key.fleet, waiter.key.taskId)
+            .filter(known -> known.getTask().getFinishedTick() == 0)
+            .isPresent();
+    try {
+      // A node that lost its leadership just before listen() would never wake this caller.
+      requireLeader.run();
+    } catch (RefusedException notLeader) {
+      waiter.ended.completeExceptionally(notLeader);
+    }
+    return (unfinished
+            ? atEnd.get()
+            : read(request, reads)
+                .thenCompose(
+                    now ->
+                        now.getTask().getFinishedTick() == 0
+                            ? atEnd.get()
+                            : CompletableFuture.completedFuture(now)))
+        .whenComplete((answer, failure) -> forget(waiter));
+  }
+
+  /**
+   * A record that this node proposed after the call arrived, and then committed, proves what a read
+   * barrier would.
+   */
+  private Optional<AwaitTaskResponse> endedAfter(Key key, long tick) {
+    return applied
+        .apply(key.fleet, key.taskId)
+        .filter(known -> known.getTask().getFinishedTick() > tick)
+        .map(
+            known ->
+                response(known.getInfo().toBuilder().setNodeId(selfId).build(), known.getTask()));
+  }
+
+  private static CompletableFuture<AwaitTaskResponse> read(AwaitTaskRequest request, Reads reads) {
     return reads
         .state(LINEARIZABLE)
-        .thenCompose(
-            state ->
-                task(state, request).getFinishedTick() == 0
-                    ? waiter.ended.thenCompose(ended -> reads.state(LINEARIZABLE))
-                    : CompletableFuture.completedFuture(state))
-        .thenApply(
-            state ->
-                AwaitTaskResponse.newBuilder()
-                    .setInfo(reads.info(state, LINEARIZABLE))
-                    .setTask(task(state, request).toBuilder().clearPayload())
-                    .build())
-        .whenComplete((answer, failure) -> forget(waiter));
+        .thenApply(state -> response(reads.info(state, LINEARIZABLE), task(state, request)));
+  }
+
+  private static AwaitTaskResponse response(ReadInfo info, Task task) {
+    return AwaitTaskResponse.newBuilder()
+        .setInfo(info)
+        .setTask(task.getPayload().isEmpty() ? task : task.toBuilder().clearPayload().build())
+        .build();
   }
 
   private static Task task(State state, AwaitTaskRequest request) {
@@ -61,12 +129,12 @@ public final class AwaitedTasks {
       waiters.computeIfAbsent(waiter.key, key -> new LinkedHashSet<>()).add(waiter);
     }
     waiter.ended.completeOnTimeout(
-        null, waitMillis == 0 ? WAIT_MILLIS_DEFAULT : waitMillis, TimeUnit.MILLISECONDS);
+        false, waitMillis == 0 ? WAIT_MILLIS_DEFAULT : waitMillis, TimeUnit.MILLISECONDS);
     return waiter;
   }
 
   private synchronized void forget(Waiter waiter) {
-    waiter.ended.complete(null);
+    waiter.ended.complete(false);
     Set<Waiter> others = waiters.get(waiter.key);
     if (others != null && others.remove(waiter) && others.isEmpty()) {
       waiters.remove(waiter.key);
@@ -80,7 +148,7 @@ public final class AwaitedTasks {
       done = waiters.remove(new Key(fleet, taskId));
     }
     if (done != null) {
-      done.forEach(waiter -> waiter.ended.complete(null));
+      done.forEach(waiter -> waiter.ended.complete(true));
     }
   }
 
