@@ -53,4 +53,11 @@ class BenchTest {
     assertThat(report.get("drain_micros_each").getAsDouble()).isPositive();
     assertThat(report.keySet()).contains(figure);
   }
+
+  @Test
+  @Tag("long")
+  void shouldKeepEveryKeyedStateExactThroughKills() {
+    Needs.linux("CPU times from /proc");
+    assertThat(bench("capacity keyed-agents --size=2000").get("kills").getAsLong()).isEqualTo(4);
+  }
 }

@@ -40,6 +40,7 @@ public final class CapacityBench extends Bench {
     LARGE_RUNS(100_000),
     SMALL_RUNS(1_000_000),
     CONVERSATIONS(1_000_000),
+    KEYED_AGENTS(1_000_000),
     DOCUMENTS(10_000_000);
 
     private final int defaultSize;
@@ -62,7 +63,7 @@ public final class CapacityBench extends Bench {
       paramLabel = "N",
       description =
           "The number of items to store (default: 10,000,000 tasks or documents, 100,000 large"
-              + " runs, or 1,000,000 small runs or conversations).")
+              + " runs, or 1,000,000 small runs, conversations or keyed agents).")
   private Optional<Integer> size = Optional.empty();
 
   @Option(
@@ -137,6 +138,9 @@ public final class CapacityBench extends Bench {
     try (BenchHome home = BenchHome.open(options)) {
       home.own();
       try (Load load = new Load(home)) {
+        if (kind == Kind.KEYED_AGENTS) {
+          return new KeyedAgentMeasurement(home, load, figures, workload.size()).run();
+        }
         return new Measurement(home, load, figures)
             .run(scenario(load, workload, figures), workload.size());
       }
@@ -151,6 +155,7 @@ public final class CapacityBench extends Bench {
           new RunScenario(load, workload, figures, new RunHistory(1, workload.payloadBytes()));
       case CONVERSATIONS -> new ConversationScenario(load, workload);
       case DOCUMENTS -> new DocumentScenario(load, workload);
+      case KEYED_AGENTS -> throw new IllegalStateException(kind + " has its own measurement");
     };
   }
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 
 /** Takes one scenario through a fill, a kill of all nodes, a restart and a drain. */
 record Measurement(BenchHome home, Load load, Figures figures) {
-  private static final long HEAP_BYTES_MAX = 960L << 20;
+  static final long HEAP_BYTES_MAX = 960L << 20;
   private static final Duration RESTART = Duration.ofMinutes(5);
   private static final Duration RECLAIM = Duration.ofMinutes(2);
 
