@@ -3,6 +3,8 @@ package io.caxton.server.training;
 import com.google.protobuf.ByteString;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AgentsGrpc;
+import io.caxton.v1.AwaitTaskRequest;
+import io.caxton.v1.AwaitTaskResponse;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Call;
 import io.caxton.v1.ClaimTasksRequest;
@@ -11,12 +13,14 @@ import io.caxton.v1.Completion;
 import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
+import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetTaskRequest;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.ReadTasksRequest;
+import io.caxton.v1.RecordStep;
 import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunsGrpc;
@@ -28,9 +32,12 @@ import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TasksGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -42,7 +49,9 @@ final class TrainingLoad {
   private static final String PUSHED = "pushed";
   private static final String DEEP = "deep";
   private static final int SECONDS_MAX = 100;
-  private static final int EFFECTS = 100;
+  private static final List<Integer> WORKFLOWS_IN_A_CALL = List.of(1, 48, 2, 1, 64, 32);
+  private static final int STEPS = 3;
+  private static final String WORKFLOWS = "workflows";
 
   private final ManagedChannel channel;
   private final TasksGrpc.TasksBlockingStub tasks;
@@ -80,16 +89,18 @@ final class TrainingLoad {
                     .setAgentId(AGENT)
                     .setEpoch(epoch)
                     .addQueues(PUSHED)
+                    .addQueues(WORKFLOWS)
                     .setCredit(1_000))
             .build());
+    TrainingStream calls = new TrainingStream(channel);
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (System.nanoTime() < endNanos) {
       for (int count : TASKS_IN_A_CALL) {
         submit(PUSHED, count);
-        for (List<Grant> grants = pushed.poll(); grants != null; grants = pushed.poll()) {
-          complete(grants);
-          stream.onNext(StreamGrantsRequest.newBuilder().setCredit(grants.size()).build());
-        }
+        tasks.completeTasks(completion(granted(stream, count)));
+      }
+      for (int i = 0; i < WORKFLOWS_IN_A_CALL.size(); i++) {
+        runWorkflows(calls, stream, WORKFLOWS_IN_A_CALL.get(i), i % 3 == 2);
       }
       submit(DEEP, 1_000);
       List<Grant> claimed =
@@ -103,13 +114,14 @@ final class TrainingLoad {
                       .setMaxTasks(20)
                       .build())
               .getGrantsList();
-      claimed.stream().findFirst().ifPresent(this::recordEffects);
+
       claimed.stream().findFirst().ifPresent(this::read);
-      complete(claimed);
+      tasks.completeTasks(completion(claimed));
       tasks.countTasks(
           CountTasksRequest.newBuilder().setFilter(TaskFilter.newBuilder().setQueue(DEEP)).build());
     }
     stream.onCompleted();
+    calls.close();
     // As after a failover.
     SubmitTasksRequest twice = submission(DEEP, 1);
     tasks.submitTasks(twice);
@@ -145,26 +157,68 @@ final class TrainingLoad {
             .build());
   }
 
-  private void recordEffects(Grant grant) {
-    AdvanceRunsRequest.Builder request =
-        AdvanceRunsRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
-    RunItem.Builder item =
-        RunItem.newBuilder().setTaskId(grant.getTaskId()).setFence(grant.getFence()).setToken(1);
-    for (int i = 0; i < EFFECTS; i++) {
-      request.addItems(item.setKey("e" + i).setBegin(BeginEffect.newBuilder().setNumber(1)));
-      request.addItems(
-          item.setEnd(
-              EndEffect.newBuilder()
-                  .setNumber(1)
-                  .setState(EffectState.EFFECT_STATE_DONE)
-                  .setResult(PAYLOAD)));
+  private List<Grant> granted(StreamObserver<StreamGrantsRequest> stream, int count) {
+    List<Grant> grants = new ArrayList<>();
+    try {
+      while (grants.size() < count) {
+        grants.addAll(
+            Objects.requireNonNull(pushed.poll(10, TimeUnit.SECONDS), "no task was granted"));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
     }
-    RunsGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS)
-        .advanceRuns(request.build());
+    stream.onNext(StreamGrantsRequest.newBuilder().setCredit(grants.size()).build());
+    return grants;
   }
 
-  private void complete(List<Grant> grants) {
+  private void runWorkflows(
+      TrainingStream calls,
+      StreamObserver<StreamGrantsRequest> stream,
+      int count,
+      boolean effects) {
+    calls.send(TasksGrpc.getSubmitTasksMethod(), submission(WORKFLOWS, count)).join();
+    List<Grant> grants = granted(stream, count);
+    List<CompletableFuture<AwaitTaskResponse>> results =
+        grants.stream()
+            .map(
+                grant ->
+                    calls.send(
+                        TasksGrpc.getAwaitTaskMethod(),
+                        AwaitTaskRequest.newBuilder().setTaskId(grant.getTaskId()).build()))
+            .toList();
+    for (int i = 0; i < STEPS; i++) {
+      RunItem.Builder item = RunItem.newBuilder().setKey("step-" + i).setToken(1);
+      if (effects) {
+        advance(calls, grants, item.setBegin(BeginEffect.newBuilder().setNumber(1)));
+        item.setEnd(
+            EndEffect.newBuilder()
+                .setNumber(1)
+                .setState(EffectState.EFFECT_STATE_DONE)
+                .setResult(PAYLOAD));
+      } else {
+        item.setStep(RecordStep.newBuilder().setResult(PAYLOAD).setTries(1).setDurationMillis(i));
+      }
+      advance(calls, grants, item);
+    }
+    calls
+        .send(
+            RunsGrpc.getGetRunMethod(),
+            GetRunRequest.newBuilder().setTaskId(grants.getFirst().getTaskId()).build())
+        .join();
+    calls.send(TasksGrpc.getCompleteTasksMethod(), completion(grants)).join();
+    results.forEach(CompletableFuture::join);
+  }
+
+  private void advance(TrainingStream calls, List<Grant> grants, RunItem.Builder item) {
+    AdvanceRunsRequest.Builder request =
+        AdvanceRunsRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
+    grants.forEach(
+        grant -> request.addItems(item.setTaskId(grant.getTaskId()).setFence(grant.getFence())));
+    calls.send(RunsGrpc.getAdvanceRunsMethod(), request.build()).join();
+  }
+
+  private CompleteTasksRequest completion(List<Grant> grants) {
     CompleteTasksRequest.Builder request =
         CompleteTasksRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
     for (Grant grant : grants) {
@@ -174,7 +228,7 @@ final class TrainingLoad {
               .setFence(grant.getFence())
               .setResult(PAYLOAD));
     }
-    tasks.completeTasks(request.build());
+    return request.build();
   }
 
   /** A stream that ends only makes the training a poorer one. */
