@@ -3,6 +3,7 @@ package io.caxton.jepsen.bench;
 import io.caxton.client.cli.AddedCommand;
 import io.caxton.jepsen.bench.capacity.CapacityBench;
 import io.caxton.jepsen.bench.compare.CompareBench;
+import io.caxton.jepsen.bench.compare.HttpBench;
 import io.caxton.jepsen.bench.growth.GrowthBench;
 import io.caxton.jepsen.bench.journal.JournalBench;
 import io.caxton.jepsen.bench.journal.RecoveryBench;
@@ -18,6 +19,7 @@ import io.caxton.jepsen.bench.task.ClaimBench;
 import io.caxton.jepsen.bench.task.CycleBench;
 import io.caxton.jepsen.bench.task.ReadBench;
 import io.caxton.jepsen.bench.task.SubmitBench;
+import io.caxton.jepsen.bench.workflow.WorkflowsBench;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -30,6 +32,8 @@ import picocli.CommandLine.Command;
     },
     subcommands = {
       BenchCommand.TasksCommand.class,
+      WorkflowsBench.class,
+      HttpBench.class,
       ReadBench.class,
       FailoverBench.class,
       RestartBench.class,

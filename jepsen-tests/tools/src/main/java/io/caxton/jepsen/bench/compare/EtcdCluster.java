@@ -101,7 +101,7 @@ final class EtcdCluster {
     return dir.resolve(member.name + ".log");
   }
 
-  private int awaitLeader(EtcdClient client) throws IOException, InterruptedException {
+  int awaitLeader(EtcdClient client) throws IOException, InterruptedException {
     long until = System.nanoTime() + START.toNanos();
     while (true) {
       OptionalInt leader = client.findLeader();

@@ -33,8 +33,13 @@ public abstract class Bench implements Callable<Integer> {
 
   /** Prints the report; gives the exit code. */
   public final int print(BenchReport report, List<Stored> stored) {
+    return print(report, report.text(), stored);
+  }
+
+  /** Prints the report as JSON or as the given text, and returns the exit code. */
+  public final int print(BenchReport report, String text, List<Stored> stored) {
     PrintWriter out = spec.commandLine().getOut();
-    out.println(options.json ? report.json() : report.text());
+    out.println(options.json ? report.json() : text);
     out.flush();
     int exitCode = ExitCode.OK;
     for (Stored one : stored) {

@@ -33,13 +33,17 @@ public final class BenchHome implements AutoCloseable {
   }
 
   public static BenchHome open(BenchOptions options) throws IOException {
+    return open(options, options.nodes);
+  }
+
+  public static BenchHome open(BenchOptions options, int nodes) throws IOException {
     options.check();
     if (!options.addresses.isEmpty()) {
       CaxtonClient client = options.client(options.addresses).build();
       return new BenchHome(options, Optional.empty(), options.addresses, client);
     }
     TemporaryCluster own =
-        new TemporaryCluster("bench", options.nodes, options.keep, options.serverOptions());
+        new TemporaryCluster("bench", nodes, options.keep, options.serverOptions());
     List<String> addresses = own.cluster().addresses();
     BenchHome home =
         new BenchHome(options, Optional.of(own), addresses, options.client(addresses).build());

@@ -3,9 +3,11 @@ package io.caxton.jepsen.bench.run;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.ClientBuilder;
+import io.caxton.client.cluster.TemporaryCluster;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Range;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +75,23 @@ public final class BenchOptions {
           "--set applies only to a temporary cluster. Omit either --set or --addresses.",
           "");
     }
+  }
+
+  public void checkOwnCluster() {
+    check();
+    if (!addresses.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "this benchmark must start its own cluster", "Omit --addresses.");
+    }
+  }
+
+  /** Owns the files and processes of another system. Its Caxton node is never started. */
+  public TemporaryCluster placeForRival() throws IOException {
+    TemporaryCluster place = new TemporaryCluster("bench", 1, keep, List.of());
+    if (keep) {
+      System.err.println("The servers' folder is " + place.dir());
+    }
+    return place;
   }
 
   public static void inFlight(int inFlight) {

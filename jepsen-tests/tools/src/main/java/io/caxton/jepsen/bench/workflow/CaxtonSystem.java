@@ -1,0 +1,87 @@
+package io.caxton.jepsen.bench.workflow;
+
+import com.google.protobuf.ByteString;
+import com.rabbitmq.client.Connection;
+import io.caxton.client.console.Json;
+import io.caxton.client.durable.Workflow;
+import io.caxton.jepsen.bench.run.BenchHome;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.Task;
+import io.caxton.v1.TaskState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Caxton with a worker JVM that has no tuning flags. The callers share one client. */
+final class CaxtonSystem implements WorkflowSystem {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final BenchHome home;
+  private final LoggedProcess worker;
+  private int caseNumber;
+
+  CaxtonSystem(BenchHome home) throws IOException {
+    this.home = home;
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "-cp",
+                System.getProperty("java.class.path"),
+                CaxtonWorkerProcess.class.getName()));
+    command.addAll(home.cluster().addresses());
+    worker = LoggedProcess.start(home.own(), "caxton-worker", new ProcessBuilder(command));
+  }
+
+  @Override
+  public Map<String, Object> prepare(WorkflowCase work) throws IOException, InterruptedException {
+    caseNumber++;
+    // No run waits for a handler, but one connection of many cannot take all runs.
+    int concurrency = Math.ceilDiv(Math.max(64, 2 * work.callers()), work.workerConnections());
+    String line = queue() + " " + work.api() + " " + work.workerConnections() + " " + concurrency;
+    worker.process().outputWriter().append(line).append('\n').flush();
+    worker.awaitOutput("ready " + line);
+    return Json.object(
+        "api",
+        work.api().name().toLowerCase(Locale.ROOT),
+        "worker_connections",
+        work.workerConnections());
+  }
+
+  private String queue() {
+    return "chain-" + caseNumber;
+  }
+
+  @Override
+  public Connection connect(WorkflowCase work, int caller) {
+    Workflow<String, String> workflow = CaxtonWorkerProcess.workflow(queue());
+    return switch (work.api()) {
+      case STEP -> input -> workflow.submit(home.client(), input).result(TIMEOUT);
+      case EFFECT -> this::submitThenAwait;
+    };
+  }
+
+  private String submitThenAwait(String input) {
+    NewTask task =
+        NewTask.newBuilder().setQueue(queue()).setPayload(ByteString.copyFromUtf8(input)).build();
+    String id = home.client().tasks().submit(task).join().getTaskId();
+    Task ended = home.client().tasks().await(id, TIMEOUT).join();
+    if (ended.getState() != TaskState.TASK_STATE_COMPLETED) {
+      throw new IllegalStateException("task " + id + " is in " + ended.getState());
+    }
+    return ended.getResult().toStringUtf8();
+  }
+
+  @Override
+  public List<Long> serverPids() {
+    return home.pids();
+  }
+
+  @Override
+  public long workerPid() {
+    return worker.pid();
+  }
+}

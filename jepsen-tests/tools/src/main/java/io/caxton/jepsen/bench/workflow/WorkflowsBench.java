@@ -1,0 +1,159 @@
+package io.caxton.jepsen.bench.workflow;
+
+import io.caxton.client.cluster.TemporaryCluster;
+import io.caxton.client.console.Json;
+import io.caxton.jepsen.bench.run.Bench;
+import io.caxton.jepsen.bench.run.BenchHome;
+import io.caxton.jepsen.bench.sequential.Comparison;
+import io.caxton.jepsen.bench.sequential.SequentialCaller;
+import io.caxton.jepsen.bench.sequential.SequentialLoad;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "workflows",
+    description = {
+      "Compares workflows of sequential durable steps with Restate and DBOS.",
+      "Each caller submits a workflow, waits for its result and verifies it. The systems run in"
+          + " turn, and each starts once for all its cases. The default run takes about 6 minutes."
+    },
+    footer = {
+      "",
+      "Restate and DBOS are installed with npm on first use. They need Node.js 22, and DBOS needs"
+          + " PostgreSQL. Ratios compare systems with the same number of nodes. Exits with code 1"
+          + " if a workflow fails or returns a wrong result.",
+      "",
+      "Examples:",
+      "  caxton bench workflows",
+      "  caxton bench workflows --systems caxton --steps 1,9 --api step,effect",
+      "  caxton bench workflows --systems caxton,restate --restate-partitions 1,3",
+      "  caxton bench workflows --full --json"
+    })
+public final class WorkflowsBench extends Bench {
+  enum SystemName {
+    CAXTON,
+    RESTATE,
+    CAXTON1,
+    DBOS
+  }
+
+  @Option(
+      names = "--systems",
+      paramLabel = "NAME",
+      split = ",",
+      defaultValue = "caxton,restate,caxton1,dbos",
+      description =
+          "The systems to measure, in order. caxton and restate have --nodes nodes; caxton1 and"
+              + " dbos have one (default: ${DEFAULT-VALUE}).")
+  private List<SystemName> systems;
+
+  @Mixin private WorkflowMatrix matrix;
+  @Mixin private SequentialLoad load;
+  @Mixin private RivalPrograms programs;
+
+  private final Comparison comparison = new Comparison();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    options.checkOwnCluster();
+    matrix.check();
+    load.check();
+    if (systems.contains(SystemName.DBOS)) {
+      DbosSystem.install(programs);
+    }
+    if (systems.contains(SystemName.RESTATE)) {
+      RestateSystem.install(programs);
+    }
+    for (SystemName system : systems) {
+      say("starting " + system.name().toLowerCase(Locale.ROOT));
+      switch (system) {
+        case CAXTON -> onCaxton(options.nodes);
+        case RESTATE -> onRestate();
+        case CAXTON1 -> onCaxton(1);
+        case DBOS -> onDbos();
+      }
+    }
+    return comparison.print(this, "workflows", List.of());
+  }
+
+  private void onCaxton(int nodes) throws IOException, InterruptedException {
+    try (BenchHome home = BenchHome.open(options, nodes)) {
+      measure(Comparison.CAXTON, nodes, new CaxtonSystem(home), matrix.caxtonCases(nodes));
+    }
+  }
+
+  private void onRestate() throws IOException, InterruptedException {
+    for (int partitions : matrix.restatePartitions()) {
+      try (TemporaryCluster place = options.placeForRival()) {
+        measure(
+            "restate",
+            options.nodes,
+            new RestateSystem(programs, place, options.nodes, partitions),
+            matrix.rivalCases());
+      }
+    }
+  }
+
+  private void onDbos() throws IOException, InterruptedException {
+    try (TemporaryCluster place = options.placeForRival();
+        DbosSystem dbos = new DbosSystem(programs, place)) {
+      measure("dbos", 1, dbos, matrix.rivalCases());
+    }
+  }
+
+  private void measure(String name, int nodes, WorkflowSystem system, List<WorkflowCase> cases)
+      throws IOException, InterruptedException {
+    say("measuring " + name + " for " + load.secondsFor(cases.size()) + " s");
+    for (int i = 0; i < cases.size(); i++) {
+      WorkflowCase work = cases.get(i);
+      Map<String, Object> workload =
+          Json.object(
+              "nodes",
+              nodes,
+              "steps",
+              work.steps(),
+              "result_bytes",
+              work.resultBytes(),
+              "callers",
+              work.callers());
+      Map<String, Object> variant = system.prepare(work);
+      say(
+          "case %d of %d: %s %s"
+              .formatted(
+                  i + 1,
+                  cases.size(),
+                  Comparison.describe(workload),
+                  Comparison.describe(variant)));
+      List<SequentialCaller> callers = new ArrayList<>();
+      while (callers.size() < work.callers()) {
+        callers.add(caller(work, system.connect(work, callers.size())));
+      }
+      comparison.add(
+          name,
+          workload,
+          variant,
+          load.run(callers, i == 0, system.serverPids(), List.of(system.workerPid())));
+    }
+  }
+
+  private SequentialCaller caller(WorkflowCase work, WorkflowSystem.Connection connection) {
+    return new SequentialCaller() {
+      @Override
+      public void call(long number) throws Exception {
+        String input = StepChain.input(work, number, options.payloadBytes);
+        StepChain.verify(input, connection.run(input));
+      }
+
+      @Override
+      public void close() throws IOException {
+        connection.close();
+      }
+    };
+  }
+}
