@@ -64,6 +64,7 @@ install_test_tools() {
     # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.
     install_conda rclone 'rclone>=1.65'
     install_conda minio minio-server
+    install_conda node 'nodejs=22'
     mkdir -p target/test-tools/walkthrough
     cp docs/examples/{package.json,.npmrc} target/test-tools/walkthrough/
     npm install --prefix target/test-tools/walkthrough --no-audit --no-fund --ignore-scripts ||

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,10 +16,56 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("tools")
 @Tag("long")
 class BenchTest {
-  private static JsonObject bench(String line) {
+  private static JsonObject bench(String line, String... more) {
+    String[] words = ("bench " + line + " --nodes=1 --json").split(" ");
     return JsonParser.parseString(
-            Cli.run(("bench " + line + " --nodes=1 --json").split(" ")).succeeded().output())
+            Cli.run(Stream.concat(Stream.of(words), Stream.of(more)).toArray(String[]::new))
+                .succeeded()
+                .output())
         .getAsJsonObject();
+  }
+
+  @Test
+  void shouldMeasureWorkflowsWithBothApis() {
+    JsonObject report =
+        sequential(
+            "workflows --systems=caxton --api=step,effect --callers=4 --worker-connections=2"
+                + " --steps=9 --result-bytes=8192");
+
+    assertThat(report.getAsJsonArray("results")).hasSize(2);
+  }
+
+  @Test
+  void shouldCompareWorkflowsWithRestateAndDbos() {
+    Needs.programs("npm", "pg_config");
+    Path tools = Path.of(System.getProperty("caxton.home"), "target/test-tools");
+    Path node = tools.resolve("node/bin/node");
+    if (!Files.isExecutable(node)) {
+      Needs.skip("Node.js 22 is not installed: run bin/test --install --long");
+    }
+
+    JsonObject report =
+        sequential(
+            "workflows --systems=caxton,restate,dbos --callers=4",
+            "--nodejs=" + node,
+            "--cache-dir=" + tools.resolve("rivals"));
+
+    assertThat(report.getAsJsonArray("ratios"))
+        .extracting(ratio -> ratio.getAsJsonObject().get("system").getAsString())
+        .containsExactly("caxton/restate", "caxton/dbos");
+  }
+
+  @Test
+  void shouldCompareHttpWritesWithEtcd() {
+    Needs.programs("etcd");
+
+    assertThat(sequential("http --connections=4").getAsJsonArray("ratios")).hasSize(2);
+  }
+
+  private static JsonObject sequential(String line, String... more) {
+    JsonObject report = bench(line + " --warmup-seconds=0 --settle-seconds=0 --seconds=1", more);
+    assertThat(report.get("verified").getAsLong()).isPositive();
+    return report;
   }
 
   @Test
