@@ -2,9 +2,13 @@ package io.caxton.client;
 
 import io.caxton.client.call.Calls;
 import io.caxton.client.node.Node;
+import io.caxton.client.node.NodeChoice;
+import io.caxton.v1.AdvanceClockRequest;
+import io.caxton.v1.AdvanceClockResponse;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ChangeMembersResponse;
 import io.caxton.v1.ClusterGrpc;
+import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.IncidentsGrpc;
 import io.caxton.v1.ListIncidentsRequest;
 import io.caxton.v1.ListIncidentsResponse;
@@ -22,6 +26,7 @@ import io.caxton.v1.TransferLeadershipResponse;
 import io.caxton.v1.VerifyReplicasRequest;
 import io.caxton.v1.VerifyReplicasResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +38,9 @@ import java.util.concurrent.CompletableFuture;
 public final class Cluster {
   /** A large state is read as a whole, by a node that may lag. */
   private static final Duration VERIFY = Duration.ofMinutes(2);
+
+  /** Advancing the clock takes as long as the work that becomes due. */
+  private static final Duration ADVANCE = Duration.ofDays(1);
 
   private final Calls calls;
 
@@ -111,6 +119,38 @@ public final class Cluster {
             RaiseFeatureLevelRequest.newBuilder().setLevel(level).build(),
             calls.config().callTimeout().toNanos())
         .thenApply(RaiseFeatureLevelResponse::getFeatureLevel);
+  }
+
+  /**
+   * Advances the clock of {@code caxton dev --test-mode}, and returns the server's new time once
+   * the work that became due is done. Any other server fails the call with {@code
+   * TEST_MODE_REQUIRED}.
+   */
+  public CompletableFuture<Instant> advanceClock(Duration time) {
+    if (time.isNegative()) {
+      throw new IllegalArgumentException(
+          "the test clock cannot advance by a negative duration: " + time);
+    }
+    return advanceClock(AdvanceClockRequest.newBuilder().setMillis(time.toMillis()).build())
+        .thenApply(response -> Instant.ofEpochMilli(response.getWallMillis()));
+  }
+
+  /** Like {@link #advanceClock(Duration)}, with all options. */
+  public CompletableFuture<AdvanceClockResponse> advanceClock(AdvanceClockRequest request) {
+    // The first call finds the server. The second is never retried, which would advance twice.
+    return calls
+        .ask(calls.leader(), ClusterGrpc.getGetNodeMethod(), GetNodeRequest.getDefaultInstance(), 0)
+        .thenCompose(
+            found ->
+                calls.ask(
+                    new NodeChoice.At(
+                        calls
+                            .leader()
+                            .pick()
+                            .orElseGet(() -> calls.nodes().all().iterator().next())),
+                    ClusterGrpc.getAdvanceClockMethod(),
+                    request,
+                    ADVANCE.toNanos()));
   }
 
   /** Adds a listener, promotes one, or removes a node. */

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -22,16 +21,16 @@ public final class EmbeddedNode implements AutoCloseable {
   private static final long START_NANOS_MAX = 30_000_000_000L;
   private static final long LOOK_NANOS = 1_000_000;
 
-  /** How far the node's time of day is ahead of the machine's. */
-  private final AtomicLong aheadMillis;
-
   private final NodeServer node;
   private final TimeLapse time;
 
   private EmbeddedNode(Path directory, Instant now) {
-    aheadMillis = new AtomicLong(now.toEpochMilli() - System.currentTimeMillis());
-    node = new NodeServer(config(directory), new Surroundings(this::wallMillis, true));
-    time = node.timeLapse(aheadMillis::addAndGet);
+    long aheadMillis = now.toEpochMilli() - System.currentTimeMillis();
+    node =
+        new NodeServer(
+            config(directory),
+            new Surroundings(() -> System.currentTimeMillis() + aheadMillis, true));
+    time = node.timeLapse();
   }
 
   /**
@@ -100,11 +99,7 @@ public final class EmbeddedNode implements AutoCloseable {
 
   /** What time it is in the cluster. */
   public Instant now() {
-    return Instant.ofEpochMilli(wallMillis());
-  }
-
-  private long wallMillis() {
-    return System.currentTimeMillis() + aheadMillis.get();
+    return Instant.ofEpochMilli(time.wallMillis());
   }
 
   /**

@@ -64,6 +64,7 @@ class ReleasedOutputTest {
           "caxton dev",
           "caxton agent run",
           "caxton drill",
+          "caxton cluster advance-clock",
           "caxton cluster roll",
           "caxton cluster replace",
           "caxton cluster rescue");

@@ -15,6 +15,11 @@ final class Rules {
     refuseOpenDoor(config, Settings.RAFT_ADDRESS);
     refuseOpenAdmin(config);
     checkSelf(config);
+    if (config.get(Settings.TEST_MODE)
+        && (config.get(Settings.JOIN) || config.get(Settings.PEERS).size() > 1)) {
+      throw new ConfigException(
+          "test-mode runs a single node, so it cannot be used with --join or with several peers");
+    }
   }
 
   private static void checkElection(Config config) {

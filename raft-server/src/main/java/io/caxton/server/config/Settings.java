@@ -340,6 +340,13 @@ public final class Settings {
           "Stop the node when its standard input is closed. Use this for a server that must"
               + " not outlive the program that started it.");
 
+  public static final Setting<Boolean> TEST_MODE =
+      Setting.flag(
+          "test-mode",
+          "Run a disposable single node whose clock clients can advance, a"
+              + "s 'caxton dev --test-mode' does. Nothing is stored durably, and "
+              + "data-dir must be empty. Never use this in production.");
+
   private static final List<Setting<?>> ALL = collect();
 
   private Settings() {}

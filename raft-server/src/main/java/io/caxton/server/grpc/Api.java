@@ -98,6 +98,7 @@ public final class Api implements AutoCloseable {
       Executor replies,
       Executor blocking,
       LongSupplier wallClock,
+      ClockControl clock,
       Consumer<Effect.Measured> measures,
       TaskTraces traces) {}
 
@@ -201,6 +202,7 @@ public final class Api implements AutoCloseable {
                 node.levels(),
                 node.replicas(),
                 node.files(),
+                node.clock(),
                 new BackupCalls(
                     node.engine().views(),
                     new SnapshotExport(selfId, node.clusterKey(), node.engine(), node.wallClock()),
@@ -297,6 +299,7 @@ public final class Api implements AutoCloseable {
           claims.queueReady(ready.fleet(), ready.queue(), ready.capability());
       case Effect.AgentFree free -> claims.agentFree(free.fleet(), free.agentId());
       case Effect.TaskEnded ended -> waiters.ended(ended.fleet(), ended.taskId());
+      case Effect.GrantCancelled cancelled -> pushes.cancelled(cancelled);
       case Effect.Resumed resumed -> claims.lines().lookEverywhere();
       case Effect.AgentLost nothingForCallers -> {}
       case Effect.TaskMoved moved -> traces.moved(moved);

@@ -16,6 +16,8 @@ import io.caxton.server.verify.FilesCheck;
 import io.caxton.server.verify.ReplicaCheck;
 import io.caxton.state.request.ClusterChecks;
 import io.caxton.state.view.State;
+import io.caxton.v1.AdvanceClockRequest;
+import io.caxton.v1.AdvanceClockResponse;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ChangeMembersResponse;
 import io.caxton.v1.ClusterGrpc;
@@ -55,6 +57,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** What an operator sees and does; see the proto. */
@@ -70,6 +73,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final LevelRaiser levels;
   private final ReplicaCheck replicas;
   private final FilesCheck files;
+  private final ClockControl clock;
   private final BackupCalls backups;
   private final Executor blocking;
 
@@ -81,6 +85,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       LevelRaiser levels,
       ReplicaCheck replicas,
       FilesCheck files,
+      ClockControl clock,
       BackupCalls backups,
       Executor blocking) {
     this.node = node;
@@ -91,6 +96,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     this.levels = levels;
     this.replicas = replicas;
     this.files = files;
+    this.clock = clock;
     this.backups = backups;
     this.blocking = blocking;
   }
@@ -270,6 +276,17 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
           RefusedException.throwIf(ClusterChecks.check(request));
           consensus.cutOff(Set.copyOf(request.getNodeIdsList()), request.getMillis());
           return CompletableFuture.completedFuture(CutOffResponse.getDefaultInstance());
+        });
+  }
+
+  @Override
+  public void advanceClock(AdvanceClockRequest request, StreamObserver<AdvanceClockResponse> call) {
+    BooleanSupplier cancelled = UnaryReplies.cancelled(call);
+    UnaryReplies.send(
+        call,
+        () -> {
+          RefusedException.throwIf(ClusterChecks.check(request));
+          return CompletableFuture.supplyAsync(() -> clock.advance(request, cancelled), blocking);
         });
   }
 

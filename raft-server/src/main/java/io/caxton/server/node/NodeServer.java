@@ -13,6 +13,7 @@ import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.Snapshots;
 import io.caxton.server.engine.StateMemory;
 import io.caxton.server.engine.TakenDigests;
+import io.caxton.server.error.RefusedException;
 import io.caxton.server.error.StartException;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.grpc.GrpcServer;
@@ -52,12 +53,13 @@ import io.caxton.server.verify.StateRebuild;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.result.Effect;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetIdentityRequest;
 import io.caxton.v1.GetIdentityResponse;
 import io.grpc.ServerInterceptors;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,11 +85,12 @@ public final class NodeServer implements AutoCloseable {
   private final Housekeeping housekeeping;
   private final AdminPort adminPort;
   private final MetricsServer metricsServer;
+  private final Optional<TimeLapse> time;
   private volatile boolean started;
   private volatile boolean closing;
 
   public static NodeServer start(Config config) {
-    NodeServer node = new NodeServer(config, Surroundings.SERVER);
+    NodeServer node = new NodeServer(config, Surroundings.of(config));
     node.start();
     return node;
   }
@@ -132,7 +135,8 @@ public final class NodeServer implements AutoCloseable {
             ? new SoloConsensus(selfId, this::clientAddress, engine)
             : storage.consensus(engine, peerSnapshots, tls.raft(), Halt.process());
 
-    LongSupplier wallClock = surroundings.wallClock();
+    AtomicLong skippedMillis = new AtomicLong();
+    LongSupplier wallClock = () -> surroundings.wallClock().getAsLong() + skippedMillis.get();
     leader =
         LeaderWork.of(
             config,
@@ -214,6 +218,7 @@ public final class NodeServer implements AutoCloseable {
             threads.replies(),
             threads.blocking(),
             wallClock,
+            (request, cancelled) -> timeLapse().advance(request, cancelled),
             new RecoveryMetrics(metrics.counters())::count,
             TaskTraces.of(System.getenv(), selfId));
     api = new Api(node, new Api.Bounds(config.get(Settings.STREAMS_MAX), silenceMillisMax));
@@ -254,6 +259,11 @@ public final class NodeServer implements AutoCloseable {
             api,
             grpc,
             silenceMillisMax);
+    time =
+        surroundings.alone()
+            ? Optional.of(
+                new TimeLapse(leader.clock(), skippedMillis::addAndGet, node, api, housekeeping))
+            : Optional.empty();
     metrics.state(engine, stateMemory, bodyMemory);
     metrics.contents(engine, snapshots, wallClock);
     metrics.leadership(leader);
@@ -317,13 +327,13 @@ public final class NodeServer implements AutoCloseable {
     return config.get(Settings.ADMIN_ADDRESS).host() + ":" + metricsServer.port();
   }
 
-  /**
-   * Its time, for whoever may move it on.
-   *
-   * @param moveWall moves the time of day that this node was given on by so many milliseconds
-   */
-  public TimeLapse timeLapse(LongConsumer moveWall) {
-    return new TimeLapse(leader.clock(), moveWall, leader.proposer(), engine, api, housekeeping);
+  /** Controls this node's clock, which only a disposable node allows. */
+  public TimeLapse timeLapse() {
+    return time.orElseThrow(
+        () ->
+            RefusedException.of(
+                ErrorReason.TEST_MODE_REQUIRED,
+                "this server is not in test mode, so its clock cannot be advanced"));
   }
 
   /** Whether it takes calls of this feature level. */

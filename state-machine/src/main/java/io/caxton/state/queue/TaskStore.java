@@ -231,6 +231,17 @@ public final class TaskStore {
             .setFinishedTick(now.tick())
             .build();
     replace(queue, task, cancelled);
+    if (TaskPhase.isGranted(task)) {
+      replica
+          .output()
+          .add(
+              new Effect.GrantCancelled(
+                  queue.fleet().name(),
+                  task.getAgentId(),
+                  task.getAgentEpoch(),
+                  task.getId(),
+                  task.getFence()));
+    }
   }
 
   /** After a load: builds the queues of the fleet, and what is derived from these tasks. */

@@ -3,6 +3,7 @@ package io.caxton.state.request;
 import io.caxton.state.check.Characters;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.Path;
+import io.caxton.v1.AdvanceClockRequest;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.CutOffRequest;
 import io.caxton.v1.NodeAddress;
@@ -20,6 +21,8 @@ public final class ClusterChecks {
   private static final int PORT_MAX = 65_535;
   private static final int CUT_NODES_MAX = 100;
   private static final int CUT_MILLIS_MAX = 60_000;
+  private static final long ADVANCE_MILLIS_MAX = 36_525 * 86_400_000L;
+  private static final int PATIENCE_MILLIS_MAX = 3_600_000;
 
   private ClusterChecks() {}
 
@@ -54,6 +57,13 @@ public final class ClusterChecks {
     checks.countMax(Path.ROOT, "node_ids", request.getNodeIdsCount(), CUT_NODES_MAX);
     request.getNodeIdsList().forEach(id -> node(checks, Path.ROOT, "node_ids", id));
     checks.range(Path.ROOT, "millis", request.getMillis(), 0, CUT_MILLIS_MAX);
+    return checks.refusal();
+  }
+
+  public static Optional<Refusal> check(AdvanceClockRequest request) {
+    Checks checks = new Checks();
+    checks.range(Path.ROOT, "millis", request.getMillis(), 0, ADVANCE_MILLIS_MAX);
+    checks.range(Path.ROOT, "patience_millis", request.getPatienceMillis(), 0, PATIENCE_MILLIS_MAX);
     return checks.refusal();
   }
 

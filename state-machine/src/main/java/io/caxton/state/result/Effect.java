@@ -25,6 +25,10 @@ public sealed interface Effect {
   /** The task ended: wake whoever awaits it. */
   record TaskEnded(String fleet, String taskId) implements Effect {}
 
+  /** A task was cancelled while this agent held it: tell the agent to stop its handler. */
+  record GrantCancelled(String fleet, String agentId, long epoch, String taskId, long fence)
+      implements Effect {}
+
   /** The agent's epoch and all before it are over: close its grant streams. */
   record EpochEnded(String fleet, String agentId, long epoch) implements Effect {}
 

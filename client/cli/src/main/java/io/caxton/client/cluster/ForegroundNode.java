@@ -25,6 +25,9 @@ public final class ForegroundNode {
   private static final Duration LEFT_BEHIND_ENDS = Duration.ofSeconds(10);
   private static final Duration STOPS = Duration.ofSeconds(30);
 
+  private static final List<String> TEST_OPTIONS =
+      List.of("--test-mode", "--disk-free-bytes-min=0", "--records-in-flight-max=64");
+
   private final LocalCluster cluster;
 
   /** The system takes it back when this process ends, however it does. */
@@ -57,6 +60,27 @@ public final class ForegroundNode {
     node.checkAlone();
     node.checkPorts(port);
     return node;
+  }
+
+  /**
+   * Describes a server in test mode, in a new folder that the caller deletes.
+   *
+   * @param port as for {@link #take}; 0 means any free ports
+   */
+  public static ForegroundNode forTest(Path parent, OptionalInt port) throws IOException {
+    Path dir = TemporaryCluster.newFolder(Files.createDirectories(parent), "dev", false);
+    try {
+      boolean anyPort = port.equals(OptionalInt.of(0));
+      if (anyPort) {
+        LocalCluster.create(dir, 1, OptionalInt.empty(), true, List.of());
+      }
+      ForegroundNode node = take(dir, anyPort ? OptionalInt.empty() : port);
+      node.cluster.setValidOptions(TEST_OPTIONS);
+      return node;
+    } catch (IOException | RuntimeException e) {
+      Folders.delete(dir);
+      throw e;
+    }
   }
 
   private static LocalCluster create(Path dir, OptionalInt port) throws IOException {

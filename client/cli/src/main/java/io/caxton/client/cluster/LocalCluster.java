@@ -241,6 +241,11 @@ public final class LocalCluster {
     file.save(dir);
   }
 
+  /** Sets options that are known to be valid, which saves starting a process to check them. */
+  void setValidOptions(List<String> options) {
+    file = file.withOptions(options);
+  }
+
   /** Refuses what would not start before anything is written. */
   private void checkStart(List<LocalNode> starting, List<String> newOptions) throws IOException {
     Ports.requireFree(starting, "Free the port, or choose another --base-port.");

@@ -29,16 +29,21 @@ public final class TemporaryCluster implements AutoCloseable {
 
   public TemporaryCluster(String name, int nodes, boolean keep, List<String> options)
       throws IOException {
-    Path all = Path.of(System.getProperty("java.io.tmpdir"));
-    removeOrphans(all);
-    dir = Files.createTempDirectory(all, PREFIX + name + "-");
-    if (!keep) {
-      ProcessMark.of(ProcessHandle.current().pid()).orElseThrow().write(dir.resolve(OWNER));
-    }
+    dir = newFolder(Path.of(System.getProperty("java.io.tmpdir")), name, keep);
     this.keep = keep;
     cluster =
         LocalCluster.create(dir.resolve("cluster"), nodes, OptionalInt.empty(), true, options);
     Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  /** Unless the folder is kept, a later call removes it if this process is killed. */
+  static Path newFolder(Path parent, String name, boolean keep) throws IOException {
+    removeOrphans(parent);
+    Path dir = Files.createTempDirectory(parent, PREFIX + name + "-");
+    if (!keep) {
+      ProcessMark.of(ProcessHandle.current().pid()).orElseThrow().write(dir.resolve(OWNER));
+    }
+    return dir;
   }
 
   public Path dir() {

@@ -18,6 +18,7 @@ final class GrantIntake {
   // Guarded by this.
   private Optional<GrantStream> stream = Optional.empty();
   private long openedNanos;
+  private boolean pushCancellations = true;
   private long pauseMillis = PAUSE_MIN_MILLIS;
 
   GrantIntake(AgentLife agent) {
@@ -36,6 +37,7 @@ final class GrantIntake {
             .addAllQueues(agent.config().queues())
             .setCredit(agent.runs().creditOfNewStream())
             .setLeaseMillis(Math.clamp(agent.config().taskLease().toMillis(), 0, Integer.MAX_VALUE))
+            .setPushCancellations(pushCancellations)
             .addAllHeldGrants(agent.runs().heldGrants())
             .build();
     stream = Optional.of(agent.granted().stream(open, new Listener()));
@@ -76,6 +78,9 @@ final class GrantIntake {
     long pause;
     synchronized (this) {
       stream = Optional.empty();
+      // An older cluster rejects the option. Its next leader may be upgraded, so ask that one
+      // again.
+      pushCancellations = failure.reason() != ErrorReason.UNSUPPORTED;
       // An older one of ours may have arrived late and replaced it; it is dead by now.
       pause = failure.reason() == ErrorReason.STREAM_REPLACED ? PAUSE_MAX_MILLIS : pauseMillis;
       pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
@@ -91,6 +96,7 @@ final class GrantIntake {
     @Override
     public void onGrants(StreamGrantsResponse response) {
       received();
+      response.getCancelledList().forEach(grant -> agent.runs().lost(GrantKey.of(grant)));
       if (response.getRedelivered()) {
         agent.runs().redelivered(response.getGrantsList());
       } else {

@@ -10,6 +10,7 @@ import io.caxton.state.task.TaskChecks;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.Command;
+import io.caxton.v1.HeldGrant;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.RedeliverGrants;
 import io.caxton.v1.StreamGrantsRequest;
@@ -98,6 +99,13 @@ public final class GrantStream extends PushRequests<StreamGrantsRequest> {
       return claims
           .claimForStream(claim.toBuilder().setMaxTasks(max).build())
           .thenApply(result -> delivery(result, false));
+    }
+
+    @Override
+    public Optional<StreamGrantsResponse> cancellations(List<HeldGrant> grants) {
+      return open.getPushCancellations()
+          ? Optional.of(StreamGrantsResponse.newBuilder().addAllCancelled(grants).build())
+          : Optional.empty();
     }
 
     private PushStream.Delivery<StreamGrantsResponse> delivery(Result result, boolean again) {

@@ -6,7 +6,9 @@ import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.wait.WaitingLines;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.HeldGrant;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +58,11 @@ public final class PushStream<R> {
     CompletableFuture<Delivery<R>> redeliver();
 
     CompletableFuture<Delivery<R>> take(int max);
+
+    /** The response that reports cancelled grants, if this stream reports them. */
+    default Optional<R> cancellations(List<HeldGrant> grants) {
+      return Optional.empty();
+    }
   }
 
   private final ServerCallStreamObserver<R> call;
@@ -64,6 +71,7 @@ public final class PushStream<R> {
   private final StreamLimit limit;
 
   // Guarded by this.
+  private final List<HeldGrant> cancelled = new ArrayList<>();
   private Source<R> source;
   private WaitingLines.Waiter waiter;
   private int credit;
@@ -106,6 +114,7 @@ public final class PushStream<R> {
         return;
       }
       source = opened;
+      streams.index(opened.agent(), this);
       delivering = true;
     }
     streams.endOlder(this);
@@ -131,6 +140,23 @@ public final class PushStream<R> {
     pump();
   }
 
+  /** An agent that does not read learns of further cancellations from its renewals. */
+  synchronized void cancelled(HeldGrant grant) {
+    if (cancelled.size() < CREDIT_MAX) {
+      cancelled.add(grant);
+    }
+    sendCancellations();
+  }
+
+  /** Waits for a delivery in flight, because that may contain the cancelled grant. */
+  private void sendCancellations() {
+    if (!cancelled.isEmpty() && !closed && !delivering && call.isReady()) {
+      Optional<R> response = source.cancellations(cancelled);
+      cancelled.clear();
+      response.ifPresent(call::onNext);
+    }
+  }
+
   /**
    * Takes if there is credit, a reader and something there; else waits for what is missing. All
    * under one lock: whoever closed this knows that it proposes nothing more, and who is woken finds
@@ -144,6 +170,7 @@ public final class PushStream<R> {
    * @param expected something will be there when the take is applied
    */
   private synchronized void pump(boolean expected) {
+    sendCancellations();
     if (closed || source == null || delivering || credit == 0 || !call.isReady()) {
       return;
     }
@@ -321,6 +348,7 @@ public final class PushStream<R> {
     streams.unregister(this);
     limit.leave();
     if (last != null) {
+      streams.unindex(last.agent(), this);
       // What this one was woken for and did not take.
       lines.wakeLeftOver(last.keys());
     }

@@ -1,13 +1,19 @@
 package io.caxton.server.grpc.stream;
 
+import io.caxton.state.result.Effect;
+import io.caxton.v1.HeldGrant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** The streams that this leader pushes to, so that they can be ended. Thread-safe. */
 public final class PushStreams {
   private final Set<PushStream<?>> open = new LinkedHashSet<>();
+  private final Map<PushStream.Agent, List<PushStream<?>>> byAgent = new HashMap<>();
 
   synchronized void register(PushStream<?> stream) {
     open.add(stream);
@@ -15,6 +21,26 @@ public final class PushStreams {
 
   synchronized void unregister(PushStream<?> stream) {
     open.remove(stream);
+  }
+
+  synchronized void index(PushStream.Agent agent, PushStream<?> stream) {
+    byAgent.computeIfAbsent(agent, first -> new ArrayList<>()).add(stream);
+  }
+
+  synchronized void unindex(PushStream.Agent agent, PushStream<?> stream) {
+    byAgent.get(agent).remove(stream);
+    byAgent.remove(agent, List.of());
+  }
+
+  public void cancelled(Effect.GrantCancelled grant) {
+    HeldGrant held =
+        HeldGrant.newBuilder().setTaskId(grant.taskId()).setFence(grant.fence()).build();
+    of(new PushStream.Agent(grant.fleet(), grant.agentId(), grant.epoch()))
+        .forEach(stream -> stream.cancelled(held));
+  }
+
+  private synchronized List<PushStream<?>> of(PushStream.Agent agent) {
+    return List.copyOf(byAgent.getOrDefault(agent, List.of()));
   }
 
   /**

@@ -4,14 +4,19 @@ import io.caxton.server.engine.Engine;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.grpc.stream.ConnectedAgent;
 import io.caxton.state.index.InboxKeys;
+import io.caxton.state.order.TaskKeys;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Command;
+import io.caxton.v1.ExtendTasksRequest;
+import io.caxton.v1.Extension;
 import io.caxton.v1.KeepSessionRequest;
 import io.caxton.v1.PutQueueRequest;
 import io.caxton.v1.Queue;
 import io.caxton.v1.RenewAgentsRequest;
 import io.caxton.v1.Renewal;
+import io.caxton.v1.Task;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +26,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Who lives on while time is made to pass, and who works. An agent that has a stream open is alive,
- * and would have renewed its lease all the time; one that only made calls is taken at its word.
+ * and would have renewed its lease all the time; one that only made calls is lost when its lease
+ * ends, if the caller lets leases expire.
  */
 final class Attendance {
   /** An agent registers first, and opens its streams then. */
@@ -32,9 +38,15 @@ final class Attendance {
   /** As long as a queue may keep anything. */
   private static final long RETENTION_MILLIS = 31_536_000_000L;
 
+  /** What a worker sets on the queue of a workflow, together with keep_payload. */
+  private static final long WORKFLOW_RETENTION_MILLIS = 604_800_000;
+
+  /** One epoch of an agent. */
+  record Instance(String fleet, String id, long epoch) {}
+
   private final Engine engine;
   private final Api api;
-  private final Set<String> silent = ConcurrentHashMap.newKeySet();
+  private final Set<Instance> silent = ConcurrentHashMap.newKeySet();
 
   Attendance(Engine engine, Api api) {
     this.engine = engine;
@@ -59,7 +71,7 @@ final class Attendance {
 
   private boolean hasNewcomer() {
     State state = engine.views().newest();
-    Set<String> connected = connected();
+    Set<Instance> connected = connected();
     return state.fleets().stream()
         .anyMatch(
             fleet ->
@@ -74,13 +86,13 @@ final class Attendance {
   }
 
   /** The tick at which the first agent is lost that nobody keeps alive, or Long.MAX_VALUE. */
-  long nextLossTick() {
+  long nextLossTick(boolean expireLeases) {
     State state = engine.views().newest();
-    Set<String> connected = connected();
+    Set<Instance> connected = connected();
     long next = Long.MAX_VALUE;
     for (String fleet : state.fleets()) {
       for (Agent agent : state.agents(fleet).values()) {
-        if (agent.getLeaseUntilTick() > 0 && !isAlive(fleet, agent, connected)) {
+        if (agent.getLeaseUntilTick() > 0 && !isAlive(fleet, agent, connected, expireLeases)) {
           next = Math.min(next, agent.getLeaseUntilTick());
         }
       }
@@ -89,21 +101,21 @@ final class Attendance {
   }
 
   /** What would have kept everybody there until now, and what has ended for a test to look at. */
-  List<Command> keepAlive() {
+  List<Command> keepAlive(boolean expireLeases) {
     State state = engine.views().newest();
-    Set<String> connected = connected();
+    Set<Instance> connected = connected();
     List<Command> commands = new ArrayList<>();
     for (String fleet : state.fleets()) {
       RenewAgentsRequest.Builder renew = RenewAgentsRequest.newBuilder().setFleet(fleet);
       for (Agent agent : state.agents(fleet).values()) {
-        if (agent.getLeaseUntilTick() > 0 && isAlive(fleet, agent, connected)) {
+        if (agent.getLeaseUntilTick() > 0 && isAlive(fleet, agent, connected, expireLeases)) {
           renew.addRenewals(
               Renewal.newBuilder().setAgentId(agent.getId()).setEpoch(agent.getEpoch()));
         }
       }
       commands.add(Command.newBuilder().setRenewAgents(renew).build());
       state.queues(fleet).values().stream()
-          .filter(queue -> queue.getRetentionMillis() == 0)
+          .filter(Attendance::hasDefaultRetention)
           .map(queue -> keepEnded(fleet, queue))
           .forEach(commands::add);
     }
@@ -114,6 +126,40 @@ final class Attendance {
               .build());
     }
     return commands;
+  }
+
+  /** Extends the lease of every running task, up to its timeout; 0 means by the granted length. */
+  List<Command> extendGrants(int leaseMillis) {
+    State state = engine.views().newest();
+    return state.fleets().stream()
+        .flatMap(
+            fleet ->
+                state
+                    .tasks(fleet)
+                    .scan(IndexKey.of(TaskKeys.GRANTED).build())
+                    .map(task -> extend(fleet, task, leaseMillis)))
+        .toList();
+  }
+
+  private static Command extend(String fleet, Task task, int leaseMillis) {
+    Extension.Builder extension =
+        Extension.newBuilder()
+            .setTaskId(task.getId())
+            .setFence(task.getFence())
+            .setLeaseMillis(leaseMillis);
+    return Command.newBuilder()
+        .setExtendTasks(
+            ExtendTasksRequest.newBuilder()
+                .setFleet(fleet)
+                .setAgentId(task.getAgentId())
+                .setEpoch(task.getAgentEpoch())
+                .addExtensions(extension))
+        .build();
+  }
+
+  private static boolean hasDefaultRetention(Queue queue) {
+    return queue.getRetentionMillis() == 0
+        || (queue.getKeepPayload() && queue.getRetentionMillis() == WORKFLOW_RETENTION_MILLIS);
   }
 
   private static Command keepEnded(String fleet, Queue queue) {
@@ -142,20 +188,22 @@ final class Attendance {
         .build();
   }
 
-  private boolean isAlive(String fleet, Agent agent, Set<String> connected) {
-    return connected.contains(key(fleet, agent)) && !silent.contains(key(fleet, agent));
+  private boolean isAlive(
+      String fleet, Agent agent, Set<Instance> connected, boolean expireLeases) {
+    return (!expireLeases || connected.contains(key(fleet, agent)))
+        && !silent.contains(key(fleet, agent));
   }
 
   /** Agents that have something in hand, or on its way to them. */
-  Set<String> busy() {
+  Set<Instance> busy() {
     long position = engine.position();
     List<ConnectedAgent> agents = api.agents();
     State state = engine.views().newest();
     boolean moving = state.position() != position;
-    Set<String> busy = new HashSet<>();
+    Set<Instance> busy = new HashSet<>();
     for (ConnectedAgent agent : agents) {
       if (moving || !agent.waiting() || holdsSomething(state, agent)) {
-        busy.add(key(agent.fleet(), agent.agentId(), agent.epoch()));
+        busy.add(new Instance(agent.fleet(), agent.agentId(), agent.epoch()));
       }
     }
     return busy;
@@ -169,19 +217,15 @@ final class Attendance {
             .anyMatch(message -> message.getDeliveredEpoch() == agent.epoch());
   }
 
-  private Set<String> connected() {
-    Set<String> connected = new HashSet<>();
+  private Set<Instance> connected() {
+    Set<Instance> connected = new HashSet<>();
     for (ConnectedAgent agent : api.agents()) {
-      connected.add(key(agent.fleet(), agent.agentId(), agent.epoch()));
+      connected.add(new Instance(agent.fleet(), agent.agentId(), agent.epoch()));
     }
     return connected;
   }
 
-  private static String key(String fleet, Agent agent) {
-    return key(fleet, agent.getId(), agent.getEpoch());
-  }
-
-  private static String key(String fleet, String agentId, long epoch) {
-    return fleet + ' ' + agentId + ' ' + epoch;
+  private static Instance key(String fleet, Agent agent) {
+    return new Instance(fleet, agent.getId(), agent.getEpoch());
   }
 }

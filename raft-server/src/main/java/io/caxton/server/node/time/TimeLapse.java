@@ -1,6 +1,5 @@
 package io.caxton.server.node.time;
 
-import io.caxton.server.engine.Engine;
 import io.caxton.server.engine.LiveState;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.node.background.Housekeeping;
@@ -8,13 +7,20 @@ import io.caxton.server.propose.LeaderClock;
 import io.caxton.server.propose.Proposer;
 import io.caxton.server.schedule.ScheduleProposer;
 import io.caxton.state.frame.Priority;
+import io.caxton.v1.AdvanceClockRequest;
+import io.caxton.v1.AdvanceClockResponse;
 import io.caxton.v1.Command;
 import io.caxton.v1.Sweep;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Lets the time of a cluster of one node pass as fast as its work allows: it goes from one moment
@@ -26,7 +32,13 @@ public final class TimeLapse {
   private static final long DUE_NANOS_MAX = 10_000_000_000L;
   private static final int SWEEP_ITEMS_MAX = 1_000;
 
+  private static final int PATIENCE_MILLIS = 10_000;
+
+  /** The longest lease, so that a held task causes few steps. */
+  private static final int HELD_LEASE_MILLIS = 3_600_000;
+
   private final LeaderClock clock;
+  private final LongSupplier wallClock;
   private final LongConsumer moveWall;
   private final Proposer proposer;
   private final LiveState state;
@@ -38,19 +50,15 @@ public final class TimeLapse {
    * @param moveWall moves the node's time of day on by so many milliseconds
    */
   public TimeLapse(
-      LeaderClock clock,
-      LongConsumer moveWall,
-      Proposer proposer,
-      Engine engine,
-      Api api,
-      Housekeeping housekeeping) {
+      LeaderClock clock, LongConsumer moveWall, Api.Node node, Api api, Housekeeping housekeeping) {
     this.clock = clock;
     this.moveWall = moveWall;
-    this.proposer = proposer;
-    this.state = engine.live();
+    wallClock = node.wallClock();
+    proposer = node.proposer();
+    state = node.engine().live();
     this.housekeeping = housekeeping;
     schedules = new ScheduleProposer(proposer, clock, state, Runnable::run);
-    attendance = new Attendance(engine, api);
+    attendance = new Attendance(node.engine(), api);
   }
 
   /** The agent counts as dead from now on: its lease ends when time passes. */
@@ -63,34 +71,39 @@ public final class TimeLapse {
    *
    * @param patience an agent that works for longer without a pause is not waited for any more
    */
-  public synchronized void pass(Duration time, Duration patience) {
+  public void pass(Duration time, Duration patience) {
+    run(new Advance(time.toMillis(), patience, true), () -> false);
+  }
+
+  /** Serves the AdvanceClock call. */
+  public AdvanceClockResponse advance(AdvanceClockRequest request, BooleanSupplier cancelled) {
+    int patienceMillis =
+        request.getPatienceMillis() == 0 ? PATIENCE_MILLIS : request.getPatienceMillis();
+    Advance advance =
+        new Advance(
+            request.getMillis(), Duration.ofMillis(patienceMillis), request.getExpireLeases());
+    run(advance, cancelled);
+    return AdvanceClockResponse.newBuilder()
+        .setWallMillis(wallMillis())
+        .addAllBusyAgents(advance.overtaken)
+        .build();
+  }
+
+  public long wallMillis() {
+    return wallClock.getAsLong();
+  }
+
+  private synchronized void run(Advance advance, BooleanSupplier cancelled) {
     attendance.awaitNewcomers();
-    Set<String> stuck = new HashSet<>();
-    long left = time.toMillis();
-    settle(stuck, patience);
-    while (left > 0) {
-      long step = Math.min(left, millisToNext());
-      housekeeping.between(() -> moveOn(step));
-      left -= step;
-      settle(stuck, patience);
+    advance.waitingSinceNanos = System.nanoTime();
+    while (!advance.done && !cancelled.getAsBoolean()) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new IllegalStateException("interrupted while advancing simulated time");
+      }
+      // A sweep between the check and the jump could wake a handler that the jump would overtake.
+      housekeeping.between(advance::stepIfSettled);
+      LockSupport.parkNanos(LOOK_NANOS);
     }
-  }
-
-  private long millisToNext() {
-    LeaderClock.Stamp now = clock.advance();
-    long tick = Math.min(state.nextWorkTick(), attendance.nextLossTick());
-    long wall = Math.min(state.nextDeadlineWallMillis(), state.nextScheduleWallMillis());
-    return Math.max(0, Math.min(tick - now.tick(), wall - now.wallMillis()));
-  }
-
-  private void moveOn(long millis) {
-    moveWall.accept(millis);
-    clock.moveOn(millis);
-    if (clock.advance().tick() >= state.nextDeadlineTick()) {
-      // Before anything is ended: all this time they would have been renewed.
-      attendance.keepAlive().forEach(this::propose);
-    }
-    doDue();
   }
 
   private void doDue() {
@@ -119,31 +132,76 @@ public final class TimeLapse {
     proposer.propose(command, Priority.FINISHING);
   }
 
-  /** Returns when nothing is due and no agent works, but for those that are stuck. */
-  private void settle(Set<String> stuck, Duration patience) {
-    long began = System.nanoTime();
-    while (true) {
-      housekeeping.between(this::doDue);
-      Set<String> busy = attendance.busy();
+  /** The progress of one call. */
+  private final class Advance {
+    private final long patienceNanos;
+    private final boolean expireLeases;
+    private final Set<Attendance.Instance> stuck = new HashSet<>();
+    private final Set<String> overtaken = new TreeSet<>();
+    private long leftMillis;
+    private long waitingSinceNanos;
+    private boolean done;
+
+    Advance(long millis, Duration patience, boolean expireLeases) {
+      leftMillis = millis;
+      patienceNanos = patience.toNanos();
+      this.expireLeases = expireLeases;
+    }
+
+    void stepIfSettled() {
+      doDue();
+      if (!isSettled()) {
+        return;
+      }
+      done = leftMillis == 0;
+      if (!done) {
+        jump(Math.min(leftMillis, millisToNext()));
+        waitingSinceNanos = System.nanoTime();
+      }
+    }
+
+    /** Whether nothing is due and every agent is idle, except those that have taken too long. */
+    private boolean isSettled() {
+      long waited = System.nanoTime() - waitingSinceNanos;
+      if (isDue()) {
+        if (waited > DUE_NANOS_MAX + patienceNanos) {
+          throw new IllegalStateException(
+              "cannot advance simulated time: the node is not processing timers that are "
+                  + "due and may have failed");
+        }
+        return false;
+      }
+      Set<Attendance.Instance> busy = attendance.busy();
       stuck.retainAll(busy);
-      boolean due = isDue();
-      if (!due && stuck.containsAll(busy)) {
-        return;
-      }
-      long waited = System.nanoTime() - began;
-      if (!due && waited > patience.toNanos()) {
+      if (waited > patienceNanos) {
         stuck.addAll(busy);
-        return;
+        busy.forEach(agent -> overtaken.add(agent.id()));
       }
-      if (due && waited > Math.max(DUE_NANOS_MAX, patience.toNanos())) {
-        throw new IllegalStateException(
-            "cannot advance simulated time: the node is not processing timers that are "
-                + "due and may have failed");
+      return stuck.containsAll(busy);
+    }
+
+    private long millisToNext() {
+      LeaderClock.Stamp now = clock.advance();
+      long tick = Math.min(state.nextWorkTick(), attendance.nextLossTick(expireLeases));
+      long wall = Math.min(state.nextDeadlineWallMillis(), state.nextScheduleWallMillis());
+      return Math.max(0, Math.min(tick - now.tick(), wall - now.wallMillis()));
+    }
+
+    private void jump(long millis) {
+      moveWall.accept(millis);
+      clock.moveOn(millis);
+      leftMillis -= millis;
+      // Even a lease that has not ended is renewed, because its holder does not know of the jump.
+      List<Command> renewals = new ArrayList<>(attendance.keepAlive(expireLeases));
+      if (!expireLeases) {
+        renewals.addAll(attendance.extendGrants(leftMillis == 0 ? 0 : HELD_LEASE_MILLIS));
       }
-      if (Thread.currentThread().isInterrupted()) {
-        throw new IllegalStateException("interrupted while advancing simulated time");
-      }
-      LockSupport.parkNanos(LOOK_NANOS);
+      proposer.together(
+          () ->
+              renewals.stream()
+                  .map(renewal -> proposer.propose(renewal, Priority.FINISHING))
+                  .toList());
+      doDue();
     }
   }
 }

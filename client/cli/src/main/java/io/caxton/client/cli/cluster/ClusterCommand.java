@@ -24,7 +24,8 @@ import picocli.CommandLine.Command;
       ClusterTransfer.class,
       ClusterSnapshot.class,
       ClusterDigest.class,
-      ClusterVerify.class
+      ClusterVerify.class,
+      ClusterAdvanceClock.class
     },
     footer = {
       "",

@@ -2,6 +2,7 @@ package io.caxton.client.cli.cluster;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.demo.Shop;
+import io.caxton.client.cluster.Folders;
 import io.caxton.client.cluster.ForegroundNode;
 import io.caxton.client.cluster.LocalNode;
 import io.caxton.client.cluster.Readiness;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  caxton dev",
       "  caxton dev --demo",
+      "  caxton dev --test-mode --port 0 --json",
       "  caxton dev --dir /tmp/play --port 7050"
     })
 public final class DevCommand implements Callable<Integer> {
@@ -74,6 +76,14 @@ public final class DevCommand implements Callable<Integer> {
   private boolean demo;
 
   @Option(
+      names = "--test-mode",
+      description =
+          "Run a disposable server whose clock clients can advance, as with 'caxton cluster"
+              + " advance-clock 30d'. It starts empty in a temporary folder (inside --dir, if"
+              + " given) that is deleted when it stops. Add --port 0 to use any free ports.")
+  private boolean testMode;
+
+  @Option(
       names = "--json",
       description = "Print one JSON object when the node is ready, for scripts.")
   private boolean json;
@@ -85,10 +95,9 @@ public final class DevCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     if (port != null) {
-      Range.check("--port", port, 1, 65_335);
+      Range.check("--port", port, testMode ? 0 : 1, 65_335);
     }
-    ForegroundNode server =
-        ForegroundNode.take(folder(), port == null ? OptionalInt.empty() : OptionalInt.of(port));
+    ForegroundNode server = server();
     Optional<Shop> shop = Optional.empty();
     Thread hook = new Thread(() -> stop(server), "caxton-stop");
     Runtime.getRuntime().addShutdownHook(hook);
@@ -101,7 +110,10 @@ public final class DevCommand implements Callable<Integer> {
       }
       PrintWriter out = spec.commandLine().getOut();
       Welcome welcome = new Welcome(server.node(), server.cluster().dir(), System.getenv());
-      out.println(json ? Json.of(LocalCommand.describe(server.node())) : welcome);
+      out.println(
+          json
+              ? Json.of(LocalCommand.describe(server.node()))
+              : testMode ? welcome.inTestMode() : welcome);
       out.flush();
       server.awaitEnd();
       if (stopping) {
@@ -112,6 +124,14 @@ public final class DevCommand implements Callable<Integer> {
       shop.ifPresent(Shop::close);
       server.stop();
     }
+  }
+
+  private ForegroundNode server() throws IOException {
+    OptionalInt wanted = port == null ? OptionalInt.empty() : OptionalInt.of(port);
+    return testMode
+        ? ForegroundNode.forTest(
+            dir == null ? Path.of(System.getProperty("java.io.tmpdir")) : dir, wanted)
+        : ForegroundNode.take(folder(), wanted);
   }
 
   private Path folder() {
@@ -134,7 +154,13 @@ public final class DevCommand implements Callable<Integer> {
     stopping = true;
     try {
       if (server.stop()) {
-        System.err.println("\nStopped. The data stays in " + server.cluster().dir() + ".");
+        if (testMode) {
+          Folders.delete(server.cluster().dir());
+        }
+        System.err.println(
+            testMode
+                ? "\nStopped. The test data was deleted."
+                : "\nStopped. The data stays in " + server.cluster().dir() + ".");
         Runtime.getRuntime().halt(ExitCode.OK);
       }
     } catch (IOException e) {

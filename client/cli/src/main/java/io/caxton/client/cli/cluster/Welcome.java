@@ -16,14 +16,28 @@ import java.util.Map;
 record Welcome(LocalNode node, Path dir, Map<String, String> environment) {
   @Override
   public String toString() {
+    return text("the data is kept").toString();
+  }
+
+  String inTestMode() {
+    StringBuilder text = text("in test mode, the data is then deleted");
+    line(text, "skip time", caxton() + " cluster advance-clock 30d" + addressOption());
+    return text.toString();
+  }
+
+  private String addressOption() {
+    return found() ? "" : " --addresses " + address();
+  }
+
+  private StringBuilder text(String afterStop) {
     String caxton = caxton();
-    String to = found() ? "" : " --addresses " + address();
+    String to = addressOption();
     StringBuilder text = new StringBuilder();
     text.append("Caxton serves at ").append(address());
     if (node.place().clientPort() != ForegroundNode.PORT) {
       text.append(" (not at its default port, ").append(ForegroundNode.PORT).append(")");
     }
-    text.append(". Press Ctrl-C to stop it; the data is kept.");
+    text.append(". Press Ctrl-C to stop it; ").append(afterStop).append(".");
     line(text, "data, log", dir.toString());
     line(text, "console", "http://" + node.place().adminAddress() + "/");
     line(text, "metrics", "http://" + node.place().adminAddress() + "/metrics");
@@ -32,7 +46,7 @@ record Welcome(LocalNode node, Path dir, Map<String, String> environment) {
     line(text, "a task", caxton + " task submit hello --id first" + to);
     line(text, "an agent", caxton + " agent run" + to + " -- tr a-z A-Z");
     line(text, "its result", caxton + " task get first" + to);
-    return text.toString();
+    return text;
   }
 
   private static void line(StringBuilder text, String name, String value) {
