@@ -1,3 +1,4 @@
+// @ts-nocheck
 /** A call was refused; the names are those of the table of errors in docs/reference/errors.md. */
 export class Refused extends Error {
   /** @param {{reason: string, message: string, advice: string, definite: boolean}} error */

@@ -12,7 +12,7 @@ import {refusal} from './parts.js';
  */
 
 /** The page in whose place in the menu a page stands. */
-const BELONGS = {queue: 'queues', task: 'tasks', agent: 'agents', conversation: 'conversations', schedule: 'schedules', saga: 'sagas'};
+const BELONGS = {queue: 'queues', task: 'tasks', run: 'tasks', agent: 'agents', conversation: 'conversations', schedule: 'schedules', saga: 'sagas'};
 
 /** A page that takes long to load is loaded less often, so that an open console costs a node little. */
 const PAUSE_MILLIS_MIN = 2000;
@@ -40,7 +40,7 @@ function mark(name, query) {
   menu.forEach((entry, i) => {
     const page = /** @type {string} */ (entry.getAttribute('href')).slice(2).split('?')[0];
     entry.href = address(page, {fleet: query.fleet});
-    entry.title = 'Keyboard shortcut: ' + (i + 1);
+    if (i < 9) entry.title = 'Keyboard shortcut: ' + (i + 1);
     if (page === (BELONGS[name] ?? name)) entry.setAttribute('aria-current', 'page');
     else entry.removeAttribute('aria-current');
   });
@@ -52,6 +52,7 @@ async function open() {
   loadMillis = Infinity;
   const {name, query} = place();
   mark(name, query);
+  main.ariaBusy = 'true';
   document.title = [query.id, name, 'Caxton'].filter(Boolean).join(' – ');
   try {
     const page = /** @type {Page} */ ((await import('./pages/' + name + '.js')).default);
@@ -59,6 +60,7 @@ async function open() {
   } catch (e) {
     if (mine === visit) main.replaceChildren(refusal(e));
   }
+  if (mine === visit) main.ariaBusy = 'false';
 }
 
 /** Shows the page, and anew again and again. */
@@ -135,7 +137,7 @@ document.addEventListener('keydown', event => {
     /** @type {HTMLElement | null} */ (main.querySelector('.filter input, .filter select'))?.focus();
   }
   if (event.key === 'j' || event.key === 'k') {
-    const rows = /** @type {Array<HTMLElement>} */ ([...main.querySelectorAll('td:first-child a')]);
+    const rows = /** @type {Array<HTMLElement>} */ ([...main.querySelectorAll('td:first-child :is(a, .link)')]);
     const at = rows.indexOf(/** @type {HTMLElement} */ (document.activeElement));
     rows[Math.min(rows.length - 1, Math.max(0, at + (event.key === 'j' ? 1 : -1)))]?.focus();
   }

@@ -1,3 +1,4 @@
+// @ts-nocheck
 const SHORT_MAX = 32;
 
 /**

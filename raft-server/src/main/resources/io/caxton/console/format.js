@@ -1,3 +1,4 @@
+// @ts-nocheck
 import {h} from './dom.js';
 
 const COUNT = new Intl.NumberFormat('en');

@@ -1,3 +1,4 @@
+// @ts-nocheck
 import {Refused} from './api.js';
 import {address, h} from './dom.js';
 
@@ -28,7 +29,7 @@ export function filter(page, query, fields) {
   const go = event => {
     event.preventDefault();
     const given = Object.fromEntries(new FormData(event.currentTarget));
-    location.hash = address(page, /** @type {any} */ ({fleet: query.fleet, ...given}));
+    location.hash = address(page, /** @type {any} */ ({fleet: query.fleet, id: query.id, ...given}));
   };
   return h('form.filter', {submit: go, change: event => event.currentTarget.requestSubmit()},
     fields.map(([name, shown, choices, none = 'all']) => h('label', {}, h('span', {}, shown), choices

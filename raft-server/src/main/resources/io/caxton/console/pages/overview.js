@@ -5,6 +5,7 @@ import {area} from '../draw.js';
 import {ago, count, duration, plural, state} from '../format.js';
 import {heading} from '../parts.js';
 import {look, rate} from '../past.js';
+import {answerButton, askerLink} from '../question.js';
 import {isStuck, kind, reasons, told} from '../why.js';
 
 const TROUBLED = ['LOST', 'QUARANTINED', 'RECOVERING'];
@@ -71,9 +72,9 @@ async function stuck(fleet) {
   });
 }
 
-/** A choice is a button; a text or a form is given on the command line. */
+/** A choice is a button; a text or a form opens a dialog. */
 function answers({id, asked, permits_sha256: hash}, fleet) {
-  if (asked.choices.length === 0 || asked.form.length > 0) return h('span.soft', {}, 'Answer with the command “caxton question answer”.');
+  if (asked.choices.length === 0 || asked.form.length > 0) return answerButton(fleet, id);
   return asked.choices.flatMap(answer => [
     change(answer, 'Answer “' + asked.text + '” with “' + answer + '”. The answer cannot be changed.' + (asked.permits && ' Action to approve: ' + asked.permits),
       'questions/answer', {fleet, question_id: id, answer, by: 'console', permits_sha256: hash}, () => id + ' is answered'), ' ']);
@@ -82,7 +83,7 @@ function answers({id, asked, permits_sha256: hash}, fleet) {
 function needs({agents, members, questions, queues, stuck}, fleet) {
   return [
     ...members.flatMap(member => troubles(member).map(cause => [h('b', {}, member.id), cause, ''])),
-    ...questions.map(question => [h('b', {}, question.id),
+    ...questions.map(question => [askerLink(fleet, question) ?? h('b', {}, question.id),
       ['Question for ' + (question.debtor || 'anyone') + ': ' + question.asked.text + ' ', answers(question, fleet)], ago(question.asked_wall_millis)]),
     ...stuck.map(({id, since, remark}) => [link('task', {fleet, id}, id), told(fleet, remark), ago(since)]),
     ...agents.map(agent => [link('agent', {fleet, id: agent.id}, agent.id), ['The agent is ', state('AGENT_STATE', agent.state)],

@@ -3,14 +3,19 @@ import {change} from '../ask.js';
 import {facts, h, link} from '../dom.js';
 import {clock, duration, labels, state, text, time, wall} from '../format.js';
 import {heading, story, why} from '../parts.js';
+import {runAction} from '../run/actions.js';
+import {readRun} from '../run/history.js';
+import {runSummary} from '../run/summary.js';
+import {timeline} from '../run/timeline.js';
 import {isDeadLetter, strongest, told} from '../why.js';
 
 async function load({fleet, id}) {
-  const [{info, remarks, able_agents, attempts_left}, {task}] = await Promise.all([
-    call('tasks/explain', {fleet, task_id: id, read: HERE}),
-    call('tasks/get', {fleet, task_id: id, read: HERE}),
-  ]);
-  return {info, remarks, able_agents, attempts_left, task};
+  const request = {fleet, task_id: id, read: HERE};
+  const explanation = await call('tasks/explain', request);
+  // During a rolling upgrade, the cluster may not serve histories yet.
+  const run = explanation.task.run_id
+    ? await readRun(fleet, {task_id: id}, explanation.task.finished_tick).catch(e => e.reason === 'UNSUPPORTED' ? null : Promise.reject(e)) : null;
+  return run ? {...explanation, run} : {...explanation, task: (await call('tasks/get', request)).task};
 }
 
 const one = ({results}, done) => results[0].refusal?.message ?? done;
@@ -27,7 +32,8 @@ function actions(task, fleet) {
   }
   if (Number(task.held_tick) > 0) return resolutions(fleet, {task_id: id}, id);
   return /PENDING|RUNNING/.test(task.state)
-    ? [change('Cancel', 'Cancel this task' + (task.compensation ? '. If it has already started, its compensation runs.' : '.'), 'tasks/cancel',
+    ? [change('Cancel', 'Cancel this task' + (task.run_id ? ' and its attached children, and start any cleanup that it registered' : '')
+      + (task.compensation ? '. If it has already started, its compensation runs.' : '.'), 'tasks/cancel',
       {fleet, task_ids: [id]}, answer => one(answer, id + ' is cancelled'))]
     : [];
 }
@@ -56,13 +62,15 @@ function life(info, task, fleet) {
   ]);
 }
 
-function view({info, remarks, able_agents, attempts_left, task}, {fleet}) {
+function view({info, remarks, able_agents, attempts_left, task, run}, query) {
+  const {fleet} = query;
   const bytes = (name, value) => value ? [h('h2', {}, name), h('pre', {}, text(value))] : [];
   const other = id => id && link('task', {fleet, id}, id);
   const first = strongest(remarks);
   return [
-    heading([task.id, ' ', state('TASK_STATE', task.state)], actions(task, fleet)),
+    heading([task.id, ' ', state('TASK_STATE', task.state)], run && runAction(run), actions(task, fleet)),
     why([...remarks].sort((a, b) => Number(b === first) - Number(a === first)).map(remark => told(fleet, remark))),
+    ...(run ? [runSummary(run), timeline(run, query)] : []),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'History'), life(info, task, fleet)),
       h('section', {}, h('h2', {}, 'Task'), facts([

@@ -45,7 +45,8 @@ function view({info, tasks, next_page_token, known}, query) {
     heading('Tasks', changeAll('Cancel all', 'cancelled', 'CANCEL', query), changeAll('Purge all', 'deleted permanently', 'PURGE', query)),
     filter('tasks', query, [['queue', 'Queue'], ['state', 'State', STATES, 'unfinished'], ['agent', 'Agent'], ['prefix', 'ID prefix']]),
     table(['task', 'state', 'queue', 'details', 'labels', '#age'], tasks.map(task => [
-      link('task', {fleet, id: task.id}, task.id), state('TASK_STATE', task.state), link('queue', {fleet, id: task.queue}, task.queue),
+      [link('task', {fleet, id: task.id}, task.id), task.run_id && [' ', h('span.label', {title: 'This task has a timeline'}, 'run')]],
+      state('TASK_STATE', task.state), link('queue', {fleet, id: task.queue}, task.queue),
       why(fleet, info, task, known), labels(task.labels), ago(task.submitted_wall_millis)]),
     'No tasks found.'),
     pages('tasks', query, next_page_token),
