@@ -15,7 +15,11 @@ import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.Schedule;
 import io.caxton.v1.ScheduleSpec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.OptionalLong;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster, and a real browser at the console of one of its nodes. */
@@ -90,11 +94,17 @@ abstract class ConsoleTestBase {
         "[...document.querySelectorAll('main button')].find(b => b.textContent === '%s')"
             .formatted(name);
     browser.awaitTrue(name, button);
-    browser.eval("document.querySelector('#told').replaceChildren()");
     browser.eval(button + ".click()");
     browser.awaitTrue("preview of " + name, "document.querySelector('dialog .main:enabled')");
     assertThat(browser.eval("document.querySelector('dialog form > div').textContent"))
         .isNotBlank();
+    confirm(outcome);
+  }
+
+  /** Submits the open dialog, and checks the notice or error that follows. */
+  void confirm(String outcome) {
+    browser.awaitTrue("the dialog", element("dialog .main:enabled"));
+    browser.eval(element("#told") + ".replaceChildren()");
     // What is told goes away by itself, so it is noted as it comes.
     browser.eval(
         """
@@ -106,8 +116,57 @@ abstract class ConsoleTestBase {
         ear.observe(document.body, {childList: true, subtree: true});
         document.querySelector('dialog .main').click()\
         """);
-    browser.awaitTrue("the outcome of " + name, "heard");
-    assertThat(browser.eval("heard")).as(name).contains(outcome);
+    browser.awaitTrue("the outcome " + outcome, "heard");
+    assertThat(browser.eval("heard")).contains(outcome);
+  }
+
+  static String element(String selector) {
+    return "document.querySelector(" + quoted(selector) + ")";
+  }
+
+  void awaitText(String selector, String text) {
+    Awaitility.await()
+        .untilAsserted(
+            () -> assertThat(browser.eval(element(selector) + "?.innerText")).contains(text));
+  }
+
+  /** Clicks the first button or link with this label inside an element. */
+  void press(String selector, String label) {
+    browser.awaitTrue("no closing dialog", "!" + element("dialog:not([open])"));
+    String button =
+        "[...%s.querySelectorAll('button, a')].find(b => b.textContent === %s)"
+            .formatted(element(selector), quoted(label));
+    browser.awaitTrue(label, button);
+    browser.eval(button + ".click()");
+  }
+
+  void type(String name, String value) {
+    String control = element("dialog [name='" + name + "']");
+    browser.awaitTrue(name, control);
+    browser.eval(
+        "Object.assign(%s, {value: %s}).dispatchEvent(new Event('change'))"
+            .formatted(control, quoted(value)));
+  }
+
+  void choose(String value) {
+    String radio = element("dialog [type=radio][value='" + value + "']");
+    browser.awaitTrue(value, radio);
+    browser.eval(radio + ".click()");
+  }
+
+  /** Saves a screenshot if the system property caxton.pictures names a directory. */
+  void picture(String name) {
+    String folder = System.getProperty("caxton.pictures");
+    if (folder == null) {
+      return;
+    }
+    browser.size(1_280, 800);
+    browser.eval(element("#told") + ".replaceChildren()");
+    try {
+      browser.picture(Files.createDirectories(Path.of(folder)).resolve(name + ".png"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   void killLeader() {

@@ -1,6 +1,7 @@
 package io.caxton.client.cli.cluster;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.demo.RefundAgent;
 import io.caxton.client.cli.demo.Shop;
 import io.caxton.client.cluster.Folders;
 import io.caxton.client.cluster.ForegroundNode;
@@ -114,6 +115,12 @@ public final class DevCommand implements Callable<Integer> {
           json
               ? Json.of(LocalCommand.describe(server.node()))
               : testMode ? welcome.inTestMode() : welcome);
+      if (demo && !json) {
+        out.printf(
+            "%nFollow a refund agent through a crash and an approval (its model is scripted):%n "
+                + " http://%s/#/task?id=%s%n",
+            server.node().place().adminAddress(), RefundAgent.CRASHING_RUN);
+      }
       out.flush();
       server.awaitEnd();
       if (stopping) {

@@ -60,7 +60,12 @@ public final class Shop implements AutoCloseable {
       Shelf.fill(client);
       AgentMessages desk = desk();
       Process staff = children.start(Staff.process(address));
+      RefundAgent.submitExamples(client);
+      Process refunds = children.start(RefundAgent.process(address));
       for (int round = 0; !closed; round++) {
+        if (!refunds.isAlive()) {
+          refunds = children.start(RefundAgent.process(address));
+        }
         if (round % ROUNDS_A_KILL == ROUNDS_A_KILL - 1) {
           staff.destroyForcibly().waitFor();
           staff = children.start(Staff.process(address));
