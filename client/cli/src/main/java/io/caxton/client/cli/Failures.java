@@ -1,7 +1,6 @@
 package io.caxton.client.cli;
 
 import io.caxton.client.CaxtonException;
-import io.caxton.client.cli.call.RejectedItem;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -30,16 +29,6 @@ final class Failures implements IExecutionExceptionHandler {
         error.put("advice", advice(failure));
         error.put("definite", failure.definite());
         error.put("details", new LinkedHashMap<>(failure.details()));
-      }
-      case RejectedItem item -> {
-        Map<String, String> details = new LinkedHashMap<>();
-        item.refusal().getDetailsList().forEach(one -> details.put(one.getKey(), one.getValue()));
-        exitCode = ExitCode.of(item.refusal().getReason());
-        error.put("reason", item.refusal().getReason().name());
-        error.put("message", item.getMessage());
-        error.put("advice", "");
-        error.put("definite", true);
-        error.put("details", details);
       }
       case CommandFailure failure -> {
         exitCode = failure.exitCode();

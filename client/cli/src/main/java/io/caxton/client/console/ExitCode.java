@@ -24,11 +24,10 @@ public final class ExitCode {
   private ExitCode() {}
 
   public static int of(CaxtonException failure) {
-    return failure.definite() ? of(failure.reason()) : OUTCOME_UNKNOWN;
-  }
-
-  /** For an error that had no effect. */
-  public static int of(ErrorReason reason) {
+    ErrorReason reason = failure.reason();
+    if (!failure.definite()) {
+      return OUTCOME_UNKNOWN;
+    }
     return switch (reason) {
       case INVALID_ARGUMENT -> USAGE;
       case NOT_FOUND -> NOT_FOUND;

@@ -120,6 +120,11 @@ record EntryText(boolean whole) {
     boolean waiting = entry.getState() == EffectState.EFFECT_STATE_WAITING;
     String due = Names.wall(entry.getDueWallMillis());
     return switch (entry.getKind()) {
+      // A recorded time has no result: its value is the time at which it was recorded.
+      case ENTRY_KIND_VALUE ->
+          entry.getResult().isEmpty()
+              ? labeled("time", Names.wall(entry.getEndedWallMillis()))
+              : "";
       case ENTRY_KIND_SLEEP -> labeled("until", due);
       case ENTRY_KIND_SIGNAL ->
           joined("name " + entry.getName(), waiting ? labeled("times out at", due) : "");

@@ -3,12 +3,9 @@ package io.caxton.client.cli.run;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.cli.call.JsonInput;
-import io.caxton.client.cli.call.RejectedItem;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
 import io.caxton.v1.Signal;
-import io.caxton.v1.SignalResult;
-import io.caxton.v1.SignalTasksRequest;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,16 +62,11 @@ final class RunSignal extends ClientCommand {
   public int run(CaxtonClient client) throws IOException {
     Signal.Builder signal = Signal.newBuilder().setTaskId(taskId).setName(name).setId(id);
     input.read("payload", payload, payloadFile, connection).ifPresent(signal::setPayload);
-    SignalResult result =
-        join(client.runs().signal(SignalTasksRequest.newBuilder().addSignals(signal).build()))
-            .getResults(0);
-    if (result.hasRefusal()) {
-      throw new RejectedItem(result.getRefusal());
-    }
+    boolean duplicate = !join(client.runs().signal(signal.build()));
     print(
-        () -> Json.object("task_id", taskId, "name", name, "duplicate", result.getDuplicate()),
+        () -> Json.object("task_id", taskId, "name", name, "duplicate", duplicate),
         () ->
-            result.getDuplicate()
+            duplicate
                 ? taskId + " has already received this signal"
                 : "sent signal " + name + " to " + taskId);
     return ExitCode.OK;

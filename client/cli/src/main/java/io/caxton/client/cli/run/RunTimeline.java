@@ -73,7 +73,7 @@ record RunTimeline(GetRunResponse history, EntryText format) {
         .line("submitted", Names.wall(task.getSubmittedWallMillis()))
         .line(
             "duration", EntryText.duration(task.getSubmittedWallMillis(), run.getEndedWallMillis()))
-        .line("attempts used", task.getAttemptsCharged())
+        .line("failed attempts", task.getAttemptsCharged())
         .line("cost", EntryText.charges(cost()))
         .line("input", format.value(task.getPayload()))
         .line("result", format.value(task.getResult()));
