@@ -251,7 +251,8 @@ final class Catalogue {
               QueueCatalogue.ENTRIES,
               SagaCatalogue.ENTRIES,
               RunCatalogue.ENTRIES,
-              MergeCatalogue.ENTRIES)
+              MergeCatalogue.ENTRIES,
+              WorkflowCatalogue.ENTRIES)
           .flatMap(List::stream)
           .toList();
 

@@ -92,7 +92,7 @@ public final class JepsenRun {
     bed.start();
     try (LeaderWatch watch = new LeaderWatch(bed::nodes, counters, this::event);
         Reporter live = new Reporter(System.err, tally, watch::leader);
-        RunContext context = new RunContext(bed, recorder, config.seed())) {
+        RunContext context = new RunContext(bed, recorder, config.seed(), folder.path())) {
       reporter = live;
       return phases(context, watch);
     }

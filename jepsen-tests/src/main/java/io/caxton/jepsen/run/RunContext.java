@@ -1,11 +1,14 @@
 package io.caxton.jepsen.run;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.cluster.Children;
 import io.caxton.jepsen.client.RawNode;
 import io.caxton.jepsen.history.Op;
 import io.caxton.jepsen.node.TestBed;
 import io.caxton.jepsen.node.TestNode;
 import io.caxton.jepsen.workload.Context;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -18,10 +21,13 @@ final class RunContext implements Context, AutoCloseable {
   private final TestBed bed;
   private final Recorder recorder;
   private final long seed;
+  private final Path folder;
+  private final Children children = new Children();
   private final AtomicInteger processes = new AtomicInteger();
   private final Queue<CaxtonClient> clients = new ConcurrentLinkedQueue<>();
 
-  RunContext(TestBed bed, Recorder recorder, long seed) {
+  RunContext(TestBed bed, Recorder recorder, long seed, Path folder) {
+    this.folder = folder;
     this.bed = bed;
     this.recorder = recorder;
     this.seed = seed;
@@ -45,6 +51,14 @@ final class RunContext implements Context, AutoCloseable {
   }
 
   @Override
+  public Process start(List<String> command) throws IOException {
+    return children.start(
+        new ProcessBuilder(command)
+            .redirectError(
+                ProcessBuilder.Redirect.appendTo(folder.resolve("workers.log").toFile())));
+  }
+
+  @Override
   public List<RawNode> nodes() {
     return bed.nodes().stream().map(TestNode::raw).toList();
   }
@@ -61,6 +75,7 @@ final class RunContext implements Context, AutoCloseable {
 
   @Override
   public void close() {
+    children.killAll();
     clients.forEach(CaxtonClient::close);
   }
 }

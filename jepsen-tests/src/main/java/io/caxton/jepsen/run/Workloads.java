@@ -18,6 +18,7 @@ import io.caxton.jepsen.workload.schedules.SchedulesWorkload;
 import io.caxton.jepsen.workload.set.SetWorkload;
 import io.caxton.jepsen.workload.tasks.TasksWorkload;
 import io.caxton.jepsen.workload.watch.WatchWorkload;
+import io.caxton.jepsen.workload.workflows.WorkflowsWorkload;
 import io.caxton.jepsen.workload.zombies.ZombieWorkload;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,8 @@ public final class Workloads {
         new RunsWorkload(),
         new ApartWorkload(),
         new SumsWorkload(),
-        new DocumentsWorkload());
+        new DocumentsWorkload(),
+        new WorkflowsWorkload());
   }
 
   public static Optional<Workload> named(String name) {

@@ -3,6 +3,7 @@ package io.caxton.jepsen.workload;
 import io.caxton.client.CaxtonClient;
 import io.caxton.jepsen.client.RawNode;
 import io.caxton.jepsen.history.Op;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -17,6 +18,11 @@ public interface Context {
 
   /** A client of the public library with this time for each call; the run closes it at its end. */
   CaxtonClient client(Duration callTimeout);
+
+  /**
+   * Starts a process that is killed at the end of the run. Its standard error goes to workers.log.
+   */
+  Process start(List<String> command) throws IOException;
 
   /** One raw connection to each node, in the order of their ids. */
   List<RawNode> nodes();

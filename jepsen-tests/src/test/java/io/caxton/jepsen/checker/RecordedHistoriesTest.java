@@ -22,6 +22,7 @@ import io.caxton.jepsen.workload.schedules.ScheduleChecker;
 import io.caxton.jepsen.workload.set.SetChecker;
 import io.caxton.jepsen.workload.tasks.KeyRules;
 import io.caxton.jepsen.workload.watch.WatchChecker;
+import io.caxton.jepsen.workload.workflows.WorkflowChecker;
 import io.caxton.jepsen.workload.zombies.ZombieChecker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,6 +79,7 @@ class RecordedHistoriesTest {
       case "tasks" -> new TasksChecker(TasksChecker.DRIFT_PERCENT);
       case "sagas" -> new SagaChecker();
       case "runs" -> new RunChecker();
+      case "workflows" -> new WorkflowChecker(WorkflowChecker.DRIFT_PERCENT);
       case "merge" -> new MergeChecker();
       case "sums" -> new SumsChecker();
       case "keys" -> new KeyRules();
