@@ -1,8 +1,13 @@
 package io.caxton.testkit;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.CaxtonException;
 import io.caxton.client.ClientBuilder;
 import io.caxton.server.EmbeddedNode;
+import io.caxton.v1.GetRunRequest;
+import io.caxton.v1.GetRunResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -85,8 +90,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Lets so much time pass, and returns when all was done that came due in it: schedules, retries,
-   * delays, deadlines, leases, in their order and each at its moment.
+   * Lets so much time pass, and returns when all was done that came due in it: sleeps, schedules,
+   * retries, delays, deadlines, leases, in their order and each at its moment.
    *
    * <p>Time stands still while agents work. One of the agent library lives on, however long it is;
    * one that was registered by a call alone is lost when its lease ends, as always.
@@ -107,6 +112,18 @@ public final class TestCluster implements AutoCloseable {
    */
   public void silence(String agentId) {
     node.silence(agentId);
+  }
+
+  /** Returns a run's history as {@code caxton run export} prints it, for {@link RunReplay}. */
+  public String export(String taskId) {
+    GetRunResponse history =
+        CaxtonException.join(
+            client.runs().getAll(GetRunRequest.newBuilder().setTaskId(taskId).build()));
+    try {
+      return JsonFormat.printer().preservingProtoFieldNames().print(history);
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Ends the client and the node, and deletes its files. Agents should be closed before. */

@@ -1,0 +1,182 @@
+package io.caxton.testkit;
+
+import io.caxton.client.agent.effect.RunLog;
+import io.caxton.client.store.References;
+import io.caxton.testkit.ReplayReport.Difference;
+import io.caxton.testkit.ReplayReport.Kind;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.NewQuestion;
+import io.caxton.v1.Question;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunResult;
+import io.caxton.v1.TaskOutcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/** Serves one call of a handler from recorded entries, and stops it where they have no answer. */
+final class ReplayLog implements RunLog {
+  /** Ends the handler at a key. */
+  static final class Stop extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    enum Reason {
+      UNRECORDED,
+      UNSETTLED,
+      CHANGED_KIND
+    }
+
+    final Reason reason;
+    final String key;
+
+    Stop(Reason reason, String key) {
+      super("the replay ends at '" + key + "'", null, false, false);
+      this.reason = reason;
+      this.key = key;
+    }
+  }
+
+  private final List<RecordedEffect> entries;
+  private final Map<String, RecordedEffect> byKey = new HashMap<>();
+  private final Map<String, Thread> callers = new HashMap<>();
+
+  // Read after the handler has ended.
+  final SequencedMap<String, EntryKind> reached = new LinkedHashMap<>();
+  final List<Difference> differences = new ArrayList<>();
+  final Map<String, RunItem> writes = new HashMap<>();
+
+  /** The steps and effects that would have run on their own threads. */
+  final Set<String> concurrent = new HashSet<>();
+
+  Optional<Stop> stop = Optional.empty();
+
+  ReplayLog(List<RecordedEffect> entries) {
+    this.entries = entries;
+    entries.forEach(
+        entry ->
+            byKey.merge(entry.getKey(), entry, (first, next) -> first.getDerived() ? next : first));
+  }
+
+  static String name(EntryKind kind) {
+    return kind.name().replace("ENTRY_KIND_", "");
+  }
+
+  @Override
+  public synchronized void reached(String key, EntryKind kind) {
+    if (stop.isPresent()) {
+      throw stop.get();
+    }
+    reached.put(key, kind);
+    callers.put(key, Thread.currentThread());
+    RecordedEffect entry = byKey.get(key);
+    if (entry != null && entry.getKind() != kind) {
+      differences.add(
+          new Difference(
+              Kind.CHANGED_KIND,
+              key,
+              "recorded as %s, but now used as %s".formatted(name(entry.getKind()), name(kind))));
+      throw stopAt(Stop.Reason.CHANGED_KIND, key);
+    }
+    // Deciding here keeps the order of keys independent of the threads that steps run on.
+    if (entry == null
+        && (kind == EntryKind.ENTRY_KIND_STEP || kind == EntryKind.ENTRY_KIND_EFFECT)) {
+      stop = Optional.of(new Stop(Stop.Reason.UNRECORDED, key));
+    }
+  }
+
+  @Override
+  public synchronized void beforeStep(String key) {
+    throw stopAt(key);
+  }
+
+  @Override
+  public synchronized RunResult record(RunItem item) {
+    if (item.hasPart() || item.hasSpending() || isVersionMarker(item)) {
+      return result(RecordedEffect.newBuilder().setState(EffectState.EFFECT_STATE_DONE).build());
+    }
+    writes.put(item.getKey(), item);
+    RecordedEffect entry = byKey.get(item.getKey());
+    if (entry != null && item.getCancel()) {
+      return result(
+          entry.toBuilder().setState(EffectState.EFFECT_STATE_FAILED).setCancelled(true).build());
+    }
+    if (entry != null && (item.hasQuestion() || item.hasAsk())) {
+      comparePermits(entry, item.hasAsk() ? item.getAsk() : item.getQuestion());
+      if (entry.getState() == EffectState.EFFECT_STATE_DONE || !(item.getWait() || item.hasAsk())) {
+        return result(entry);
+      }
+    }
+    throw stopAt(item.getKey());
+  }
+
+  /** Of the recorded values, only a version is a small number. Adding one is always safe. */
+  private static boolean isVersionMarker(RunItem item) {
+    return item.getStep().getValue()
+        && item.getStep().getResult().toStringUtf8().matches("[0-9]{1,8}");
+  }
+
+  private void comparePermits(RecordedEffect entry, NewQuestion question) {
+    String recorded = entry.getQuestion().getAsked().getPermits();
+    if (!recorded.equals(question.getPermits())) {
+      differences.add(
+          new Difference(
+              Kind.CHANGED_APPROVAL,
+              entry.getKey(),
+              "the run would ask again, because the call was %s and is now %s"
+                  .formatted(recorded, question.getPermits())));
+    }
+  }
+
+  private static RunResult result(RecordedEffect entry) {
+    return RunResult.newBuilder().setEffect(entry).setChildId(entry.getKey()).build();
+  }
+
+  private Stop stopAt(String key) {
+    if (!Thread.currentThread().equals(callers.get(key))) {
+      concurrent.add(key);
+    }
+    return stopAt(byKey.containsKey(key) ? Stop.Reason.UNSETTLED : Stop.Reason.UNRECORDED, key);
+  }
+
+  private Stop stopAt(Stop.Reason reason, String key) {
+    stop = stop.or(() -> Optional.of(new Stop(reason, key)));
+    return stop.get();
+  }
+
+  @Override
+  public List<RecordedEffect> entries(String runId, List<String> keys) {
+    return keys.isEmpty() ? entries : keys.stream().map(byKey::get).toList();
+  }
+
+  @Override
+  public List<RecordedEffect> effects(String runId) {
+    return entries.stream().filter(entry -> !entry.getDerived()).toList();
+  }
+
+  /** The id is the entry's key; see {@link #result}. */
+  @Override
+  public Question question(String id) {
+    return byKey.get(id).getQuestion();
+  }
+
+  @Override
+  public List<TaskOutcome> outcomes(String groupId) {
+    throw new IllegalStateException("a replay reads groups from the history");
+  }
+
+  @Override
+  public References references() {
+    return References.NONE;
+  }
+
+  @Override
+  public void discard(RunItem holder, String key) {}
+}
