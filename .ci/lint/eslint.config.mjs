@@ -7,4 +7,5 @@ const html = ['innerHTML', 'outerHTML', 'insertAdjacentHTML'].map(property => ({
 export default [
   js.configs.recommended,
   {languageOptions: {globals: globals.browser}, rules: {'no-restricted-properties': ['error', ...html]}},
+  {files: ['jepsen-tests/**/*.mjs'], languageOptions: {globals: globals.nodeBuiltin}},
 ];
