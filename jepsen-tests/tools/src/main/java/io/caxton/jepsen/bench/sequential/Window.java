@@ -21,17 +21,28 @@ public record Window(
     double calls = (double) nanos.getTotalCount();
     Map<String, Double> figures = new LinkedHashMap<>();
     figures.put("per_second", perSecond());
-    figures.put("p50_millis", nanos.getValueAtPercentile(50) / 1e6);
-    figures.put("p99_millis", nanos.getValueAtPercentile(99) / 1e6);
-    figures.put("max_millis", nanos.getMaxValue() / 1e6);
+    figures.put("p50_millis", millis(50));
+    figures.put("p99_millis", millis(99));
+    figures.put("max_millis", millis(100));
     figures.put("server_cpu_millis_each", serverCpuMillis / calls);
     figures.put("worker_cpu_millis_each", workerCpuMillis / calls);
     figures.put("caller_cpu_millis_each", callerCpuMillis / calls);
     return figures;
   }
 
+  private double millis(double percentile) {
+    return isEmpty() ? Double.NaN : nanos.getValueAtPercentile(percentile) / 1e6;
+  }
+
+  private boolean isEmpty() {
+    return nanos.getTotalCount() == 0;
+  }
+
   @Override
   public String toString() {
+    if (isEmpty()) {
+      return String.format("%-9s  no call completed", name);
+    }
     return String.format("%-9s", name)
         + String.format(
             Locale.ROOT,

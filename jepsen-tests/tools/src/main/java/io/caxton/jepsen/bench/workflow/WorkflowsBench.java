@@ -49,8 +49,8 @@ public final class WorkflowsBench extends Bench {
       split = ",",
       defaultValue = "caxton,restate,caxton1,dbos",
       description =
-          "The systems to measure, in order. caxton and restate have --nodes nodes; caxton1 and"
-              + " dbos have one (default: ${DEFAULT-VALUE}).")
+          "The systems to measure, in order. --nodes applies to restate and caxton; caxton1 and"
+              + " dbos have one node (default: ${DEFAULT-VALUE}).")
   private List<SystemName> systems;
 
   @Mixin private WorkflowMatrix matrix;
