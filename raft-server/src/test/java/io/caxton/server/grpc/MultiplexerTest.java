@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,9 +105,14 @@ class MultiplexerTest {
   @Test
   void shouldStopReadingFromAClientThatDoesNotRead() throws Exception {
     int sent = 0;
-    while (stream.write(request(1, "none", 1_000), 1, TimeUnit.SECONDS)) {
-      assertThat(++sent).isLessThan(100_000);
+    try {
+      for (; sent < 100_000; sent++) {
+        stream.write(request(1, "none", 1_000), 1, TimeUnit.SECONDS);
+      }
+    } catch (TimeoutException blocked) {
+      // The server has stopped reading.
     }
+    assertThat(sent).isBetween(1, 99_999);
     for (int i = 0; i < sent; i++) {
       assertThat(stream.read().hasStatus()).isTrue();
     }
