@@ -67,7 +67,7 @@ class JepsenTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"keys", "runs", "conversation"})
+  @ValueSource(strings = {"tasks", "keys", "runs", "conversation", "documents"})
   @Tag("long")
   void shouldSurvivePowerLossDuringConstantFlushingAndCompaction(String workload)
       throws InterruptedException {

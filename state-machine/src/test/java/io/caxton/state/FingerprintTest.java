@@ -54,7 +54,7 @@ class FingerprintTest {
         changes++;
       }
     }
-    assertThat(kinds()).hasSize(59);
+    assertThat(kinds()).hasSize(61);
     assertThat(changes).isGreaterThan(200);
   }
 
