@@ -269,6 +269,13 @@ public final class StateMachine {
         : FleetTasks.of(known).at(agentId).freeCapabilities();
   }
 
+  public boolean isAtPayloadLimit(String fleetName, String agentId) {
+    Fleet fleet = stores.replica.fleets().get(fleetName);
+    return fleet != null
+        && fleet.agents().contains(agentId)
+        && FleetTasks.of(fleet).at(agentId).isAtPayloadLimit(featureLevel());
+  }
+
   /** Whether the agent's inbox has a message that a receive would be given now. */
   public boolean hasMessages(String fleet, String agentId) {
     Fleet known = stores.replica.fleets().get(fleet);

@@ -3,6 +3,7 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.StatefulAgent;
 import io.caxton.client.agent.state.Step;
 import io.caxton.client.langchain4j.StepMemory;
@@ -12,6 +13,10 @@ import io.caxton.v1.Queue;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.RecordedEffect;
 import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Results of the maximum size, without an object store. */
@@ -36,6 +41,31 @@ class LargeResultsTest extends RunTestBase {
     }
 
     soon().untilAsserted(() -> assertThat(calls).hasSize(5).containsOnly("1048576"));
+  }
+
+  @Test
+  @Tag("long")
+  void shouldResumeAnAgentThatReachedItsPayloadLimit() {
+    CountDownLatch finish = new CountDownLatch(1);
+    closing(
+        Agent.builder(client)
+            .id("q")
+            .queues("q")
+            .concurrency(200)
+            .handler(
+                task -> {
+                  called("started");
+                  finish.await();
+                  return ByteString.EMPTY;
+                })
+            .start());
+    List<String> ids =
+        Stream.generate(() -> submit(task("q", "").setPayload(LARGE))).limit(130).toList();
+    soon().untilAsserted(() -> assertThat(calls).hasSize(128));
+
+    finish.countDown();
+
+    ids.forEach(this::result);
   }
 
   @Test

@@ -112,6 +112,10 @@ public final class LiveState
     return ask(state -> state.freeCapabilities(fleet, agentId));
   }
 
+  public boolean isAtPayloadLimit(String fleet, String agentId) {
+    return ask(state -> state.isAtPayloadLimit(fleet, agentId));
+  }
+
   /** Whether the agent's inbox has a message to deliver. */
   public boolean hasMessages(String fleet, String agentId) {
     return askDisk(state -> state.hasMessages(fleet, agentId), false);

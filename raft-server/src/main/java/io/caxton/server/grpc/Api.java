@@ -267,7 +267,7 @@ public final class Api implements AutoCloseable {
 
       @Override
       public boolean holdsBack(String fleet, String agentId) {
-        return writes.holdsBack(fleet, agentId);
+        return writes.holdsBack(fleet, agentId) || state.isAtPayloadLimit(fleet, agentId);
       }
     };
   }

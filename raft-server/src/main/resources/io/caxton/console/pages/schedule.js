@@ -1,4 +1,4 @@
-import {call, HERE} from '../api.js';
+import {call, HERE, lately} from '../api.js';
 import {change} from '../ask.js';
 import {facts, h, link, table} from '../dom.js';
 import {ago, clock, count, state, text, time} from '../format.js';
@@ -6,11 +6,12 @@ import {heading, why as reasons} from '../parts.js';
 import {actions, rule, why} from './schedules.js';
 
 async function load({fleet, id}) {
-  const [{info, schedule}, {tasks}] = await Promise.all([
-    call('schedules/get', {fleet, schedule_id: id, read: HERE}),
-    call('tasks/list', {fleet, read: HERE, filter: {id_prefix: id + '/'}, page: {size: 1000}}),
-  ]);
-  return {info, schedule, tasks: tasks.slice(-20).reverse()};
+  const {info, schedule} = await call('schedules/get', {fleet, schedule_id: id, read: HERE});
+  // An id prefix has no index, so this list reads the whole queue and must not run on every refresh.
+  const filter = {queue: schedule.task.queue || 'default', id_prefix: id + '/'};
+  const tasks = lately(`scheduled ${fleet} ${id}`,
+    async () => (await call('tasks/list', {fleet, read: HERE, filter, page: {size: 1000}})).tasks.slice(-20).reverse());
+  return {info, schedule, tasks};
 }
 
 function view({schedule, tasks}, {fleet}) {
@@ -28,7 +29,7 @@ function view({schedule, tasks}, {fleet}) {
         ['Submitted', count(schedule.submitted_total)], ['Triggered manually', count(schedule.triggered_total)], ['Missed', count(schedule.missed_total)],
         ['Skipped due to overlap', count(schedule.overlapped_total)], ['Rejected', count(schedule.refused_total)]]))),
     h('h2', {}, 'Recent tasks'),
-    table(['task', 'state', '#age'], tasks.map(t => [link('task', {fleet, id: t.id}, t.id), state('TASK_STATE', t.state), ago(t.submitted_wall_millis)]), 'None yet.'),
+    table(['task', 'state', '#age'], (tasks ?? []).map(t => [link('task', {fleet, id: t.id}, t.id), state('TASK_STATE', t.state), ago(t.submitted_wall_millis)]), tasks ? 'None yet.' : 'Loading…'),
     h('h2', {}, 'Task template'), h('p', {}, 'Submitted to queue ', link('queue', {fleet, id: task.queue || 'default'}, task.queue || 'default')), h('pre', {}, text(task.payload)),
   ];
 }

@@ -15,7 +15,6 @@ import io.caxton.v1.Journal;
 import io.caxton.v1.RecoveryRecord;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
-import io.caxton.v1.Task;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -145,11 +144,9 @@ final class FinishCheckpoint {
     if (request.hasReference()) {
       checkpoint.setReference(request.getReference()).setSha256(request.getReference().getSha256());
     }
-    for (Task task : FleetTasks.of(fleet).at(request.getAgentId()).running()) {
-      if (checkpoint.getUnfinishedTasksCount() < LISTED_MAX) {
-        checkpoint.addUnfinishedTasks(task.getId());
-      }
-    }
+    FleetTasks.of(fleet).at(request.getAgentId()).runningIds().stream()
+        .limit(LISTED_MAX)
+        .forEach(checkpoint::addUnfinishedTasks);
     ConversationKeys.openIds(fleet.conversations().freeze(), request.getAgentId())
         .limit(LISTED_MAX)
         .forEach(checkpoint::addOpenConversations);

@@ -204,6 +204,7 @@ public final class ConversationStore {
   private void put(ConversationEntry entry, Conversation.Builder builder) {
     Conversation after = builder.setRevision(replica.progress().position()).build();
     write(entry, after);
+    replica.work().count(after.getSerializedSize());
     replica.feed().add(entry.fleet().name(), after);
   }
 

@@ -2,12 +2,11 @@ package io.caxton.state.queue;
 
 import io.caxton.state.fleet.AgentLoad;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.route.Ask;
 import io.caxton.state.route.Capabilities;
 import io.caxton.state.route.RouteRule;
 import io.caxton.v1.Agent;
-import io.caxton.v1.Task;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,12 +19,16 @@ import java.util.TreeSet;
 public final class AgentTasks {
   private static final RouteRule EXACT = RouteRule.of(Optional.empty());
 
+  /** When an agent is lost, one command rewrites all its tasks on the heap of every replica. */
+  private static final long PAYLOAD_BYTES_MAX = 128 << 20;
+
   private final Fleet fleet;
   private final String id;
   private final FleetTasks owner;
   private final Map<String, TaskTimer> running = new HashMap<>(4);
   // See AgentLoad.
   private final Map<String, Integer> asking = new HashMap<>();
+  private long payloadBytes;
   private boolean touched;
 
   AgentTasks(Fleet fleet, FleetTasks owner, String id) {
@@ -42,14 +45,26 @@ public final class AgentTasks {
     return running.size();
   }
 
-  /** The tasks that run at it in the order in which they became ready. */
-  public List<Task> running() {
-    List<Task> tasks = new ArrayList<>(running.size());
-    for (String taskId : running.keySet()) {
-      tasks.add(fleet.tasks().get(taskId));
-    }
-    tasks.sort(Comparator.comparingLong(Task::getOrder));
-    return tasks;
+  /** The ids of its running tasks, in the order in which they became ready. */
+  public List<String> runningIds() {
+    return running.values().stream()
+        .sorted(Comparator.comparingLong(timer -> timer.order))
+        .map(TaskTimer::taskId)
+        .toList();
+  }
+
+  public long fenceOf(String runningId) {
+    return running.get(runningId).fence;
+  }
+
+  public boolean holds(String taskId, long fence, long epoch) {
+    TaskTimer timer = running.get(taskId);
+    return timer != null && timer.fence == fence && timer.epoch == epoch;
+  }
+
+  /** Whether it gets no further task until one of its running tasks ends. */
+  public boolean isAtPayloadLimit(int featureLevel) {
+    return payloadBytes >= PAYLOAD_BYTES_MAX && featureLevel >= FeatureLevel.TABLES;
   }
 
   /** What it can do, without that of which it runs as many tasks as it takes at once. */
@@ -119,6 +134,7 @@ public final class AgentTasks {
   void add(TaskTimer timer, String capability) {
     touch();
     count(capability, 1);
+    payloadBytes += timer.payloadBytes;
     if (running.put(timer.taskId(), timer) != null) {
       throw new IllegalStateException("task runs twice: " + timer.taskId());
     }
@@ -131,7 +147,9 @@ public final class AgentTasks {
   TaskTimer remove(String taskId, String capability) {
     touch();
     count(capability, -1);
-    return running.remove(taskId);
+    TaskTimer timer = running.remove(taskId);
+    payloadBytes -= timer == null ? 0 : timer.payloadBytes;
+    return timer;
   }
 
   private void touch() {

@@ -158,7 +158,7 @@ public final class TaskIndex {
   /** Also for loads. */
   void putGranted(QueueState queue, Task task) {
     queue.runningTasks++;
-    TaskTimer timer = new TaskTimer(queue.fleet(), task.getId());
+    TaskTimer timer = new TaskTimer(queue.fleet(), task);
     FleetTasks.of(queue.fleet()).at(task.getAgentId()).add(timer, task.getCapability());
     grants.set(timer, task.getLeaseUntilTick(), task.getOrder());
   }
@@ -166,7 +166,8 @@ public final class TaskIndex {
   private void takeGranted(QueueState queue, Task task) {
     queue.runningTasks--;
     AgentTasks agent = FleetTasks.of(queue.fleet()).at(task.getAgentId());
-    if (agent.isFull(task.getCapability())) {
+    if (agent.isFull(task.getCapability())
+        || agent.isAtPayloadLimit(replica.progress().featureLevel())) {
       replica.output().add(new Effect.AgentFree(queue.fleet().name(), agent.id()));
     }
     TaskTimer timer = agent.remove(task.getId(), task.getCapability());

@@ -1,5 +1,6 @@
 package io.caxton.state.queue;
 
+import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.order.TaskKeys;
@@ -131,7 +132,11 @@ public final class TaskStore {
   private void tell(Task before, Task after) {
     if (!after.getTraceparent().isEmpty()) {
       Progress now = replica.progress();
-      replica.output().add(new Effect.TaskMoved(before, after, now.tick(), now.wallMillis()));
+      replica
+          .output()
+          .add(
+              new Effect.TaskMoved(
+                  Feed.strip(before), Feed.strip(after), now.tick(), now.wallMillis()));
     }
   }
 

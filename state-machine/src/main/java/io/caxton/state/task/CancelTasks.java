@@ -2,6 +2,7 @@ package io.caxton.state.task;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskStore;
@@ -19,6 +20,9 @@ import java.util.Locale;
 
 /** Ends tasks whoever runs them; the log order decides against a complete. */
 public final class CancelTasks {
+  /** Payloads that a cancellation writes again stay on the heap until a snapshot. */
+  private static final int REWRITTEN_BYTES_MAX = 64 << 20;
+
   private final Replica replica;
   private final TaskStore tasks;
 
@@ -31,15 +35,30 @@ public final class CancelTasks {
     Fleet fleet = replica.fleets().get(request.getFleet());
     CancelTasksResponse.Builder response =
         CancelTasksResponse.newBuilder().setApplied(replica.applied());
+    long rewritten = 0;
     for (int i = 0; i < request.getTaskIdsCount(); i++) {
       String taskId = request.getTaskIds(i);
       Task task = fleet == null ? null : fleet.tasks().get(taskId);
-      response.addResults(
-          task == null
-              ? ItemResults.of(Refusals.notFound("task", Fleets.nameOf(request.getFleet()), taskId))
-              : cancel(fleet, task));
+      if (task == null) {
+        response.addResults(
+            ItemResults.of(Refusals.notFound("task", Fleets.nameOf(request.getFleet()), taskId)));
+      } else if (rewritten >= REWRITTEN_BYTES_MAX
+          && replica.progress().featureLevel() >= FeatureLevel.TABLES) {
+        response.addResults(
+            ItemResults.of(Refusals.limit("bytes cancelled by one call", REWRITTEN_BYTES_MAX)));
+      } else {
+        rewritten += rewrittenBytes(fleet, task);
+        response.addResults(cancel(fleet, task));
+      }
     }
     return Reply.newBuilder().setCancelTasks(response.build()).build();
+  }
+
+  private static int rewrittenBytes(Fleet fleet, Task task) {
+    boolean keepsPayload =
+        task.hasCompensation()
+            || FleetQueues.of(fleet).get(task.getQueue()).policy().keepsPayload();
+    return keepsPayload && !TaskPhase.isFinished(task) ? task.getSerializedSize() : 0;
   }
 
   public ItemResult cancel(Fleet fleet, Task task) {

@@ -88,6 +88,7 @@ final class ClaimTasks {
         && !budget.isSpent()
         && overdue < OVERDUE_MAX
         && !replica.work().isReached()
+        && !running.isAtPayloadLimit(replica.progress().featureLevel())
         && queue.isOpen(replica.progress())) {
       Task task = queue.firstReady(capabilities);
       if (task == null) {

@@ -1,7 +1,7 @@
 package io.caxton.state.task;
 
 import io.caxton.state.fleet.Fleet;
-import io.caxton.state.order.TaskPhase;
+import io.caxton.state.queue.AgentTasks;
 import io.caxton.state.queue.FleetTasks;
 import io.caxton.v1.Agent;
 import io.caxton.v1.HeldGrant;
@@ -21,7 +21,8 @@ public final class HeldGrants {
    */
   public static List<Task> missing(
       Fleet fleet, Agent agent, List<HeldGrant> held, GrantBudget budget) {
-    if (FleetTasks.of(fleet).at(agent.getId()).runningTasks() == 0) {
+    AgentTasks running = FleetTasks.of(fleet).at(agent.getId());
+    if (running.runningTasks() == 0) {
       return List.of();
     }
     Map<String, Long> fences = new HashMap<>();
@@ -29,12 +30,13 @@ public final class HeldGrants {
       fences.put(grant.getTaskId(), grant.getFence());
     }
     List<Task> missing = new ArrayList<>();
-    for (Task task : FleetTasks.of(fleet).at(agent.getId()).running()) {
+    for (String taskId : running.runningIds()) {
       if (budget.isSpent()) {
         break;
       }
-      Long fence = fences.get(task.getId());
-      if (fence == null || fence != task.getFence()) {
+      Long fence = fences.get(taskId);
+      if (fence == null || fence != running.fenceOf(taskId)) {
+        Task task = fleet.tasks().get(taskId);
         missing.add(task);
         budget.spend(task);
       }
@@ -44,11 +46,8 @@ public final class HeldGrants {
 
   /** True if the agent may go on with it. */
   public static boolean isValid(Fleet fleet, Agent agent, HeldGrant held) {
-    Task task = fleet.tasks().get(held.getTaskId());
-    return task != null
-        && TaskPhase.isGranted(task)
-        && task.getFence() == held.getFence()
-        && task.getAgentEpoch() == agent.getEpoch()
-        && task.getAgentId().equals(agent.getId());
+    return FleetTasks.of(fleet)
+        .at(agent.getId())
+        .holds(held.getTaskId(), held.getFence(), agent.getEpoch());
   }
 }

@@ -35,7 +35,8 @@ public final class TaskReturns {
   /** All tasks that run at the agent go back, each charged an attempt. */
   public List<PlannedTask> returnAll(Fleet fleet, Agent agent, FailureCause cause) {
     List<PlannedTask> returned = new ArrayList<>();
-    for (Task task : FleetTasks.of(fleet).at(agent.getId()).running()) {
+    for (String taskId : FleetTasks.of(fleet).at(agent.getId()).runningIds()) {
+      Task task = fleet.tasks().get(taskId);
       TaskState after = charge(FleetQueues.of(fleet).get(task.getQueue()), task, cause, "", false);
       returned.add(
           PlannedTask.newBuilder()
@@ -62,8 +63,9 @@ public final class TaskReturns {
 
   /** All tasks that run at the agent go back, none charged. */
   public int releaseAll(Fleet fleet, Agent agent) {
-    List<Task> running = FleetTasks.of(fleet).at(agent.getId()).running();
-    for (Task task : running) {
+    List<String> running = FleetTasks.of(fleet).at(agent.getId()).runningIds();
+    for (String taskId : running) {
+      Task task = fleet.tasks().get(taskId);
       release(FleetQueues.of(fleet).get(task.getQueue()), task, 0);
     }
     return running.size();

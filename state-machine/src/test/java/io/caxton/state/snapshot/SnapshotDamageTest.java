@@ -195,7 +195,7 @@ class SnapshotDamageTest {
     // then
     assertThatThrownBy(() -> Samples.open(directory))
         .isInstanceOf(NewerFormatException.class)
-        .hasMessageContaining("has format 4");
+        .hasMessageContaining("has format " + future.getVersion());
     assertThat(Samples.names(directory)).isEqualTo(before);
   }
 

@@ -3,18 +3,25 @@ package io.caxton.state.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.result.Effect;
 import io.caxton.state.task.read.StuckTasks;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Charge;
 import io.caxton.v1.Command;
+import io.caxton.v1.Compensation;
 import io.caxton.v1.DeadFilter;
 import io.caxton.v1.DeadResult;
 import io.caxton.v1.DeadSelection;
+import io.caxton.v1.Grant;
+import io.caxton.v1.ItemResult;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.RedriveTasksRequest;
 import io.caxton.v1.RedriveTasksResponse;
+import io.caxton.v1.TaskState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +83,37 @@ class LargeTasksTest {
     DeadSelection.Builder all = DeadSelection.newBuilder();
     IntStream.range(0, TASKS).forEach(i -> all.addTaskIds("t" + i));
     assertThat(redrive(all).getResultsList()).filteredOn(DeadResult::hasRefusal).hasSize(7);
+  }
+
+  @Test
+  void shouldLimitThePayloadsThatRunAtOneAgent() {
+    replica.raiseLevel();
+    Agent agent = replica.register("a");
+    List<Grant> grants = new ArrayList<>();
+    for (int i = 0; i < 130; i++) {
+      replica.submit(NewTask.newBuilder().setPayload(PAYLOAD));
+      grants.addAll(replica.grants(agent, 1));
+    }
+
+    assertThat(grants).hasSize(128);
+    assertThat(replica.grants(replica.register("b"), 1)).hasSize(1);
+    assertThat(replica.apply(TestReplica.complete(agent, grants.getFirst())).effects())
+        .contains(new Effect.AgentFree("default", "a"));
+    assertThat(replica.grants(agent, 1)).hasSize(1);
+  }
+
+  @Test
+  void shouldRejectIdsBeyondTheLimitOfOneCancellation() {
+    replica.raiseLevel();
+    submit(NewTask.newBuilder().setCompensation(Compensation.newBuilder().setQueue("undo")));
+    Command.Builder all = Command.newBuilder();
+    IntStream.range(0, TASKS).forEach(i -> all.getCancelTasksBuilder().addTaskIds("t" + i));
+
+    assertThat(replica.reply(all).getCancelTasks().getResultsList())
+        .filteredOn(ItemResult::hasRefusal)
+        .hasSize(6);
+    replica.apply(all);
+    assertThat(replica.task("t69").getState()).isEqualTo(TaskState.TASK_STATE_CANCELLED);
   }
 
   private void submit(NewTask.Builder task) {

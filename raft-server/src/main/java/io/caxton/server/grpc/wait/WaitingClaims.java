@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 public final class WaitingClaims {
   private static final String DEFAULT_QUEUE = "default";
 
-  /** The name of no queue: there agents wait for the end of a degradation. */
+  /** The name of no queue: agents wait there while they are held back. */
   private static final String HELD_BACK = " ";
 
   /** What is ready, and for whom. */
@@ -37,7 +37,7 @@ public final class WaitingClaims {
     /** Without that of which the agent runs as many tasks as it takes at once. */
     Set<String> freeCapabilities(String fleet, String agentId);
 
-    /** Whether the agent is of low criticality, and such wait now. */
+    /** Whether a degradation or the size of its running tasks keeps the agent from claiming. */
     default boolean holdsBack(String fleet, String agentId) {
       return false;
     }
@@ -154,7 +154,7 @@ public final class WaitingClaims {
     String fleet = Fleets.nameOf(request.getFleet());
     String agentId = request.getAgentId();
     if (ready.holdsBack(fleet, agentId)) {
-      return List.of(new WaitingLines.Key(fleet, HELD_BACK, "", agentId));
+      return List.of(new WaitingLines.Key(fleet, HELD_BACK, "", agentId), agentKey(fleet, agentId));
     }
     Set<String> all = ready.capabilities(fleet, agentId);
     Set<String> free = all.isEmpty() ? all : ready.freeCapabilities(fleet, agentId);

@@ -151,6 +151,9 @@ public final class StuckTasks {
    */
   private void unfitCharges(TableView<Task> tasks) {
     byte[] index = IndexKey.of(TaskKeys.CHARGED).partition().build();
+    if (tasks.keys(index, index, IndexKey.after(index), false).findFirst().isEmpty()) {
+      return;
+    }
     FleetView view = state.fleet(fleet);
     List<KeyRange> gaps = new ArrayList<>();
     byte[] from = index;
