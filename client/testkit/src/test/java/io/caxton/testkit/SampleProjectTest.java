@@ -58,7 +58,7 @@ class SampleProjectTest {
 
   @Test
   void shouldRunTheAgentsOfTheGuides() throws Exception {
-    test("guides", Map.of("StatefulAgentsTest", 4, "TaskAgentsTest", 6, "RefundDeskTest", 2));
+    test("guides", Map.of("StatefulAgentsTest", 4, "TaskAgentsTest", 7, "RefundDeskTest", 2));
   }
 
   @Test
