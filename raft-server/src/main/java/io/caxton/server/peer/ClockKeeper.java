@@ -19,6 +19,7 @@ import org.slf4j.event.Level;
 public final class ClockKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ClockKeeper.class);
   static final long STEP_MILLIS_MIN = 5_000;
+  private static final long OUTAGE_MILLIS_MIN = 250;
 
   private final LeaderClock clock;
   private final PeerClocks clocks;
@@ -57,9 +58,11 @@ public final class ClockKeeper {
     long own = clock.wallOffsetMillis();
     if (agreed.isPresent()) {
       long offset = agreed.getAsLong() - clock.wallMillis();
-      if (Math.abs(offset) > STEP_MILLIS_MIN) {
-        // A new leader goes on from the last write, however long ago that was.
-        boolean expected = offset > 0 && !settled(status.term());
+      // A new leader continues from the last write. Slewing would take 200 times as long as the
+      // outage.
+      boolean expected = offset > 0 && !settled(status.term());
+      if (Math.abs(offset) > STEP_MILLIS_MIN
+          || (expected && Math.min(offset, own) > OUTAGE_MILLIS_MIN)) {
         LOG.atLevel(expected ? Level.INFO : Level.WARN)
             .log(
                 "adjusting the cluster's wall-clock time by {} ms to {}, which a majority of "

@@ -51,6 +51,19 @@ class ClockKeeperTest {
   }
 
   @Test
+  void shouldCatchUpAfterAShortOutageButSlewLaterDifferences() {
+    own.addAndGet(3_000);
+    clock.start(1, STAMPED);
+    clocks.heard("n2", own.get());
+    keeper.look(leading());
+    assertThat(clock.wallMillis()).isEqualTo(STAMPED + 3_000);
+
+    clocks.heard("n2", own.addAndGet(3_000));
+    keeper.look(leading());
+    assertThat(clock.wallMillis()).isEqualTo(STAMPED + 3_000);
+  }
+
+  @Test
   void shouldNotBlameItsOwnClockForAnOutageBeforeTheOthersHaveAnswered() {
     // given a new leader after an outage: the stamped wall stood still, all clocks went on
     own.addAndGet(OUTAGE);
