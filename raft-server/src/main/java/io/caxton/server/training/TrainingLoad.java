@@ -3,6 +3,7 @@ package io.caxton.server.training;
 import com.google.protobuf.ByteString;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AgentsGrpc;
+import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Call;
 import io.caxton.v1.ClaimTasksRequest;
@@ -13,11 +14,14 @@ import io.caxton.v1.EffectState;
 import io.caxton.v1.EndEffect;
 import io.caxton.v1.GetTaskRequest;
 import io.caxton.v1.Grant;
+import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.OpenSessionRequest;
+import io.caxton.v1.QuestionsGrpc;
 import io.caxton.v1.ReadTasksRequest;
 import io.caxton.v1.RegisterAgentRequest;
+import io.caxton.v1.ReleaseTasksRequest;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SessionsGrpc;
@@ -41,6 +45,7 @@ final class TrainingLoad {
   private static final String AGENT = "a";
   private static final String PUSHED = "pushed";
   private static final String DEEP = "deep";
+  private static final String ASKING = "asking";
   private static final int SECONDS_MAX = 100;
   private static final int EFFECTS = 100;
 
@@ -92,20 +97,11 @@ final class TrainingLoad {
         }
       }
       submit(DEEP, 1_000);
-      List<Grant> claimed =
-          tasks
-              .claimTasks(
-                  ClaimTasksRequest.newBuilder()
-                      .setCall(next())
-                      .setAgentId(AGENT)
-                      .setEpoch(epoch)
-                      .addQueues(DEEP)
-                      .setMaxTasks(20)
-                      .build())
-              .getGrantsList();
+      List<Grant> claimed = claim(DEEP);
       claimed.stream().findFirst().ifPresent(this::recordEffects);
       claimed.stream().findFirst().ifPresent(this::read);
       complete(claimed);
+      suspendAndResume();
       tasks.countTasks(
           CountTasksRequest.newBuilder().setFilter(TaskFilter.newBuilder().setQueue(DEEP)).build());
     }
@@ -137,7 +133,51 @@ final class TrainingLoad {
         .build();
   }
 
+  private List<Grant> claim(String queue) {
+    return tasks
+        .claimTasks(
+            ClaimTasksRequest.newBuilder()
+                .setCall(next())
+                .setAgentId(AGENT)
+                .setEpoch(epoch)
+                .addQueues(queue)
+                .setMaxTasks(20)
+                .build())
+        .getGrantsList();
+  }
+
+  private void suspendAndResume() {
+    submit(ASKING, 1);
+    // An interrupted training may have left older tasks, whose questions are already answered.
+    Grant grant = claim(ASKING).getLast();
+    AdvanceRunsRequest.Builder ask =
+        AdvanceRunsRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
+    ask.addItemsBuilder()
+        .setTaskId(grant.getTaskId())
+        .setFence(grant.getFence())
+        .setToken(1)
+        .setKey("approval")
+        .getAskBuilder()
+        .setText("Continue?");
+    String question =
+        RunsGrpc.newBlockingStub(channel).advanceRuns(ask.build()).getResults(0).getChildId();
+    ReleaseTasksRequest.Builder release =
+        ReleaseTasksRequest.newBuilder().setCall(next()).setAgentId(AGENT).setEpoch(epoch);
+    release.addReleasesBuilder().setTaskId(grant.getTaskId()).setFence(grant.getFence());
+    tasks.releaseTasks(release.build());
+    QuestionsGrpc.newBlockingStub(channel)
+        .answerQuestion(
+            AnswerQuestionRequest.newBuilder()
+                .setCall(next())
+                .setQuestionId(question)
+                .setAnswer("yes")
+                .build());
+    complete(claim(ASKING));
+  }
+
   private void read(Grant grant) {
+    RunsGrpc.newBlockingStub(channel)
+        .listEffects(ListEffectsRequest.newBuilder().setTaskId(grant.getTaskId()).build());
     tasks.getTask(GetTaskRequest.newBuilder().setTaskId(grant.getTaskId()).build());
     tasks.readTasks(
         ReadTasksRequest.newBuilder()

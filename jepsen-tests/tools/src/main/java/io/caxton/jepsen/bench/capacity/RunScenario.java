@@ -84,7 +84,8 @@ final class RunScenario implements Scenario {
     QUEUE.verifyTotals(load.newCaller(), size, 0);
     List<Integer> samples = new ArrayList<>(sampleQuestions.keySet());
     Collections.shuffle(samples, new Random(1));
-    figures.put("resume_first_millis", timeResume(load.newCaller(), samples.removeLast()));
+    double first = timeResume(load.newCaller(), samples.removeLast());
+    figures.put("resume_first_millis", first, first <= RESUME_MILLIS_MAX);
     int warmUp = Math.ceilDiv(size, 100) * WARM_UP_PERCENT;
     load.run("runs resumed to warm up", warmUp, RESUME_BATCH, Load.SINGLE_CALLERS, this::resume);
     measureLatency(samples);
