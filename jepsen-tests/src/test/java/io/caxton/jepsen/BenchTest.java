@@ -43,7 +43,7 @@ class BenchTest {
     "tasks --size=5000 --ordering-keys=20 --margin-seconds=5, burst_elections",
     "large-runs --size=100, resume_max_millis",
     "small-runs --size=1000 --compare-tenth, restart_ratio",
-    "conversations --size=500, remaining_state_bytes",
+    "conversations --size=2000 --payload-bytes=1024, remaining_state_bytes",
     "documents --size=2500, remaining_state_bytes"
   })
   void shouldDrainEverythingAfterAKill(String scenario, String figure) {
@@ -52,5 +52,6 @@ class BenchTest {
 
     assertThat(report.get("drain_micros_each").getAsDouble()).isPositive();
     assertThat(report.keySet()).contains(figure);
+    assertThat(report.get("targets_missed").toString()).doesNotContain("remaining_state_bytes");
   }
 }

@@ -18,7 +18,7 @@ final class LiveBytes {
   private Counters measuredAt;
   private long measured;
   private long latest;
-  private long estimateAtFullMerge = 1;
+  private long estimateAtFullMerge;
   private long missedAtFullMerge;
 
   /** May read the whole index, so the apply thread must not call it. */
@@ -29,12 +29,13 @@ final class LiveBytes {
       measuredAt = now;
     }
     latest = now.tracked() + measured + now.appended() - measuredAt.appended();
-    return latest + (long) (missedAtFullMerge * Math.min(1, (double) latest / estimateAtFullMerge));
+    return latest
+        + (long) (missedAtFullMerge * Math.min(1, (latest + 1.0) / (estimateAtFullMerge + 1)));
   }
 
   /** Corrects an estimate that was too low, which would otherwise repeat the merge forever. */
   synchronized void mergedAll(long fileBytes) {
-    estimateAtFullMerge = Math.max(1, latest);
+    estimateAtFullMerge = latest;
     missedAtFullMerge = measuredAt == null ? 0 : Math.max(0, fileBytes - latest);
   }
 }

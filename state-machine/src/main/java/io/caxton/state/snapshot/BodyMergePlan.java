@@ -2,6 +2,7 @@ package io.caxton.state.snapshot;
 
 import io.caxton.state.body.BodyRun;
 import io.caxton.state.body.FrozenBodies;
+import io.caxton.state.snapshot.run.RunLayout;
 import java.util.List;
 
 /**
@@ -16,16 +17,12 @@ final class BodyMergePlan {
   /** More would make every reading look in too many places. */
   static final int RUNS_MAX = 16;
 
-  /** Below that the dead take too little room to care. */
-  private static final long DEAD_BYTES_MIN = 16 << 20;
-
   private BodyMergePlan() {}
 
   /** Neighbours, up to the newest; empty if there is nothing to do. */
   static List<BodyRun> due(FrozenBodies bodies) {
     List<BodyRun> runs = bodies.runs();
-    long total = bytes(runs);
-    if (total > DEAD_BYTES_MIN && bodies.liveBytes() < total / 2) {
+    if (!runs.isEmpty() && isMostlyDeleted(runs, bodies.liveBytes())) {
       return runs;
     }
     for (int first = 0; first <= runs.size() - RUNS_MIN; first++) {
@@ -34,6 +31,12 @@ final class BodyMergePlan {
       }
     }
     return runs.size() > RUNS_MAX ? runs.subList(runs.size() / 2, runs.size()) : List.of();
+  }
+
+  /** The last page of each file may be mostly padding, which does not count as deleted. */
+  private static boolean isMostlyDeleted(List<BodyRun> runs, long liveBytes) {
+    long padding = (long) runs.size() * RunLayout.STANDARD.pageBytes();
+    return liveBytes == 0 || liveBytes < (bytes(runs) - padding) / 2;
   }
 
   static long bytes(List<BodyRun> runs) {

@@ -236,6 +236,22 @@ class StoredMailTest {
   }
 
   @Test
+  void shouldDeleteEvenASmallFileOfDeletedMessages() throws Exception {
+    replica.raiseLevel();
+    talk.open(opening(ann, "c").setRetentionMillis(10));
+    sendAndAck("c", "text");
+    snapshot();
+    assertThat(mergeBodies()).isFalse();
+
+    talk.close(ann, "c");
+    replica.pass(10);
+    assertThat(mergeBodies()).isTrue();
+    snapshot();
+
+    assertThat(store.newest().orElseThrow().getBodyRunsList()).isEmpty();
+  }
+
+  @Test
   void shouldNotFlushTheMessagesOfAConversationThatIsAlreadyDeleted() throws Exception {
     replica.raiseLevel();
     talk.open(opening(ann, "c").setRetentionMillis(10));

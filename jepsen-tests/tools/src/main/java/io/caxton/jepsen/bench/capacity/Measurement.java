@@ -16,8 +16,10 @@ record Measurement(BenchHome home, Load load, Figures figures) {
   private static final Duration RESTART = Duration.ofMinutes(5);
   private static final Duration RECLAIM = Duration.ofMinutes(2);
 
-  /** Snapshot files are padded, and a node takes no snapshot to release a small amount. */
-  private static final long EMPTY_NODE_BYTES_MAX = 4 << 20;
+  /**
+   * The newest snapshot has up to 1 MiB of padding, and a node tolerates 1 MiB of obsolete files.
+   */
+  private static final long EMPTY_NODE_BYTES_MAX = 2 << 20;
 
   /** The figures that must not grow with the size. */
   record Times(double fillMicrosEach, long restartMillis, double drainMicrosEach) {}
