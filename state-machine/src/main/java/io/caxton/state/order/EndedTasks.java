@@ -79,6 +79,10 @@ public final class EndedTasks {
     return finished.size == 0 && dead.size == 0;
   }
 
+  public boolean hasTooMany(QueuePolicy policy) {
+    return finished.size > policy.retentionTasks() || dead.size > policy.deadTasksMax();
+  }
+
   public boolean hasDead(long order) {
     return !tasks.range(deadKey().number(order).build()).isEmpty();
   }

@@ -25,6 +25,17 @@ public enum TaskDeadline {
     this.tag = tag;
   }
 
+  /** The kinds that a waiting task may have. Most tasks have none. */
+  public static List<TaskDeadline> possibleFor(Task task) {
+    long times =
+        task.getDeadlineWallMillis()
+            | task.getEndByTick()
+            | task.getStartByTick()
+            | task.getHoldAtTick()
+            | task.getNotBeforeTick();
+    return times == 0 ? List.of() : ALL;
+  }
+
   public char tag() {
     return tag;
   }

@@ -80,7 +80,7 @@ public final class TaskKeys {
     if (TaskPhase.isCompensating(task)) {
       keys.add(byOrder(UNDOING, task));
     }
-    for (TaskDeadline deadline : TaskDeadline.ALL) {
+    for (TaskDeadline deadline : TaskDeadline.possibleFor(task)) {
       long at = deadline.of(task);
       if (at != 0) {
         keys.add(IndexKey.timer(deadline.tag(), at, task.getOrder()));

@@ -25,6 +25,10 @@ public final class QueueStore {
   /** By the tick at which the oldest ended task is forgotten; tie: that task's order. */
   private final TimerHeap<QueueState> retentions;
 
+  private boolean batching;
+  // The queue whose retention timer is outdated during a batch, or null.
+  private QueueState outdated;
+
   public QueueStore(Replica replica) {
     this.replica = replica;
     gates = replica.deadlines().work();
@@ -192,8 +196,33 @@ public final class QueueStore {
     }
   }
 
+  /**
+   * Runs changes that do not read retention timers. Setting one reads a row, so it is done last.
+   */
+  void batch(Runnable changes) {
+    batching = true;
+    changes.run();
+    batching = false;
+    replaceOutdated(null);
+  }
+
+  private void replaceOutdated(QueueState next) {
+    if (outdated != null && outdated != next) {
+      updateRetention(outdated);
+    }
+    outdated = next;
+  }
+
   /** When the queue's oldest ended task goes: now if there are too many, else by its age. */
   void setRetention(QueueState queue) {
+    if (batching) {
+      replaceOutdated(queue);
+    } else {
+      updateRetention(queue);
+    }
+  }
+
+  private void updateRetention(QueueState queue) {
     if (queue.ended.isEmpty()) {
       retentions.clear(queue);
       return;

@@ -148,7 +148,7 @@ public final class TaskIndex {
       return;
     }
     queue.delayedTasks += task.getNotBeforeTick() != 0 ? change : 0;
-    for (TaskDeadline kind : TaskDeadline.ALL) {
+    for (TaskDeadline kind : TaskDeadline.possibleFor(task)) {
       if (kind.of(task) != 0) {
         timers.get(kind).refresh(queue.fleet());
       }

@@ -123,6 +123,11 @@ public final class TaskStore {
     }
   }
 
+  /** Ends many tasks faster than one at a time. The changes must not include a sweep. */
+  public void batch(Runnable changes) {
+    queues.batch(changes);
+  }
+
   private Task asleepIfWaiting(Task task) {
     return task.getWaitsFor().isEmpty() || !TaskPhase.isReady(task)
         ? task
@@ -153,7 +158,7 @@ public final class TaskStore {
   }
 
   private static boolean hasTooManyEnded(QueueState queue) {
-    return !queue.ended.isEmpty() && queue.nextForgottenAt() == 0;
+    return queue.ended.hasTooMany(queue.policy());
   }
 
   /** Moves the end of a grant; neither feed nor counts see it. */

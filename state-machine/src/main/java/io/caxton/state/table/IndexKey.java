@@ -1,6 +1,8 @@
 package io.caxton.state.table;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -14,6 +16,9 @@ public final class IndexKey {
 
   /** UTF-8 has no byte above 0xF4, so shifting frees the two separators without escaping. */
   private static final int TEXT_SHIFT = 2;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private byte[] bytes = new byte[40];
   private int length;
@@ -34,9 +39,12 @@ public final class IndexKey {
 
   /** Matches every {@link #text} that starts with this one. */
   public IndexKey textPrefix(String text) {
-    for (byte part : text.getBytes(StandardCharsets.UTF_8)) {
-      small(part + TEXT_SHIFT);
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    reserve(utf8.length);
+    for (int i = 0; i < utf8.length; i++) {
+      bytes[length + i] = (byte) (utf8[i] + TEXT_SHIFT);
     }
+    length += utf8.length;
     return this;
   }
 
@@ -51,7 +59,7 @@ public final class IndexKey {
   /** Sorts as an unsigned number. */
   public IndexKey number(long number) {
     reserve(Long.BYTES);
-    ByteBuffer.wrap(bytes).putLong(length, number);
+    LONG.set(bytes, length, number);
     length += Long.BYTES;
     return this;
   }
@@ -65,7 +73,7 @@ public final class IndexKey {
 
   private void reserve(int more) {
     if (length + more > bytes.length) {
-      bytes = Arrays.copyOf(bytes, 2 * bytes.length);
+      bytes = Arrays.copyOf(bytes, 2 * (length + more));
     }
   }
 
@@ -80,7 +88,7 @@ public final class IndexKey {
 
   /** One of the numbers that end a key; 0 is the last. */
   public static long numberFromEnd(byte[] key, int index) {
-    return ByteBuffer.wrap(key).getLong(key.length - (index + 1) * Long.BYTES);
+    return (long) LONG.get(key, key.length - (index + 1) * Long.BYTES);
   }
 
   /** The lowest key that sorts after every key with this prefix. */
@@ -92,6 +100,24 @@ public final class IndexKey {
     byte[] after = Arrays.copyOf(prefix, last + 1);
     after[last]++;
     return after;
+  }
+
+  /** The same order as {@link Arrays#compareUnsigned}, which is slower for short keys. */
+  static int compare(byte[] key, byte[] other) {
+    int last = Math.min(key.length, other.length) - Long.BYTES;
+    if (last < 0) {
+      return Arrays.compareUnsigned(key, other);
+    }
+    for (int at = 0; ; at = Math.min(at + Long.BYTES, last)) {
+      long word = (long) LONG.get(key, at);
+      long otherWord = (long) LONG.get(other, at);
+      if (word != otherWord) {
+        return Long.compareUnsigned(word, otherWord);
+      }
+      if (at == last) {
+        return key.length - other.length;
+      }
+    }
   }
 
   static boolean startsWith(byte[] key, byte[] prefix) {

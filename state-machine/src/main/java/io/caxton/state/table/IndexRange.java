@@ -4,7 +4,6 @@ import com.google.protobuf.MessageLite;
 import io.caxton.state.pack.DiskSegment;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.SortedIndex;
-import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
 
@@ -17,7 +16,7 @@ public final class IndexRange<V extends MessageLite> {
       implements Comparable<Head> {
     @Override
     public int compareTo(Head other) {
-      return Arrays.compareUnsigned(key, other.key);
+      return IndexKey.compare(key, other.key);
     }
   }
 
@@ -83,10 +82,9 @@ public final class IndexRange<V extends MessageLite> {
             : new Found<>(head.key(), new RowLocation.OnDisk<V>(head.segment(), head.row()));
     List<Memtable<V>> memtables = table.layers().memtables;
     for (int i = 0; i < memtables.size(); i++) {
-      IndexTree.Entry<MemoryRow<V>> entry = memtables.get(i).ceiling(prefix);
-      if (entry != null
-          && IndexKey.startsWith(entry.key(), prefix)
-          && (first == null || Arrays.compareUnsigned(entry.key(), first.key()) < 0)) {
+      IndexTree.Entry<MemoryRow<V>> entry = memtables.get(i).first(prefix);
+      if (entry != null && (first == null || IndexKey.compare(entry.key(), first.key()) < 0)) {
+
         first =
             new Found<>(entry.key(), new RowLocation.InMemory<>(memtables.get(i), entry.value()));
       }

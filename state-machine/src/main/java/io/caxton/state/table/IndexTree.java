@@ -65,7 +65,7 @@ final class IndexTree<T> {
       // Queues add at one end and remove at the other, so both ends are tried first.
       for (int probe = 0; low < high; probe++) {
         int middle = probe == 0 ? high - 1 : probe == 1 ? low : (low + high) >>> 1;
-        int order = Arrays.compareUnsigned(keys[middle], key);
+        int order = IndexKey.compare(keys[middle], key);
         if (order == 0) {
           return middle;
         }
@@ -103,7 +103,9 @@ final class IndexTree<T> {
     private void delete(int slot) {
       System.arraycopy(keys, slot + 1, keys, slot, size - slot - 1);
       System.arraycopy(slots, slot + 1, slots, slot, size - slot - 1);
-      truncate(size - 1);
+      size--;
+      keys[size] = null;
+      slots[size] = null;
     }
 
     private void truncate(int newSize) {

@@ -47,6 +47,8 @@ final class Memtable<V extends MessageLite> {
   private long garbageBytes;
   private long heapBytes;
   private int parsedRows;
+  // One bit for each index that has ever had a key here.
+  private long tags;
 
   Memtable(int messageBytes) {
     this.messageBytes = messageBytes;
@@ -56,8 +58,11 @@ final class Memtable<V extends MessageLite> {
     return isEmpty() ? null : rows.get(id);
   }
 
-  IndexTree.Entry<MemoryRow<V>> ceiling(byte[] key) {
-    return index.ceiling(key);
+  /** The entry with the lowest key that has this prefix, or null. */
+  IndexTree.Entry<MemoryRow<V>> first(byte[] prefix) {
+    IndexTree.Entry<MemoryRow<V>> entry =
+        (tags & 1L << prefix[0]) == 0 ? null : index.ceiling(prefix);
+    return entry != null && IndexKey.startsWith(entry.key(), prefix) ? entry : null;
   }
 
   boolean isEmpty() {
@@ -83,7 +88,9 @@ final class Memtable<V extends MessageLite> {
     }
     rows.add(id, row);
     for (int i = 0; i < row.keys.size(); i++) {
-      index.add(row.keys.get(i), row);
+      byte[] key = row.keys.get(i);
+      index.add(key, row);
+      tags |= 1L << key[0];
     }
     return count(row, 1);
   }

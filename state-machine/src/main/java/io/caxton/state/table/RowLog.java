@@ -25,6 +25,9 @@ final class RowLog<V extends MessageLite> {
     }
   }
 
+  /** Slots in one CPU cache line. */
+  private static final int LINE_SLOTS = 8;
+
   private final MemoryRow<V>[] rows;
   private final int[] hashes;
   // The earlier version with the same id, or -1.
@@ -106,7 +109,7 @@ final class RowLog<V extends MessageLite> {
   /** The slot of this id, or the free slot where it belongs. A null id is known to be new. */
   private int slot(String id, int hash) {
     int mask = slots.length() - 1;
-    for (int slot = hash & mask; ; slot = (slot + 1) & mask) {
+    for (int slot = hash & mask; ; slot = (slot + LINE_SLOTS + 1) & mask) {
       long entry = slots.getAcquire(slot);
       if (entry == 0
           || ((int) (entry >>> Integer.SIZE) == hash && rows[(int) entry - 1].id().equals(id))) {
@@ -124,7 +127,9 @@ final class RowLog<V extends MessageLite> {
     return removal == 0 || removal > visibleRemovals;
   }
 
+  /** Consecutive ids share a cache line. Probing steps over the line to avoid their clusters. */
   private static int hash(String id) {
-    return (int) Hash64.mix(id.hashCode());
+    int code = id.hashCode();
+    return (int) Hash64.mix(code & -LINE_SLOTS) ^ (code & (LINE_SLOTS - 1));
   }
 }

@@ -39,6 +39,12 @@ public final class CompleteTasks {
     }
     CompleteTasksResponse.Builder response =
         CompleteTasksResponse.newBuilder().setApplied(replica.applied());
+    tasks.batch(() -> completeAll(fleet, request, response));
+    return Reply.newBuilder().setCompleteTasks(response.build()).build();
+  }
+
+  private void completeAll(
+      Fleet fleet, CompleteTasksRequest request, CompleteTasksResponse.Builder response) {
     for (int i = 0; i < request.getCompletionsCount(); i++) {
       Completion completion = request.getCompletions(i);
       Task task = fleet.tasks().get(completion.getTaskId());
@@ -52,7 +58,6 @@ public final class CompleteTasks {
               ? complete(fleet, task, completion)
               : late.refuseOrPark(fleet, task, request.getAgentId(), completion, lost.get()));
     }
-    return Reply.newBuilder().setCompleteTasks(response.build()).build();
   }
 
   /** Empty if the agent may end the task now; {@code task} is null if it is unknown. */

@@ -18,6 +18,7 @@ import io.caxton.v1.Task;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -196,6 +197,20 @@ class DiskTableTest {
 
     assertThat(table.freeze().segments().getFirst().file().getLengthBytes()).isLessThan(100_000);
     assertThat(plan(Long.MAX_VALUE)).isEmpty();
+  }
+
+  @Test
+  void shouldCompareKeysAsUnsignedBytes() {
+    Random random = new Random(1);
+    byte[] common = new byte[30];
+    random.nextBytes(common);
+    for (int i = 0; i < 10_000; i++) {
+      byte[] key = Arrays.copyOf(common, random.nextInt(1, common.length));
+      byte[] other = Arrays.copyOf(common, random.nextInt(1, common.length));
+      key[random.nextInt(key.length)] = (byte) random.nextInt();
+      assertThat(Integer.signum(IndexKey.compare(key, other)))
+          .isEqualTo(Integer.signum(Arrays.compareUnsigned(key, other)));
+    }
   }
 
   @Test
