@@ -231,7 +231,7 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
   @Override
   public void load(String id, V row) {
     layers.resident.add(
-        id, MemoryRow.encoded(id, schema.indexKeys().apply(row), row.toByteArray()));
+        id, MemoryRow.encoded(id, List.copyOf(schema.indexKeys().apply(row)), row.toByteArray()));
     size++;
     changed();
   }
