@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The capacity benchmark's checks notice wrong results. */
+@Tag("tools")
 class CapacityChecksTest {
   @Test
   void shouldRejectDuplicatedInventedAndLostItems() {

@@ -24,7 +24,7 @@ final class Backlog {
     queue = new TaskQueue(name);
     this.size = size;
     this.mix = mix;
-    batchPositions = new long[Math.ceilDiv(size, Caller.BATCH_MAX)];
+    batchPositions = new long[Math.ceilDiv(size, CapacityCaller.BATCH_MAX)];
   }
 
   void submit(UnaryOperator<NewTask.Builder> timer) {
@@ -32,10 +32,10 @@ final class Backlog {
     load.run(
         queue.name() + " tasks submitted",
         size,
-        Caller.BATCH_MAX,
+        CapacityCaller.BATCH_MAX,
         Load.BATCH_CALLERS,
         (caller, from, to) ->
-            batchPositions[from / Caller.BATCH_MAX] =
+            batchPositions[from / CapacityCaller.BATCH_MAX] =
                 queue.submit(caller, from, to, number -> timer.apply(mix.task(number))));
   }
 
@@ -50,22 +50,23 @@ final class Backlog {
     queue.verifyTotals(load.newCaller(), 0, size);
   }
 
-  long notDue(Caller caller) {
+  long notDue(CapacityCaller caller) {
     return queue.totals(caller).getDelayedTasks();
   }
 
   void awaitDue(long expectedMillis) {
-    Caller caller = load.newCaller();
+    CapacityCaller caller = load.newCaller();
     Load.awaitZero(queue.name() + " tasks due", expectedMillis, () -> notDue(caller));
   }
 
-  private void claimAll(String outcome, int callers, BiConsumer<Caller, List<Grant>> finish) {
+  private void claimAll(
+      String outcome, int callers, BiConsumer<CapacityCaller, List<Grant>> finish) {
     attempt++;
     Claims claims = new Claims();
     load.run(
         queue.name() + " tasks " + outcome,
         size,
-        Caller.BATCH_MAX,
+        CapacityCaller.BATCH_MAX,
         callers,
         (caller, from, to) -> {
           int left = to - from;
@@ -84,7 +85,7 @@ final class Backlog {
     private final Checklist granted = new Checklist(queue.name() + " task", size);
     private final GrantOrder order = new GrantOrder(batchPositions, 1 + mix.sharedKeys());
 
-    List<Grant> next(Caller caller, int tasksMax) {
+    List<Grant> next(CapacityCaller caller, int tasksMax) {
       lock.lock();
       try {
         List<Grant> grants = queue.claim(caller, tasksMax);

@@ -102,7 +102,7 @@ public final class CapacityBench extends Bench {
 
   @Override
   public Integer call() throws IOException {
-    Workload workload = workload();
+    CapacityWorkload workload = workload();
     BenchReport report = new BenchReport("capacity " + kind).put("nodes", options.nodes);
     List<String> missed = new ArrayList<>();
     Figures figures = new Figures(report, "", missed);
@@ -119,7 +119,7 @@ public final class CapacityBench extends Bench {
         report.put("targets_met", missed.isEmpty()).put("targets_missed", missed), List.of());
   }
 
-  private Workload workload() {
+  private CapacityWorkload workload() {
     int items = size.orElse(kind.defaultSize);
     Range.check("--size", items, compareTenth ? 1_000 : 100, 100_000_000);
     Range.check("--payload-bytes", options.payloadBytes, Integer.BYTES, 1 << 10);
@@ -130,10 +130,11 @@ public final class CapacityBench extends Bench {
       throw new CommandFailure(
           ExitCode.USAGE, "this benchmark always sends batches", "Omit --no-gather.");
     }
-    return new Workload(items, options.payloadBytes, orderingKeys, marginSeconds, readEvery);
+    return new CapacityWorkload(
+        items, options.payloadBytes, orderingKeys, marginSeconds, readEvery);
   }
 
-  private Measurement.Times measure(Workload workload, Figures figures) throws IOException {
+  private Measurement.Times measure(CapacityWorkload workload, Figures figures) throws IOException {
     try (BenchHome home = BenchHome.open(options)) {
       home.own();
       try (Load load = new Load(home)) {
@@ -143,7 +144,7 @@ public final class CapacityBench extends Bench {
     }
   }
 
-  private Scenario scenario(Load load, Workload workload, Figures figures) {
+  private Scenario scenario(Load load, CapacityWorkload workload, Figures figures) {
     return switch (kind) {
       case TASKS -> new TaskScenario(load, workload, figures);
       case LARGE_RUNS -> new RunScenario(load, workload, figures, RunHistory.LARGE);

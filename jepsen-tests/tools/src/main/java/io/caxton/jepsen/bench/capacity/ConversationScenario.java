@@ -23,10 +23,10 @@ final class ConversationScenario implements Scenario {
   private static final int BATCH = 50;
 
   private final Load load;
-  private final Workload workload;
+  private final CapacityWorkload workload;
   private final Checklist delivered;
 
-  ConversationScenario(Load load, Workload workload) {
+  ConversationScenario(Load load, CapacityWorkload workload) {
     this.load = load;
     this.workload = workload;
     delivered = new Checklist("message", 2 * workload.size());
@@ -46,7 +46,7 @@ final class ConversationScenario implements Scenario {
         Load.SINGLE_CALLERS,
         this::continueAndClose);
     delivered.verifyComplete();
-    Caller caller = load.newCaller();
+    CapacityCaller caller = load.newCaller();
     Load.awaitZero(
         "last conversations deleted",
         0,
@@ -63,7 +63,7 @@ final class ConversationScenario implements Scenario {
     return true;
   }
 
-  private void open(Caller caller, int from, int to) {
+  private void open(CapacityCaller caller, int from, int to) {
     for (int number = from; number < to; number++) {
       // With the shortest retention, closing a conversation also deletes it.
       caller.write(
@@ -77,7 +77,7 @@ final class ConversationScenario implements Scenario {
     receive(caller, to - from);
   }
 
-  private void continueAndClose(Caller caller, int from, int to) {
+  private void continueAndClose(CapacityCaller caller, int from, int to) {
     send(caller, from, to, 2);
     receive(caller, to - from);
     for (int number = from; number < to; number++) {
@@ -90,13 +90,13 @@ final class ConversationScenario implements Scenario {
     }
   }
 
-  private void send(Caller caller, int from, int to, int seq) {
+  private void send(CapacityCaller caller, int from, int to, int seq) {
     SendMessagesRequest.Builder request = SendMessagesRequest.newBuilder();
     for (int number = from; number < to; number++) {
       request
           .addMessagesBuilder()
           .setConversationId(Contents.id(number))
-          .setToAgent(Caller.AGENT)
+          .setToAgent(CapacityCaller.AGENT)
           .setPerformative(Performative.PERFORMATIVE_INFORM)
           .setBody(Contents.of(2 * number + seq - 1, workload.payloadBytes()));
     }
@@ -110,7 +110,7 @@ final class ConversationScenario implements Scenario {
     }
   }
 
-  private void receive(Caller caller, int count) {
+  private void receive(CapacityCaller caller, int count) {
     AckMessagesRequest.Builder acks = AckMessagesRequest.newBuilder();
     while (acks.getMessagesCount() < count) {
       List<Message> messages =
@@ -119,7 +119,7 @@ final class ConversationScenario implements Scenario {
                   ConversationsGrpc.getReceiveMessagesMethod(),
                   ReceiveMessagesRequest.newBuilder()
                       .setMaxMessages(count - acks.getMessagesCount())
-                      .setWaitMillis(Caller.WAIT_MILLIS)
+                      .setWaitMillis(CapacityCaller.WAIT_MILLIS)
                       .build())
               .getMessagesList();
       verify(!messages.isEmpty(), "the inbox is empty, although messages were sent");
@@ -135,7 +135,7 @@ final class ConversationScenario implements Scenario {
   }
 
   /** Two small messages fit into one response, so the stream can be read like a unary call. */
-  private void verifyHistory(Caller caller, int number) {
+  private void verifyHistory(CapacityCaller caller, int number) {
     String id = Contents.id(number);
     List<Integer> history =
         caller

@@ -18,21 +18,25 @@ import java.util.List;
  */
 final class DocumentScenario implements Scenario {
   private final Load load;
-  private final Workload workload;
+  private final CapacityWorkload workload;
   private final int prefixes;
   private final long[] batchRevisions;
 
-  DocumentScenario(Load load, Workload workload) {
+  DocumentScenario(Load load, CapacityWorkload workload) {
     this.load = load;
     this.workload = workload;
-    prefixes = Math.ceilDiv(workload.size(), Caller.BATCH_MAX);
+    prefixes = Math.ceilDiv(workload.size(), CapacityCaller.BATCH_MAX);
     batchRevisions = new long[prefixes];
   }
 
   @Override
   public void fill() {
     load.run(
-        "documents written", workload.size(), Caller.BATCH_MAX, Load.BATCH_CALLERS, this::write);
+        "documents written",
+        workload.size(),
+        CapacityCaller.BATCH_MAX,
+        Load.BATCH_CALLERS,
+        this::write);
   }
 
   @Override
@@ -55,7 +59,7 @@ final class DocumentScenario implements Scenario {
     return true;
   }
 
-  private void write(Caller caller, int from, int to) {
+  private void write(CapacityCaller caller, int from, int to) {
     WriteDocumentsRequest.Builder request = WriteDocumentsRequest.newBuilder();
     for (int number = from; number < to; number++) {
       request
@@ -64,12 +68,12 @@ final class DocumentScenario implements Scenario {
           .setValue(Contents.of(number, workload.payloadBytes()))
           .setExpectedRevision(0);
     }
-    batchRevisions[from / Caller.BATCH_MAX] =
+    batchRevisions[from / CapacityCaller.BATCH_MAX] =
         caller.write(DocumentsGrpc.getWriteDocumentsMethod(), request.build()).getRevision();
   }
 
   /** Reads every second prefix in descending order. Returns the number of documents. */
-  private int readAndVerify(Caller caller, int group) {
+  private int readAndVerify(CapacityCaller caller, int group) {
     List<Document> documents =
         group % 2 == 0 ? list(caller, group, false) : list(caller, group, true).reversed();
     int number = group;
@@ -82,7 +86,7 @@ final class DocumentScenario implements Scenario {
           document.getKey());
       verify(
           Contents.number(document.getValue(), workload.payloadBytes()) == number
-              && document.getRevision() == batchRevisions[number / Caller.BATCH_MAX],
+              && document.getRevision() == batchRevisions[number / CapacityCaller.BATCH_MAX],
           "document %s has changed",
           key);
       number += prefixes;
@@ -91,9 +95,9 @@ final class DocumentScenario implements Scenario {
     return documents.size();
   }
 
-  private static List<Document> list(Caller caller, int group, boolean descending) {
+  private static List<Document> list(CapacityCaller caller, int group, boolean descending) {
     List<Document> documents = new ArrayList<>();
-    Page.Builder page = Page.newBuilder().setSize(Caller.BATCH_MAX);
+    Page.Builder page = Page.newBuilder().setSize(CapacityCaller.BATCH_MAX);
     do {
       ListDocumentsResponse response =
           caller.send(
@@ -109,7 +113,7 @@ final class DocumentScenario implements Scenario {
     return documents;
   }
 
-  private static void delete(Caller caller, int group, int expected) {
+  private static void delete(CapacityCaller caller, int group, int expected) {
     int deleted = 0;
     PurgeDocumentsResponse response;
     do {
@@ -129,7 +133,7 @@ final class DocumentScenario implements Scenario {
 
   /** The suffixes all have four digits, so that they sort numerically. */
   private String key(int number) {
-    return prefix(number % prefixes) + (Caller.BATCH_MAX + number / prefixes);
+    return prefix(number % prefixes) + (CapacityCaller.BATCH_MAX + number / prefixes);
   }
 
   private static String prefix(int group) {

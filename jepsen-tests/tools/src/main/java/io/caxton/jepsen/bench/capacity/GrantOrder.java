@@ -19,7 +19,8 @@ final class GrantOrder {
 
   void granted(int number, int lane) {
     long rank =
-        batchPositions[number / Caller.BATCH_MAX] * Caller.BATCH_MAX + number % Caller.BATCH_MAX;
+        batchPositions[number / CapacityCaller.BATCH_MAX] * CapacityCaller.BATCH_MAX
+            + number % CapacityCaller.BATCH_MAX;
     verify(
         rank > lastRanks[lane],
         "task %d was granted after a task that was submitted later",

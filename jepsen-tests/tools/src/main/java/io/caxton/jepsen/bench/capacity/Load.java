@@ -33,7 +33,7 @@ final class Load implements AutoCloseable {
 
   /** Handles the items numbered {@code from} (inclusive) to {@code to} (exclusive). */
   interface Batch {
-    void run(Caller caller, int from, int to);
+    void run(CapacityCaller caller, int from, int to);
   }
 
   private final List<RawNode> nodes;
@@ -49,7 +49,7 @@ final class Load implements AutoCloseable {
                     .agents()
                     .register(
                         RegisterAgentRequest.newBuilder()
-                            .setAgentId(Caller.AGENT)
+                            .setAgentId(CapacityCaller.AGENT)
                             .setLeaseMillis(Calls.ENDLESS_LEASE_MILLIS)
                             .addCapabilities(Capability.newBuilder().setName(CAPABILITY))
                             .build()))
@@ -60,8 +60,8 @@ final class Load implements AutoCloseable {
             .toList();
   }
 
-  Caller newCaller() {
-    return new Caller(nodes, epoch);
+  CapacityCaller newCaller() {
+    return new CapacityCaller(nodes, epoch);
   }
 
   /** The highest Raft term that a node reports. */
@@ -83,7 +83,7 @@ final class Load implements AutoCloseable {
       concurrently(
           Math.min(callersMax, Math.ceilDiv(items, batchSize)),
           () -> {
-            Caller caller = newCaller();
+            CapacityCaller caller = newCaller();
             for (int from = next.getAndAdd(batchSize);
                 from < items;
                 from = next.getAndAdd(batchSize)) {

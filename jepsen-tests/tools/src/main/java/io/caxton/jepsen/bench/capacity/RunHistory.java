@@ -24,11 +24,12 @@ record RunHistory(int effects, int resultBytes) {
   private static final int REQUEST_BYTES = 1 << 20;
 
   int runsPerRequest() {
-    return Math.min(Caller.BATCH_MAX / itemsPerRun(), REQUEST_BYTES / (effects * resultBytes));
+    return Math.min(
+        CapacityCaller.BATCH_MAX / itemsPerRun(), REQUEST_BYTES / (effects * resultBytes));
   }
 
   /** Returns the id of each run's question. */
-  List<String> record(Caller caller, List<Grant> grants, ToIntFunction<Grant> numbers) {
+  List<String> record(CapacityCaller caller, List<Grant> grants, ToIntFunction<Grant> numbers) {
     AdvanceRunsRequest.Builder request = AdvanceRunsRequest.newBuilder();
     for (Grant grant : grants) {
       int number = numbers.applyAsInt(grant);
@@ -55,7 +56,7 @@ record RunHistory(int effects, int resultBytes) {
         .toList();
   }
 
-  void readAndVerify(Caller caller, int number) {
+  void readAndVerify(CapacityCaller caller, int number) {
     String id = Contents.id(number);
     List<RecordedEffect> recorded =
         caller

@@ -27,7 +27,7 @@ final class RunScenario implements Scenario {
   private static final int RESUME_MILLIS_MAX = 100;
 
   private final Load load;
-  private final Workload workload;
+  private final CapacityWorkload workload;
   private final Figures figures;
   private final RunHistory history;
   private final Checklist resumed;
@@ -37,7 +37,7 @@ final class RunScenario implements Scenario {
   /** Noted during the fill, because looking a question up would load its run into the caches. */
   private final Map<Integer, String> sampleQuestions = new ConcurrentHashMap<>();
 
-  RunScenario(Load load, Workload workload, Figures figures, RunHistory history) {
+  RunScenario(Load load, CapacityWorkload workload, Figures figures, RunHistory history) {
     this.load = load;
     this.workload = workload;
     this.figures = figures;
@@ -58,7 +58,7 @@ final class RunScenario implements Scenario {
         this::suspend);
   }
 
-  private void suspend(Caller caller, int from, int to) {
+  private void suspend(CapacityCaller caller, int from, int to) {
     QUEUE.submit(
         caller,
         from,
@@ -101,7 +101,7 @@ final class RunScenario implements Scenario {
   }
 
   private void measureLatency(List<Integer> samples) {
-    Caller caller = load.newCaller();
+    CapacityCaller caller = load.newCaller();
     double[] millis =
         samples.stream().mapToDouble(number -> timeResume(caller, number)).sorted().toArray();
     double max = millis[millis.length - 1];
@@ -111,7 +111,7 @@ final class RunScenario implements Scenario {
   }
 
   /** Measures from sending the answer until the agent has the task and all recorded results. */
-  private double timeResume(Caller caller, int number) {
+  private double timeResume(CapacityCaller caller, int number) {
     long began = System.nanoTime();
     answer(caller, number, sampleQuestions.get(number));
     List<Grant> grants = claim(caller, 1);
@@ -120,7 +120,7 @@ final class RunScenario implements Scenario {
     return millis;
   }
 
-  private void resume(Caller caller, int from, int to) {
+  private void resume(CapacityCaller caller, int from, int to) {
     List<Integer> numbers =
         IntStream.range(from, to).filter(number -> !isSample(number)).boxed().toList();
     if (numbers.isEmpty()) {
@@ -140,7 +140,7 @@ final class RunScenario implements Scenario {
     QUEUE.complete(caller, claim(caller, numbers.size()));
   }
 
-  private void answer(Caller caller, int number, String question) {
+  private void answer(CapacityCaller caller, int number, String question) {
     answerPositions[number] =
         caller
             .write(
@@ -150,7 +150,7 @@ final class RunScenario implements Scenario {
             .getPosition();
   }
 
-  private List<Grant> claim(Caller caller, int runs) {
+  private List<Grant> claim(CapacityCaller caller, int runs) {
     List<Grant> grants = QUEUE.claimExactly(caller, runs);
     for (int i = 0; i < runs; i++) {
       int number = number(grants.get(i));

@@ -25,7 +25,7 @@ import java.util.function.IntFunction;
 
 /** Batch calls on one queue, each of which must succeed for all of its tasks. */
 record TaskQueue(String name) {
-  void create(Caller caller) {
+  void create(CapacityCaller caller) {
     caller.write(
         TasksGrpc.getPutQueueMethod(),
         PutQueueRequest.newBuilder()
@@ -38,7 +38,7 @@ record TaskQueue(String name) {
   }
 
   /** Returns the position of the submission. */
-  long submit(Caller caller, int from, int to, IntFunction<NewTask.Builder> task) {
+  long submit(CapacityCaller caller, int from, int to, IntFunction<NewTask.Builder> task) {
     SubmitTasksRequest.Builder request = SubmitTasksRequest.newBuilder();
     for (int number = from; number < to; number++) {
       request.addTasks(task.apply(number).setQueue(name));
@@ -51,7 +51,7 @@ record TaskQueue(String name) {
   }
 
   /** Returns at least one grant. */
-  List<Grant> claim(Caller caller, int tasksMax) {
+  List<Grant> claim(CapacityCaller caller, int tasksMax) {
     List<Grant> grants =
         caller
             .write(
@@ -59,14 +59,14 @@ record TaskQueue(String name) {
                 ClaimTasksRequest.newBuilder()
                     .addQueues(name)
                     .setMaxTasks(tasksMax)
-                    .setWaitMillis(Caller.WAIT_MILLIS)
+                    .setWaitMillis(CapacityCaller.WAIT_MILLIS)
                     .build())
             .getGrantsList();
     verify(!grants.isEmpty(), "queue %s granted nothing, although tasks should be ready", name);
     return grants;
   }
 
-  List<Grant> claimExactly(Caller caller, int tasks) {
+  List<Grant> claimExactly(CapacityCaller caller, int tasks) {
     List<Grant> grants = new ArrayList<>();
     while (grants.size() < tasks) {
       grants.addAll(claim(caller, tasks - grants.size()));
@@ -74,7 +74,7 @@ record TaskQueue(String name) {
     return grants;
   }
 
-  void complete(Caller caller, List<Grant> grants) {
+  void complete(CapacityCaller caller, List<Grant> grants) {
     CompleteTasksRequest.Builder request = CompleteTasksRequest.newBuilder();
     grants.forEach(
         grant ->
@@ -85,7 +85,7 @@ record TaskQueue(String name) {
         TaskState.TASK_STATE_COMPLETED);
   }
 
-  void fail(Caller caller, List<Grant> grants, long delayMillis) {
+  void fail(CapacityCaller caller, List<Grant> grants, long delayMillis) {
     FailTasksRequest.Builder request = FailTasksRequest.newBuilder();
     grants.forEach(
         grant ->
@@ -99,7 +99,7 @@ record TaskQueue(String name) {
         TaskState.TASK_STATE_PENDING);
   }
 
-  void release(Caller caller, List<Grant> grants) {
+  void release(CapacityCaller caller, List<Grant> grants) {
     ReleaseTasksRequest.Builder request = ReleaseTasksRequest.newBuilder();
     grants.forEach(
         grant ->
@@ -109,13 +109,13 @@ record TaskQueue(String name) {
         TaskState.TASK_STATE_PENDING);
   }
 
-  Queue totals(Caller caller) {
+  Queue totals(CapacityCaller caller) {
     return caller
         .send(TasksGrpc.getGetQueueMethod(), GetQueueRequest.newBuilder().setName(name).build())
         .getQueue();
   }
 
-  void verifyTotals(Caller caller, long pending, long completed) {
+  void verifyTotals(CapacityCaller caller, long pending, long completed) {
     Queue totals = totals(caller);
     verify(
         totals.getPendingTasks() == pending

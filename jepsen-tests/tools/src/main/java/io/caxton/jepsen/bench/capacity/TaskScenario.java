@@ -14,7 +14,7 @@ final class TaskScenario implements Scenario {
   private static final int CLOCK_TOLERANCE_MILLIS = 100;
 
   private final Load load;
-  private final Workload workload;
+  private final CapacityWorkload workload;
   private final Figures figures;
   private final int tenth;
   private final Backlog mixed;
@@ -24,7 +24,7 @@ final class TaskScenario implements Scenario {
   private long delayMillis;
   private long dueWallMillis;
 
-  TaskScenario(Load load, Workload workload, Figures figures) {
+  TaskScenario(Load load, CapacityWorkload workload, Figures figures) {
     this.load = load;
     this.workload = workload;
     this.figures = figures;
@@ -74,7 +74,7 @@ final class TaskScenario implements Scenario {
   }
 
   private void observeBurst() {
-    Caller caller = load.newCaller();
+    CapacityCaller caller = load.newCaller();
     long term = load.term();
     long waiting = burst.notDue(caller);
     long leftMillis = dueWallMillis - System.currentTimeMillis();

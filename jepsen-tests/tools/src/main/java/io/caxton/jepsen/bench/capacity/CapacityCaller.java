@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Makes one thread's gRPC calls as the benchmark's agent, and retries them in its own session. */
-final class Caller {
+final class CapacityCaller {
   static final String AGENT = "capacity";
   static final int BATCH_MAX = 1_000;
   static final int WAIT_MILLIS = 30_000;
@@ -32,7 +32,7 @@ final class Caller {
   private final long session;
   private long sequence;
 
-  Caller(List<RawNode> nodes, long epoch) {
+  CapacityCaller(List<RawNode> nodes, long epoch) {
     cluster = new Stubborn(nodes, new Random(1), TRY);
     this.epoch = epoch;
     session =

@@ -1,0 +1,13 @@
+package io.caxton.jepsen.bench.capacity;
+
+/** The size and shape of one measurement. {@link CapacityBench} describes the values. */
+record CapacityWorkload(
+    int size, int payloadBytes, int orderingKeys, int marginSeconds, int readEvery) {
+  CapacityWorkload tenth() {
+    return new CapacityWorkload(size / 10, payloadBytes, orderingKeys, marginSeconds, readEvery);
+  }
+
+  boolean readsHistoryOf(int number) {
+    return number % readEvery == 0;
+  }
+}
