@@ -217,7 +217,7 @@ class AttemptEndingsTest extends AttemptTestBase {
     submitAll(ALL, "large", "large", task -> task);
     expectAll(ALL, "large", TASK_STATE_DEAD, 1, 1, "failed");
     program.awaitLog("largePROGRAM failed");
-    assertThat(program.log()).contains("70000").doesNotContain("largePROGRAM done");
+    assertThat(program.log()).contains("1048577").doesNotContain("largePROGRAM done");
   }
 
   @Test

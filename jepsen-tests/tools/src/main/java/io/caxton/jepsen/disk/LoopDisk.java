@@ -45,7 +45,8 @@ public final class LoopDisk {
   /** Empty and mounted. */
   public static LoopDisk make(CleanupLog ledger, Path folder, String name, FileSystem kind) {
     LoopDisk disk =
-        new LoopDisk(folder.resolve(name + ".img"), folder.resolve(name + "-disk"), kind);
+        new LoopDisk(
+            folder.resolve(name + ".img"), folder.resolve(name + "-disk").normalize(), kind);
     ledger.note(CleanupLog.Kind.FILE, disk.image.toString());
     ledger.note(CleanupLog.Kind.MOUNT, disk.mount.toString());
     disk.format();
