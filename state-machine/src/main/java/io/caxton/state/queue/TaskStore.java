@@ -1,5 +1,6 @@
 package io.caxton.state.queue;
 
+import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.order.TaskKeys;
@@ -122,6 +123,11 @@ public final class TaskStore {
     }
   }
 
+  /** Ends many tasks faster than one at a time. The changes must not include a sweep. */
+  public void batch(Runnable changes) {
+    queues.batch(changes);
+  }
+
   private Task asleepIfWaiting(Task task) {
     return task.getWaitsFor().isEmpty() || !TaskPhase.isReady(task)
         ? task
@@ -131,7 +137,11 @@ public final class TaskStore {
   private void tell(Task before, Task after) {
     if (!after.getTraceparent().isEmpty()) {
       Progress now = replica.progress();
-      replica.output().add(new Effect.TaskMoved(before, after, now.tick(), now.wallMillis()));
+      replica
+          .output()
+          .add(
+              new Effect.TaskMoved(
+                  Feed.strip(before), Feed.strip(after), now.tick(), now.wallMillis()));
     }
   }
 
@@ -148,7 +158,7 @@ public final class TaskStore {
   }
 
   private static boolean hasTooManyEnded(QueueState queue) {
-    return !queue.ended.isEmpty() && queue.nextForgottenAt() == 0;
+    return queue.ended.hasTooMany(queue.policy());
   }
 
   /** Moves the end of a grant; neither feed nor counts see it. */
