@@ -36,7 +36,7 @@ class BenchTest {
   }
 
   @Test
-  void shouldCompareWorkflowsWithRestateAndDbos() {
+  void shouldCompareWorkflowsWithDbos() {
     Needs.programs("npm", "pg_config");
     Path tools = Path.of(System.getProperty("caxton.home"), "target/test-tools");
     Path node = tools.resolve("node/bin/node");
@@ -46,13 +46,13 @@ class BenchTest {
 
     JsonObject report =
         sequential(
-            "workflows --systems=caxton,restate,dbos --callers=4",
+            "workflows --systems=caxton,dbos --callers=4",
             "--nodejs=" + node,
             "--cache-dir=" + tools.resolve("rivals"));
 
     assertThat(report.getAsJsonArray("ratios"))
         .extracting(ratio -> ratio.getAsJsonObject().get("system").getAsString())
-        .containsExactly("caxton/restate", "caxton/dbos");
+        .containsExactly("caxton/dbos");
   }
 
   @Test

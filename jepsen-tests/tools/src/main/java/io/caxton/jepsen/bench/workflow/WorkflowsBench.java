@@ -29,6 +29,8 @@ import picocli.CommandLine.Option;
           + " PostgreSQL. Ratios compare systems with the same number of nodes. Exits with code 1"
           + " if a workflow fails or returns a wrong result.",
       "",
+      "Restate asks GitHub for its latest release at start, even with telemetry off.",
+      "",
       "Examples:",
       "  caxton bench workflows",
       "  caxton bench workflows --systems caxton --steps 1,9 --api step,effect",
