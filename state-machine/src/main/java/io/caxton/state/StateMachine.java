@@ -116,6 +116,11 @@ public final class StateMachine {
         gate.store(session, call.getSequence(), command.getFingerprint(), reply);
         yield result(reply);
       }
+      case DedupGate.ExecuteKeyed(var key) -> {
+        Reply reply = rooms.apply(command);
+        gate.storeKeyed(key, call.getKeyedFingerprint(), reply);
+        yield result(reply);
+      }
       case DedupGate.Replay(Reply reply) ->
           new Result(
               stores.replica.progress().position(),

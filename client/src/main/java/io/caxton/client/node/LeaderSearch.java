@@ -52,8 +52,11 @@ final class LeaderSearch {
     if (over || connections.closed()) {
       return;
     }
+    // A busy leader may need longer, and would never be found if every answer came too late.
+    long searchedNanos = connections.timer().nanoTime() - startNanos;
+    long waitNanos = Math.clamp(2 * searchedNanos, QUESTION_NANOS, 4 * QUESTION_NANOS);
     CallOptions options =
-        CallOptions.DEFAULT.withDeadline(connections.timer().deadlineAfter(QUESTION_NANOS));
+        CallOptions.DEFAULT.withDeadline(connections.timer().deadlineAfter(waitNanos));
     ClientCalls.asyncUnaryCall(
         node.channel().newCall(ClusterGrpc.getGetNodeMethod(), options),
         GetNodeRequest.getDefaultInstance(),

@@ -9,6 +9,7 @@ import io.caxton.server.grpc.stream.PushStream;
 import io.caxton.server.grpc.stream.PushStreams;
 import io.caxton.server.grpc.stream.StreamLimit;
 import io.caxton.server.grpc.wait.AwaitedTasks;
+import io.caxton.server.grpc.wait.TaskExecution;
 import io.caxton.server.grpc.wait.WaitingClaims;
 import io.caxton.server.read.RecentQueues;
 import io.caxton.state.feed.Feed;
@@ -26,6 +27,8 @@ import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.CountTasksRequest;
 import io.caxton.v1.CountTasksResponse;
 import io.caxton.v1.CountTasksResponse.StateCount;
+import io.caxton.v1.ExecuteTaskRequest;
+import io.caxton.v1.ExecuteTaskResponse;
 import io.caxton.v1.ExplainTaskRequest;
 import io.caxton.v1.ExplainTaskResponse;
 import io.caxton.v1.GetQueueRequest;
@@ -54,6 +57,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 
 /** Tasks and queues over gRPC. */
 final class TasksService extends TasksGrpc.TasksImplBase {
@@ -256,6 +260,31 @@ final class TasksService extends TasksGrpc.TasksImplBase {
   @Override
   public void awaitTask(AwaitTaskRequest request, StreamObserver<AwaitTaskResponse> call) {
     UnaryReplies.send(call, () -> waiters.await(request, reads, writes::requireLeader));
+  }
+
+  @Override
+  public void executeTask(ExecuteTaskRequest request, StreamObserver<ExecuteTaskResponse> call) {
+    UnaryReplies.send(call, () -> execute(new TaskExecution(request)));
+  }
+
+  private CompletableFuture<ExecuteTaskResponse> execute(TaskExecution execution) {
+    try {
+      return claims
+          .submit(execution.submission())
+          .thenCompose(response -> await(execution, execution.accepted(response)));
+    } catch (RefusedException e) {
+      throw TaskExecution.renamed(e);
+    }
+  }
+
+  /** Never fails, because an error such as NOT_LEADER would say that nothing was submitted. */
+  private CompletableFuture<ExecuteTaskResponse> await(
+      TaskExecution execution, ExecuteTaskResponse accepted) {
+    return CompletableFuture.completedFuture(execution.waitFor(accepted.getTaskId()))
+        .thenCompose(wait -> waiters.await(wait, reads, writes::requireLeader))
+        .handle(
+            (awaited, failure) ->
+                failure == null ? TaskExecution.combine(accepted, awaited) : accepted);
   }
 
   /** A view: most tasks of a long list are never asked for. */

@@ -43,6 +43,7 @@ public record Access(boolean loopback, boolean certified, boolean tls, Optional<
     return tls
         || hostName.equals("localhost")
         || hostName.equals("[::1]")
+        || hostName.equals("127.0.0.1")
         || hostName.matches("127(\\.[0-9]{1,3}){3}");
   }
 

@@ -111,6 +111,10 @@ final class Guard implements HttpHandler {
 
   /** Without the port. */
   private static String name(String host) {
-    return host.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
+    int end = host.length() - 1;
+    while (end >= 0 && host.charAt(end) >= '0' && host.charAt(end) <= '9') {
+      end--;
+    }
+    return (host.startsWith(":", end) ? host.substring(0, end) : host).toLowerCase(Locale.ROOT);
   }
 }

@@ -12,13 +12,13 @@ import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Makes a message of JSON by protobuf's mapping, and says of a mistake where it is. Beyond the
@@ -104,9 +104,11 @@ final class JsonRequest {
     if (!(value instanceof JsonArray items)) {
       throw RefusedException.invalid(at, "must be a list: [ … ]");
     }
-    return IntStream.range(0, items.size())
-        .mapToObj(i -> value(field, items.get(i), name, into, at + "[" + i + "]"))
-        .toList();
+    List<Object> values = new ArrayList<>(items.size());
+    for (JsonElement item : items) {
+      values.add(value(field, item, name, into, at + "[" + values.size() + "]"));
+    }
+    return values;
   }
 
   /** Null if the type has no field with this name in any spelling. */

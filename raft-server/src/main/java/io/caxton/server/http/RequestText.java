@@ -80,11 +80,14 @@ final class RequestText {
   }
 
   private static byte[] decompress(byte[] bytes, String coding) throws IOException {
+    if (coding.isEmpty()) {
+      return bytes;
+    }
     InputStream raw = new ByteArrayInputStream(bytes);
     try (InputStream in =
         switch (coding.toLowerCase(Locale.ROOT)) {
           // Some clients name their character set in this header.
-          case "", "identity", "utf-8" -> raw;
+          case "identity", "utf-8" -> raw;
           case "gzip", "x-gzip" -> new GZIPInputStream(raw);
           case "deflate" -> new InflaterInputStream(raw);
           default ->
@@ -101,6 +104,9 @@ final class RequestText {
   }
 
   private static Charset charset(String contentType) throws UnreadableException {
+    if (contentType.indexOf(';') < 0) {
+      return StandardCharsets.UTF_8;
+    }
     Matcher named = CHARSET.matcher(contentType);
     try {
       return named.find() ? Charset.forName(named.group(1)) : StandardCharsets.UTF_8;

@@ -12,7 +12,6 @@ import com.google.gson.stream.JsonToken;
 import io.caxton.server.error.RefusedException;
 import java.io.IOException;
 import java.io.StringReader;
-import java.util.OptionalInt;
 
 /**
  * Parses JSON and rejects what a lenient parser would alter: conflicting keys and lone surrogates.
@@ -73,15 +72,15 @@ final class StrictJson {
   }
 
   private static String unicode(String text, JsonReader reader) {
-    OptionalInt lone =
-        text.codePoints()
-            .filter(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)
-            .findFirst();
-    if (lone.isPresent()) {
-      throw RefusedException.invalid(
-          path(reader),
-          "has the lone surrogate U+%X, which UTF-8 cannot encode: send whole characters"
-              .formatted(lone.getAsInt()));
+    for (int at = 0; at < text.length(); ) {
+      int point = text.codePointAt(at);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        throw RefusedException.invalid(
+            path(reader),
+            "has the lone surrogate U+%X, which UTF-8 cannot encode: send whole characters"
+                .formatted(point));
+      }
+      at += Character.charCount(point);
     }
     return text;
   }

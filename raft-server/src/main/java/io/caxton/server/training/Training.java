@@ -97,6 +97,7 @@ public final class Training {
       ManagedChannel channel = channelToLeader(nodes);
       try {
         work.accept(channel);
+        nodes.forEach(node -> HttpTrainingLoad.run(node.adminAddress(), MILLIS / 6));
         return;
       } catch (RuntimeException e) {
         if (tries == TRIES_MAX) {

@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,41 @@ class HttpRetryTest {
     assertThat(http.get("tasks/get" + fleet + "&task_id=later").at("task.state"))
         .endsWith("PENDING");
     http.post(call + "&filter.queue=other", body, key).expect(409);
+  }
+
+  @Test
+  void shouldSubmitOnceAndWaitForTheResult() throws Exception {
+    String call = "tasks/execute?fleet=execute&payloads=text";
+    String agent = "?fleet=execute&agent_id=a&epoch=1";
+    String key = "Idempotency-Key: execute";
+    http.post(call, "{'task':{},'wait_millis':60001}").expect(400);
+    assertThat(http.post(call, "{'task':{'id':'a b'}}").at("field")).isEqualTo("task.id");
+    Response timedOut = http.post(call, "{'task':{},'wait_millis':1}", key);
+    assertThat(timedOut.at("finished")).isEqualTo("false");
+
+    FutureTask<Response> waiting = new FutureTask<>(() -> http.post(call, "{'task':{}}", key));
+    Thread.startVirtualThread(waiting);
+    http.post("agents/register?fleet=execute", "{'agent_id':'a','lease_millis':300000}")
+        .expect(200);
+    String fence = http.post("tasks/claim" + agent, "").at("grants.0.fence");
+    http.post(
+            "tasks/complete" + agent,
+            "{'completions':[{'task_id':'%s','fence':%s,'result_text':'done'}]}"
+                .formatted(timedOut.at("task_id"), fence))
+        .expect(200);
+
+    assertThat(waiting.get().at("finished")).isEqualTo("true");
+    assertThat(waiting.get().at("task.result_text")).isEqualTo("done");
+    assertThat(http.get("tasks/count?fleet=execute").at("count")).isEqualTo("1");
+  }
+
+  @Test
+  void shouldRejectAWritesKeyOnAnOperationOutsideTheLog() throws Exception {
+    String key = "Idempotency-Key: write";
+    http.post("tasks/submit", "{'tasks':[{}]}", key).expect(200);
+    http.post("sessions/open", "", key).expect(409);
+    assertThat(http.post("tasks/submit", "{'tasks':[{}]}", key).at("applied.replayed"))
+        .isEqualTo("true");
   }
 
   @Test

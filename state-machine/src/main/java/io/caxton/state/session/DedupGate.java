@@ -1,8 +1,12 @@
 package io.caxton.state.session;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.caxton.state.check.CommonChecks;
+import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.view.OutcomeKey;
 import io.caxton.v1.Call;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Outcome;
@@ -29,6 +33,9 @@ public final class DedupGate {
   /** Execute it, then {@link #store} its reply. */
   public record Execute(SessionState session) implements Verdict {}
 
+  /** Execute it, then pass its reply to {@link #storeKeyed}. */
+  public record ExecuteKeyed(OutcomeKey key) implements Verdict {}
+
   /** It was executed before and answered so. */
   public record Replay(Reply reply) implements Verdict {}
 
@@ -36,6 +43,11 @@ public final class DedupGate {
   public record Refuse(Refusal refusal) implements Verdict {}
 
   public Verdict check(Call call, long fingerprint) {
+    if (call.getKeyedFingerprint() != 0
+        && call.getSessionId() < 0
+        && replica.progress().featureLevel() >= FeatureLevel.HISTORY) {
+      return checkKeyed(call);
+    }
     SessionState session = sessions.get(call.getSessionId());
     if (session == null) {
       return new Refuse(sessionExpired(call.getSessionId()));
@@ -63,6 +75,47 @@ public final class DedupGate {
       return new Refuse(Refusals.limit("outcomes of a session", outcomesMax));
     }
     return new Execute(session);
+  }
+
+  private Verdict checkKeyed(Call call) {
+    OutcomeKey key = new OutcomeKey(call.getSessionId(), call.getSequence());
+    long tick = replica.progress().tick();
+    Outcome outcome = sessions.keyed().use(key, tick);
+    if (outcome != null) {
+      try {
+        return outcome.getFingerprint() == call.getKeyedFingerprint()
+            ? new Replay(Reply.parseFrom(outcome.getKeyedReply()))
+            : new Refuse(mismatch(call.getSequence()));
+      } catch (InvalidProtocolBufferException e) {
+        throw new IllegalStateException("a stored reply cannot be parsed", e);
+      }
+    }
+    if (sessions.hasSession(key)) {
+      // The gateway then repeats the request in that session, which may hold its outcome.
+      return new Refuse(sessionExpired(call.getSessionId()));
+    }
+    sessions.keyed().expireFirst(tick);
+    return sessions.keyed().size() < IdempotencyKeys.OUTCOMES_MAX
+        ? new ExecuteKeyed(key)
+        : new Refuse(
+            Refusals.of(
+                ErrorReason.OVERLOADED,
+                "the cluster holds its limit of "
+                    + IdempotencyKeys.OUTCOMES_MAX
+                    + " recent idempotency keys: retry later, and put more items in each request"));
+  }
+
+  /** Keeps the reply to a request with an idempotency key. */
+  public void storeKeyed(OutcomeKey key, long fingerprint, Reply reply) {
+    sessions
+        .keyed()
+        .store(
+            key,
+            Outcome.newBuilder()
+                .setFingerprint(fingerprint)
+                .setKeyedReply(reply.toByteString())
+                .setUsedTick(replica.progress().tick())
+                .build());
   }
 
   /** Keeps the reply of an executed call for its repeats. */

@@ -36,6 +36,7 @@ public final class SessionRoom implements Room {
 
   @Override
   public void restored() {
+    sessions.keyed().clear();
     while (sessions.size() > 0) {
       sessions.close(sessions.expiries().first());
     }
@@ -43,6 +44,7 @@ public final class SessionRoom implements Room {
 
   @Override
   public boolean sweepFirst() {
-    return sessions.expireFirst(replica.progress().tick());
+    return sessions.expireFirst(replica.progress().tick())
+        || sessions.keyed().expireFirst(replica.progress().tick());
   }
 }

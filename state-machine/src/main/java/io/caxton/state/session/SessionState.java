@@ -2,6 +2,7 @@ package io.caxton.state.session;
 
 import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.time.Timer;
+import io.caxton.state.view.OutcomeKey;
 import io.caxton.v1.IdempotencyRecord;
 import io.caxton.v1.Session;
 
@@ -44,6 +45,10 @@ public final class SessionState extends Timer {
 
   boolean isKey() {
     return clientName.startsWith(IdempotencyKeys.PREFIX);
+  }
+
+  OutcomeKey key() {
+    return OutcomeKey.ofIdempotencyKey(clientName.substring(IdempotencyKeys.PREFIX.length()));
   }
 
   int outcomes() {

@@ -23,7 +23,15 @@ public final class Sessions {
   // The HTTP gateway has an index of the keys.
   private static final int KEY_INDEX_BYTES = 160;
 
+  // Estimated from the object layout.
+  private static final int KEYED_OUTCOME_BYTES = 240;
+
   private int keys;
+
+  /** The number of sessions that each idempotency key has. */
+  private final Map<OutcomeKey, Integer> keySessions = new HashMap<>();
+
+  private final KeyedOutcomes keyed;
 
   private final Table<Long, Session> rows = new Table<>();
   private final Table<OutcomeKey, Outcome> outcomes = new Table<>();
@@ -35,6 +43,22 @@ public final class Sessions {
 
   public Sessions(Replica replica) {
     expiries = replica.deadlines().upkeep();
+    keyed = new KeyedOutcomes(replica, outcomes);
+  }
+
+  KeyedOutcomes keyed() {
+    return keyed;
+  }
+
+  boolean hasSession(OutcomeKey key) {
+    return keySessions.containsKey(key);
+  }
+
+  private void countKey(SessionState session, int change) {
+    if (session.isKey()) {
+      keys += change;
+      keySessions.merge(session.key(), change, (a, b) -> a + b == 0 ? null : a + b);
+    }
   }
 
   /** Behind the states until {@link #flush}. */
@@ -58,7 +82,7 @@ public final class Sessions {
 
   private void add(SessionState session) {
     states.put(session.id(), session);
-    keys += session.isKey() ? 1 : 0;
+    countKey(session, 1);
   }
 
   /** Null if it is unknown. */
@@ -77,7 +101,7 @@ public final class Sessions {
   void close(SessionState session) {
     trim(session, session.highestSequence + 1);
     states.remove(session.id());
-    keys -= session.isKey() ? 1 : 0;
+    countKey(session, -1);
     expiries.clear(session);
     touch(session);
   }
@@ -167,6 +191,7 @@ public final class Sessions {
   public long heapBytes() {
     return rows.heapBytes(SESSION_BYTES)
         + outcomes.heapBytes(OUTCOME_BYTES)
+        - (long) keyed.size() * (OUTCOME_BYTES - KEYED_OUTCOME_BYTES)
         + (long) keys * KEY_INDEX_BYTES;
   }
 
@@ -178,6 +203,10 @@ public final class Sessions {
       expiries.set(state, state.expiresTick(), state.id());
     }
     for (OutcomeKey key : outcomes.rows().keySet()) {
+      if (key.sessionId() < 0) {
+        keyed.index(key, outcomes.get(key));
+        continue;
+      }
       SessionState state = states.get(key.sessionId());
       if (state == null) {
         throw new IllegalStateException("outcome of unknown session " + key.sessionId());

@@ -8,6 +8,7 @@ import io.caxton.state.limit.ConversationLimits;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.result.Result;
 import io.caxton.state.testing.TestReplica;
+import io.caxton.state.view.OutcomeKey;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Call;
 import io.caxton.v1.CloseSessionRequest;
@@ -25,6 +26,20 @@ import org.junit.jupiter.api.Test;
 
 class SessionTest {
   private final TestReplica replica = new TestReplica();
+
+  @Test
+  void shouldApplyAKeyedCallOnceUntilItsKeyExpires() {
+    replica.raiseLevel();
+    OutcomeKey key = OutcomeKey.ofIdempotencyKey("k");
+    Command submit = submit(key.keyedCall(1), "payload");
+    assertThat(replica.apply(submit).reply().hasSubmitTasks()).isTrue();
+    replica.pass(3_599_000);
+    assertThat(replica.apply(submit).replayed()).isTrue();
+    assertThat(replica.apply(submit(key.keyedCall(2), "other")).reply().getRefusal().getReason())
+        .isEqualTo(ErrorReason.IDEMPOTENCY_MISMATCH);
+    replica.pass(3_601_000);
+    assertThat(replica.machine.freeze().hasOutcome(key.keyedCall(1))).isFalse();
+  }
 
   @Test
   void shouldAnswerARepeatFromTheStoredOutcomeAndNotExecuteItAgain() {

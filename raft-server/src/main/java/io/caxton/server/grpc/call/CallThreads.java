@@ -27,6 +27,7 @@ public final class CallThreads implements ServerCallExecutorSupplier {
               TasksGrpc.getStreamGrantsMethod(),
               TasksGrpc.getCompleteTasksMethod(),
               TasksGrpc.getAwaitTaskMethod(),
+              TasksGrpc.getExecuteTaskMethod(),
               TasksGrpc.getReleaseTasksMethod(),
               CommitsGrpc.getCommitMethod(),
               DocumentsGrpc.getWriteDocumentsMethod(),

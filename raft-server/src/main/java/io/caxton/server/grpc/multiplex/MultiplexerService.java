@@ -39,6 +39,7 @@ public final class MultiplexerService implements BindableService {
               TasksGrpc.getFailTasksMethod(),
               TasksGrpc.getReleaseTasksMethod(),
               TasksGrpc.getAwaitTaskMethod(),
+              TasksGrpc.getExecuteTaskMethod(),
               TasksGrpc.getGetTaskMethod(),
               TasksGrpc.getReadTasksMethod(),
               RunsGrpc.getAdvanceRunsMethod(),

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 
 /** What comes back of one call, for one reader that may wait. */
 public abstract class Answers implements AutoCloseable {
+  /** Waits without a timer, which would cost a virtual thread two hand-overs. */
+  static final long UNTIMED = Long.MAX_VALUE;
+
   private record End(Optional<RefusedException> refusal) {}
 
   private final BlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
@@ -26,7 +29,8 @@ public abstract class Answers implements AutoCloseable {
     if (end.isPresent()) {
       return Optional.empty();
     }
-    Object next = arrived.poll(waitMillis, TimeUnit.MILLISECONDS);
+    Object next =
+        waitMillis == UNTIMED ? arrived.take() : arrived.poll(waitMillis, TimeUnit.MILLISECONDS);
     switch (next) {
       case null -> {
         return Optional.empty();

@@ -4,21 +4,27 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.grpc.wait.TaskExecution;
 import io.caxton.server.http.call.KeyedSessions.Retention;
 import io.caxton.state.Fingerprint;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.IdempotencyKeys;
+import io.caxton.state.view.OutcomeKey;
 import io.caxton.state.view.State;
+import io.caxton.v1.AwaitTaskResponse;
 import io.caxton.v1.Call;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.CloseSessionRequest;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.ExecuteTaskRequest;
+import io.caxton.v1.ExecuteTaskResponse;
 import io.caxton.v1.IdempotencyRecord;
 import io.caxton.v1.KeepSessionRequest;
 import io.caxton.v1.KeepSessionResponse;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.OpenSessionResponse;
 import io.caxton.v1.Session;
+import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.UpdateValuesRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -29,9 +35,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets each change count once. One that comes with an idempotency key is numbered in a session of
- * that key's own, which is a part of the replicated state: whichever node gets it again, and
- * whichever leads by then, the stored outcome answers. Thread-safe.
+ * Applies each change once. The outcome of a request with an idempotency key is replicated, so any
+ * node can answer a retry. Below feature level 10, and for operations outside the log, each key
+ * needs a session. Thread-safe.
  */
 public final class Changes {
   /** A session's name has room for 256 bytes. */
@@ -55,10 +61,13 @@ public final class Changes {
   private final Endpoint openSession;
   private final Endpoint closeSession;
   private final Endpoint keepSession;
+  private final Endpoint submitTasks;
+  private final Endpoint awaitTask;
   private final Set<String> running = ConcurrentHashMap.newKeySet();
   private final Views views;
   private final KeyedSessions keyed;
   private final OwnNumbers own;
+  private volatile int knownLevel;
 
   /**
    * @param name of the sessions, for people
@@ -69,6 +78,8 @@ public final class Changes {
     openSession = endpoints.named("Sessions", "OpenSession");
     closeSession = endpoints.named("Sessions", "CloseSession");
     keepSession = endpoints.named("Sessions", "KeepSession");
+    submitTasks = endpoints.named("Tasks", "SubmitTasks");
+    awaitTask = endpoints.named("Tasks", "AwaitTask");
     keyed = new KeyedSessions(views::newest);
     own =
         new OwnNumbers(
@@ -84,6 +95,9 @@ public final class Changes {
       throws InterruptedException {
     if (endpoint.onlyReads()) {
       return router.ask(endpoint, request, caller);
+    }
+    if (request instanceof ExecuteTaskRequest execute) {
+      return execute(new TaskExecution(execute), key, trace, caller);
     }
     key.ifPresent(Changes::checkKey);
     Optional<FieldDescriptor> numbers = endpoint.numbers();
@@ -129,8 +143,40 @@ public final class Changes {
     return sendKeyed(endpoint, request, key.get(), record.build(), caller);
   }
 
+  /** Routes the two parts separately, so that this node keeps the task id if the leader dies. */
+  private Message execute(
+      TaskExecution execution, Optional<String> key, TraceHeaders trace, Caller caller)
+      throws InterruptedException {
+    ExecuteTaskResponse accepted;
+    try {
+      accepted =
+          execution.accepted(
+              (SubmitTasksResponse) send(submitTasks, execution.submission(), key, trace, caller));
+    } catch (RefusedException e) {
+      throw TaskExecution.renamed(e);
+    }
+    try {
+      return TaskExecution.combine(
+          accepted,
+          (AwaitTaskResponse)
+              router.ask(awaitTask, execution.waitFor(accepted.getTaskId()), caller));
+    } catch (RefusedException e) {
+      return accepted;
+    }
+  }
+
   private boolean storesRecords() {
-    return views.newest().header().getFeatureLevel() >= FeatureLevel.TIMING;
+    return hasLevel(FeatureLevel.TIMING);
+  }
+
+  /** The level never falls, and reading it takes the state's lock. */
+  private boolean hasLevel(int level) {
+    if (knownLevel >= level) {
+      return true;
+    }
+    int now = views.newest().header().getFeatureLevel();
+    knownLevel = now;
+    return now >= level;
   }
 
   /** Uses no session, so that a node can accept the update during a network partition. */
@@ -203,7 +249,7 @@ public final class Changes {
               .getApplied()
               .getPosition());
       IdempotencyRecord record = recordOf(keep.getSessionId());
-      if (record.getFingerprint() != wanted.getFingerprint()) {
+      if (record.getFingerprint() != wanted.getFingerprint() || hasOutcome(key)) {
         throw reused();
       }
       if (record.hasResponse()) {
@@ -266,8 +312,18 @@ public final class Changes {
   private Message sendKeyed(
       Endpoint endpoint, Message request, String key, IdempotencyRecord record, Caller caller)
       throws InterruptedException {
+    if (hasLevel(FeatureLevel.HISTORY)) {
+      try {
+        return sendWithoutSession(endpoint, request, key, record, caller);
+      } catch (RefusedException e) {
+        // SESSION_EXPIRED says that the key already has a session.
+        if (!isExpired(e)) {
+          throw e;
+        }
+      }
+    }
     OptionalLong known = keyed.find(key);
-    if (known.isPresent()) {
+    if (known.isPresent() && !hasOutcome(key)) {
       try {
         return sendIn(known.getAsLong(), endpoint, request, caller);
       } catch (RefusedException e) {
@@ -276,7 +332,30 @@ public final class Changes {
         }
       }
     }
-    return sendIn(sessionOf(key, record), endpoint, request, caller);
+    long session = sessionOf(key, record);
+    return hasOutcome(key)
+        ? sendWithoutSession(endpoint, request, key, record, caller)
+        : sendIn(session, endpoint, request, caller);
+  }
+
+  /**
+   * Whether the key was used without a session. Once it has a session, that can no longer happen.
+   */
+  private boolean hasOutcome(String key) {
+    return views.newest().hasOutcome(OutcomeKey.ofIdempotencyKey(key).keyedCall(0));
+  }
+
+  /**
+   * Takes one command. The fingerprint omits the trace headers and the wait, which a retry may
+   * change.
+   */
+  private Message sendWithoutSession(
+      Endpoint endpoint, Message request, String key, IdempotencyRecord record, Caller caller)
+      throws InterruptedException {
+    Call call =
+        OutcomeKey.ofIdempotencyKey(key)
+            .keyedCall(Fingerprint.ofRequest(endpoint.withoutWait(request)));
+    return sendAs(call, endpoint, request, record, caller);
   }
 
   /** Every try carries the trace of the first, so that all are the same request to the leader. */
@@ -286,11 +365,16 @@ public final class Changes {
     if (record.getFingerprint() != 0) {
       throw reused();
     }
+    return sendAs(first(session), endpoint, request, record, caller);
+  }
+
+  private Message sendAs(
+      Call call, Endpoint endpoint, Message request, IdempotencyRecord record, Caller caller)
+      throws InterruptedException {
     Message traced =
         new TraceHeaders(record.getTraceparent(), record.getTracestate()).addTo(request);
     try {
-      return router.ask(
-          endpoint, numbered(traced, endpoint.numbers().orElseThrow(), first(session)), caller);
+      return router.ask(endpoint, numbered(traced, endpoint.numbers().orElseThrow(), call), caller);
     } catch (RefusedException e) {
       throw e.refusal().getReason() == ErrorReason.IDEMPOTENCY_MISMATCH ? reused() : e;
     }

@@ -24,12 +24,22 @@ public final class Endpoint {
   private final MethodDescriptor<Message, Message> method;
   private final ServerCallHandler<Message, Message> handler;
   private final Descriptors.MethodDescriptor description;
+  private final Optional<FieldDescriptor> numbers;
+  private final boolean onlyReads;
+
+  /** Null if the call cannot wait. */
+  private final FieldDescriptor wait;
 
   private Endpoint(ServerMethodDefinition<Message, Message> definition) {
     method = definition.getMethodDescriptor();
     handler = definition.getServerCallHandler();
     description =
         ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor();
+    numbers =
+        Optional.ofNullable(description.getInputType().findFieldByName("call"))
+            .filter(field -> field.getMessageType().equals(Call.getDescriptor()));
+    onlyReads = READING.contains(Endpoints.verb(description)) && numbers.isEmpty();
+    wait = description.getInputType().findFieldByName("wait_millis");
   }
 
   @SuppressWarnings("unchecked") // Every message of the protocol is a Message.
@@ -67,20 +77,22 @@ public final class Endpoint {
 
   /** The field by which a change that is sent again is known; empty if the call has none. */
   public Optional<FieldDescriptor> numbers() {
-    return Optional.ofNullable(description.getInputType().findFieldByName("call"))
-        .filter(field -> field.getMessageType().equals(Call.getDescriptor()));
+    return numbers;
   }
 
   /** Changes nothing, whoever asks and however often. */
   public boolean onlyReads() {
-    String verb = description.getName().split("(?<=[a-z])(?=[A-Z])", 2)[0];
-    return READING.contains(verb) && numbers().isEmpty();
+    return onlyReads;
   }
 
   /** Whether the request waits to be handed tasks, messages or a turn to recover. */
   boolean waitsForWork(Message request) {
-    FieldDescriptor wait = description.getInputType().findFieldByName("wait_millis");
+
     return !asksOnce() || (wait != null && request.hasField(wait) && !onlyReads());
+  }
+
+  Message withoutWait(Message request) {
+    return wait == null ? request : request.toBuilder().clearField(wait).build();
   }
 
   boolean isForOperators() {

@@ -80,7 +80,7 @@ public final class Endpoints {
         : service + "/" + dashed(method.getName());
   }
 
-  private static String verb(MethodDescriptor method) {
+  static String verb(MethodDescriptor method) {
     return method.getName().split("(?<=[a-z])(?=[A-Z])", 2)[0];
   }
 
@@ -105,7 +105,7 @@ public final class Endpoints {
   }
 
   private static String plain(String address) {
-    return address.replaceAll("[-_]", "").toLowerCase(Locale.ROOT);
+    return address.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
   }
 
   /** Case, dashes and underscores do not count. */

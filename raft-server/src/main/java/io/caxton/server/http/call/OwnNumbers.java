@@ -1,8 +1,10 @@
 package io.caxton.server.http.call;
 
 import io.caxton.v1.Call;
-import java.util.OptionalLong;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -13,6 +15,8 @@ final class OwnNumbers {
   /** Below what one session may have open. */
   private static final int SEQUENCES_MAX = 8_192;
 
+  private static final long OPENING_POLL_MILLIS = 50;
+
   /** Opens a session and gives its id. */
   interface Opening {
     long open() throws InterruptedException;
@@ -20,60 +24,79 @@ final class OwnNumbers {
 
   private final Opening opening;
 
-  // Not a monitor: opening waits for the cluster.
+  /** A session, and the sequences in it that have been answered out of order. */
+  private static final class Window {
+    final long id;
+    final AtomicLong last = new AtomicLong();
+    final AtomicLong firstOpen = new AtomicLong(1);
+    final Set<Long> answered = ConcurrentHashMap.newKeySet();
+
+    Window(long id) {
+      this.id = id;
+    }
+
+    boolean isFull() {
+      return last.get() - firstOpen.get() >= SEQUENCES_MAX;
+    }
+  }
+
+  // Only opening takes a lock. Virtual threads leave a lock's queue one per turn of the scheduler,
+  // which takes seconds when many connections are busy.
   private final ReentrantLock lock = new ReentrantLock();
-  private OptionalLong session = OptionalLong.empty();
-  private long last;
-  private final TreeSet<Long> open = new TreeSet<>();
+  private final AtomicReference<Window> current = new AtomicReference<>();
 
   OwnNumbers(Opening opening) {
     this.opening = opening;
   }
 
   Call next() throws InterruptedException {
-    lock.lock();
-    try {
-      if (session.isEmpty() || (!open.isEmpty() && last - open.first() >= SEQUENCES_MAX)) {
-        session = OptionalLong.of(opening.open());
-        last = 0;
-        open.clear();
+    Window window = current.get();
+    if (window == null || window.isFull()) {
+      window = open();
+    }
+    return Call.newBuilder()
+        .setSessionId(window.id)
+        .setSequence(window.last.incrementAndGet())
+        .setFirstOpen(window.firstOpen.get())
+        .build();
+  }
+
+  private Window open() throws InterruptedException {
+    // Polling lets all waiters continue at once when the session is there.
+    while (true) {
+      boolean opens = lock.tryLock();
+      try {
+        Window window = current.get();
+        if (window != null && !window.isFull()) {
+          return window;
+        }
+        if (opens) {
+          current.set(new Window(opening.open()));
+        } else {
+          Thread.sleep(OPENING_POLL_MILLIS);
+        }
+      } finally {
+        if (opens) {
+          lock.unlock();
+        }
       }
-      open.add(++last);
-      return Call.newBuilder()
-          .setSessionId(session.getAsLong())
-          .setSequence(last)
-          .setFirstOpen(open.first())
-          .build();
-    } finally {
-      lock.unlock();
     }
   }
 
   /** Nobody will ask for this one's outcome again. */
   void answered(Call call) {
-    lock.lock();
-    try {
-      if (isCurrent(call)) {
-        open.remove(call.getSequence());
+    Window window = current.get();
+    if (window != null && window.id == call.getSessionId()) {
+      window.answered.add(call.getSequence());
+      while (window.answered.remove(window.firstOpen.get())) {
+        window.firstOpen.incrementAndGet();
       }
-    } finally {
-      lock.unlock();
     }
   }
 
   /** The cluster does not know the session any more. */
   void expired(Call call) {
-    lock.lock();
-    try {
-      if (isCurrent(call)) {
-        session = OptionalLong.empty();
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private boolean isCurrent(Call call) {
-    return session.isPresent() && session.getAsLong() == call.getSessionId();
+    current.updateAndGet(
+        window -> window != null && window.id == call.getSessionId() ? null : window);
   }
 }

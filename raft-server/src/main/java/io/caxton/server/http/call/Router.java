@@ -89,14 +89,17 @@ public final class Router {
   private Message askOnce(Endpoint endpoint, Message request, Caller caller)
       throws InterruptedException {
     try (Answers here = here(endpoint, request, caller)) {
-      return only(here);
+      // A write through the log has its own timeout.
+      return only(here, endpoint.numbers().isPresent() ? Answers.UNTIMED : ANSWER_MILLIS_MAX);
     } catch (RefusedException e) {
       Optional<String> there = whoKnows(e);
       if (there.isEmpty()) {
         throw e;
       }
       try (Answers answers = there(endpoint, request, caller, there.get())) {
-        return mayBeRepeated(endpoint, request) ? whileItLeads(there, answers) : only(answers);
+        return mayBeRepeated(endpoint, request)
+            ? whileItLeads(there, answers)
+            : only(answers, ANSWER_MILLIS_MAX);
       }
     }
   }
@@ -115,16 +118,16 @@ public final class Router {
         ErrorReason.OUTCOME_UNKNOWN, "the leader changed before it responded");
   }
 
-  private static Message only(Answers answers) throws InterruptedException {
+  private static Message only(Answers answers, long waitMillis) throws InterruptedException {
     Message answer =
         answers
-            .next(ANSWER_MILLIS_MAX)
+            .next(waitMillis)
             .orElseThrow(
                 () ->
                     RefusedException.of(
                         ErrorReason.OUTCOME_UNKNOWN, "the request timed out without a response"));
     // The service hears that it is over, and not that the caller went away.
-    answers.next(ANSWER_MILLIS_MAX);
+    answers.next(waitMillis);
     return answer;
   }
 

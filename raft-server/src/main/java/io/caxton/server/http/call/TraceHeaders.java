@@ -18,6 +18,9 @@ public record TraceHeaders(String traceparent, String tracestate) {
   /** The standard requires that a request with invalid trace headers is still served. */
   public static TraceHeaders parse(
       String traceparent, String tracestate, Consumer<String> warnings) {
+    if (traceparent.isEmpty() && tracestate.isEmpty()) {
+      return new TraceHeaders("", "");
+    }
     String parent = LATER_VERSION.matcher(traceparent).replaceFirst("00$1");
     if (!Traceparent.isValid(parent)) {
       if (!traceparent.isEmpty() || !tracestate.isEmpty()) {

@@ -12,12 +12,15 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -46,10 +49,28 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final BlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
 
   private volatile boolean inputEnded;
+
+  /** Set while the serving thread waits for input. A timer for each wait would cost more. */
+  private volatile OptionalLong deadline = OptionalLong.empty();
+
   private volatile CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
   HttpConnection(Channel channel) {
     this.channel = channel;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    Future<?> checks =
+        context.executor().scheduleWithFixedDelay(this::checkDeadline, 2, 2, TimeUnit.SECONDS);
+    channel.closeFuture().addListener(closed -> checks.cancel(false));
+  }
+
+  private void checkDeadline() {
+    OptionalLong due = deadline;
+    if (due.isPresent() && System.nanoTime() - due.getAsLong() > 0 && arrived.isEmpty()) {
+      endInput();
+    }
   }
 
   @Override
@@ -65,11 +86,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         arrived.add(End.BODY);
       }
     }
-    regulate();
+    if (arrived.size() > QUEUED_MAX) {
+      regulate();
+    }
   }
 
-  private synchronized void regulate() {
-    channel.config().setAutoRead(arrived.size() <= QUEUED_MAX);
+  /** Runs on the event loop. It pauses before it checks, so that the reader cannot miss a pause. */
+  private void regulate() {
+    channel.config().setAutoRead(false);
+    if (arrived.size() <= QUEUED_MAX) {
+      channel.config().setAutoRead(true);
+    }
   }
 
   @Override
@@ -98,35 +125,53 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Blocks until the connection ends. */
   void serve(HttpHandler handler) {
+    NettyExchange exchange = null;
     try {
       boolean reusable = true;
       while (reusable && take(System.nanoTime() + IDLE_NANOS) instanceof HttpRequest request) {
+        // A client that does not read its responses gets no further ones.
+        if (exchange != null) {
+          exchange.awaitSent();
+        }
         disconnected = new CompletableFuture<>();
         if (inputEnded) {
           disconnected.complete(null);
         }
         Body body = new Body();
-        reusable = new NettyExchange(channel, request, body, disconnected).serve(handler);
-        reusable &= body.skip(DISCARDED_BYTES_MAX) < DISCARDED_BYTES_MAX;
+        exchange = new NettyExchange(channel, request, body, disconnected);
+        reusable = exchange.serve(handler);
+        reusable &= body.ended || body.skip(DISCARDED_BYTES_MAX) < DISCARDED_BYTES_MAX;
       }
     } catch (IOException e) {
       LOG.debug("an HTTP connection ended", e);
     } catch (RuntimeException e) {
       LOG.error("a request failed with an internal server error", e);
     } finally {
-      if (channel.isOpen()) {
-        channel.close();
+      if (exchange == null) {
+        close();
+      } else {
+        exchange.afterSent(this::close);
       }
+    }
+  }
+
+  private void close() {
+    if (channel.isOpen()) {
+      channel.close();
     }
   }
 
   private Object take(long deadlineNanos) throws IOException {
     try {
-      Object next = arrived.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (next == null || next == End.INPUT) {
+      deadline = OptionalLong.of(deadlineNanos);
+      Object next = arrived.take();
+      deadline = OptionalLong.empty();
+      if (next == End.INPUT) {
         throw new EOFException("the client stopped sending");
       }
-      regulate();
+      if (!channel.config().isAutoRead()) {
+        channel.eventLoop().execute(this::regulate);
+      }
       return next;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -153,6 +198,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public int read() throws IOException {
       return chunk().read();
+    }
+
+    /** The inherited method allocates 16 KiB for even the smallest body. */
+    @Override
+    public byte[] readNBytes(int length) throws IOException {
+      ByteArrayOutputStream all = new ByteArrayOutputStream(chunk().available());
+      while (all.size() < length && chunk().available() > 0) {
+        all.writeBytes(chunk.readNBytes(Math.min(chunk.available(), length - all.size())));
+      }
+      return all.toByteArray();
     }
 
     @Override

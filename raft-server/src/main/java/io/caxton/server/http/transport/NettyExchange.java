@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpPrincipal;
 import io.caxton.v1.ErrorReason;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
@@ -44,6 +45,13 @@ import javax.net.ssl.SSLSession;
 public final class NettyExchange extends HttpExchange {
   private static final Pattern NOT_ASCII = Pattern.compile("[\\x80-\\xff]");
 
+  /** A response up to this size goes to the event loop in one piece. */
+  private static final int WHOLE_BYTES_MAX = 16 << 10;
+
+  private record DateHeader(long second, String text) {}
+
+  private static volatile DateHeader date = new DateHeader(0, "");
+
   private final Channel channel;
   private final HttpRequest request;
   private final CompletableFuture<Void> disconnected;
@@ -55,6 +63,10 @@ public final class NettyExchange extends HttpExchange {
   private URI uri;
   private int status = -1;
   private boolean keepAlive;
+  private CompletableFuture<Boolean> sent = CompletableFuture.completedFuture(true);
+
+  /** Null unless the response is sent in one piece. */
+  private DefaultFullHttpResponse whole;
 
   NettyExchange(
       Channel channel,
@@ -95,7 +107,7 @@ public final class NettyExchange extends HttpExchange {
       return false;
     }
     out.flush();
-    send(LastHttpContent.EMPTY_LAST_CONTENT);
+    beginSending(whole == null ? LastHttpContent.EMPTY_LAST_CONTENT : whole);
     return keepAlive;
   }
 
@@ -141,10 +153,19 @@ public final class NettyExchange extends HttpExchange {
   @Override
   public void sendResponseHeaders(int code, long length) throws IOException {
     status = code;
+    if (length > 0 && length <= WHOLE_BYTES_MAX) {
+      whole =
+          new DefaultFullHttpResponse(
+              HttpVersion.HTTP_1_1,
+              HttpResponseStatus.valueOf(code),
+              Unpooled.wrappedBuffer(new byte[(int) length]).clear());
+    }
     HttpResponse response =
-        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code));
+        whole != null
+            ? whole
+            : new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code));
     responseHeaders.forEach((name, values) -> response.headers().add(name, values));
-    response.headers().set("Date", Date.from(Instant.now()));
+    response.headers().set("Date", date());
     if (length != 0) {
       if (!HttpUtil.isContentLengthSet(response)) {
         response.headers().set("Content-length", Math.max(0, length));
@@ -158,9 +179,19 @@ public final class NettyExchange extends HttpExchange {
     // The head of a stream goes out immediately; any other goes out with its body.
     if (length == 0) {
       send(response);
-    } else {
+    } else if (whole == null) {
       channel.write(response);
     }
+  }
+
+  private static String date() {
+    Instant now = Instant.now();
+    DateHeader known = date;
+    if (known.second() != now.getEpochSecond()) {
+      known = new DateHeader(now.getEpochSecond(), DateFormatter.format(Date.from(now)));
+      date = known;
+    }
+    return known.text();
   }
 
   private boolean isHead() {
@@ -169,15 +200,28 @@ public final class NettyExchange extends HttpExchange {
 
   /** Blocks while the client does not read, which slows a stream down to the client's pace. */
   private void send(HttpObject part) throws IOException {
+    beginSending(part);
+    awaitSent();
+  }
+
+  private void beginSending(HttpObject part) throws IOException {
+    if (!channel.isActive()) {
+      throw new EOFException("the client has disconnected");
+    }
+    // Netty's own wait uses a monitor, which pins a virtual thread before Java 24.
+    CompletableFuture<Boolean> written = new CompletableFuture<>();
+    channel.writeAndFlush(
+        part, channel.newPromise().addListener(done -> written.complete(done.isSuccess())));
+    sent = written;
+  }
+
+  void afterSent(Runnable action) {
+    sent.thenRun(action);
+  }
+
+  void awaitSent() throws IOException {
     try {
-      if (!channel.isActive()) {
-        throw new EOFException("the client has disconnected");
-      }
-      // Netty's own wait uses a monitor, which pins a virtual thread before Java 24.
-      CompletableFuture<Boolean> written = new CompletableFuture<>();
-      channel.writeAndFlush(
-          part, channel.newPromise().addListener(done -> written.complete(done.isSuccess())));
-      if (!written.get()) {
+      if (!sent.get()) {
         throw new EOFException("the client has disconnected");
       }
     } catch (InterruptedException e) {
@@ -199,6 +243,10 @@ public final class NettyExchange extends HttpExchange {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
+      if (whole != null && !isHead()) {
+        whole.content().writeBytes(bytes, offset, length);
+        return;
+      }
       for (int done = 0; done < length && !isHead(); done += WRITE_BYTES_MAX) {
         send(
             new DefaultHttpContent(

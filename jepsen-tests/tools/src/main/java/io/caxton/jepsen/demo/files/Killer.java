@@ -3,6 +3,7 @@ package io.caxton.jepsen.demo.files;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.cluster.LocalNode;
+import io.caxton.client.cluster.ProcessMark;
 import io.caxton.client.cluster.Readiness;
 import io.caxton.client.cluster.TemporaryCluster;
 import io.caxton.v1.GetNodeResponse;
@@ -88,10 +89,15 @@ final class Killer {
   private KilledProcess killLeader() throws IOException {
     List<GetNodeResponse> views = new Readiness(home.cluster(), client).awaitAll(ALL_READY);
     LocalNode leader = home.cluster().node(Readiness.leader(views).orElseThrow().getNodeId());
-    long pid = leader.process().orElseThrow().pid();
+    ProcessMark process = leader.process().orElseThrow();
+    long pid = process.pid();
+    // Loads the classes of the probe before it is timed.
+    awaitServiceMillis(System.nanoTime());
     long killedNanos = System.nanoTime();
-    leader.kill();
+    process.kill();
     long outage = awaitServiceMillis(killedNanos);
+    // Waiting for the process to disappear is not part of the outage.
+    leader.kill();
     home.start(() -> home.cluster().start(leader));
     KilledProcess kill =
         new KilledProcess(
