@@ -100,9 +100,12 @@ public final class TimeLapse {
       if (Thread.currentThread().isInterrupted()) {
         throw new IllegalStateException("interrupted while advancing simulated time");
       }
+      long leftMillis = advance.leftMillis;
       // A sweep between the check and the jump could wake a handler that the jump would overtake.
       housekeeping.between(advance::stepIfSettled);
-      LockSupport.parkNanos(LOOK_NANOS);
+      if (advance.leftMillis == leftMillis) {
+        LockSupport.parkNanos(LOOK_NANOS);
+      }
     }
   }
 
