@@ -156,6 +156,10 @@ class ConsoleRunTest extends ConsoleTestBase {
     go("task?id=long&show=unfinished", "rest");
     act("Cancel", "long is cancelled");
     awaitText(".timeline", "No entries found.");
+    press("main", "Fork");
+    awaitText("dialog", "980 more");
+    press("dialog", "Go back");
+    go("run?id=" + new Ask(client).task("long").getRunId(), "Page 1 of 100");
     assertThat(browser.faults()).isEmpty();
   }
 

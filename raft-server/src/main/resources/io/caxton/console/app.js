@@ -9,6 +9,7 @@ import {refusal} from './parts.js';
  * @typedef {object} Page
  * @property {(query: Record<string, string>) => Promise<any>} load all that it shows, with `info` of where it was read
  * @property {(data: any, query: Record<string, string>) => Array<Node | null>} view
+ * @property {number} [pausePerLoad] replaces PAUSE_PER_LOAD on a page where users watch progress
  */
 
 /** The page in whose place in the menu a page stands. */
@@ -85,7 +86,7 @@ async function follow(mine, page, query, first) {
   again = () => mine === visit && follow(mine, page, query, first);
   // A later page of a list stands still: it is of the moment when the list was made.
   if (query.token) return;
-  const pause = Number.isFinite(loadMillis) ? loadMillis * PAUSE_PER_LOAD : 0;
+  const pause = Number.isFinite(loadMillis) ? loadMillis * (page.pausePerLoad ?? PAUSE_PER_LOAD) : 0;
   clearTimeout(timer);
   timer = setTimeout(whenVisible, Math.min(Math.max(PAUSE_MILLIS_MIN, pause), PAUSE_MILLIS_MAX));
 }

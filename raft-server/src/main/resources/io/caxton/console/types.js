@@ -49,6 +49,7 @@
  * @typedef {object} Task
  * @property {string} id
  * @property {string} state
+ * @property {string} redriven_to
  * @property {Base64} payload
  * @property {Base64} result
  * @property {FailedAttempt[]} failures

@@ -35,4 +35,4 @@ function view({questions, next_page_token}, query) {
   ];
 }
 
-export default {load, view};
+export default {load, view, pausePerLoad: 10};

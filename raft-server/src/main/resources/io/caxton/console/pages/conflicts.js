@@ -21,24 +21,25 @@ import {textBlock} from '../payload.js';
  * @property {string} decision
  */
 
-const STEP_CHOICES = ['Drop the buffered step', 'Apply the events and updates of the buffered step'];
-
 /** @param {Query} query */
 const load = ({fleet, prefix, show, token}) =>
   call('conflicts/list', {fleet, id_prefix: prefix, all: show === 'all', read: HERE, page: {size: 50, token}});
 
 /** @param {Conflict} conflict */
 function versions({sides, step, open}) {
-  const parts = sides.flatMap(({text, wall_millis}, i) => {
-    const label = step ? STEP_CHOICES[i] : `Version ${i + 1}, written ${time(wall_millis)}`;
-    return [open ? radio('side', String(i + 1), label) : h('h3', {}, `Version ${i + 1}`), textBlock(text)];
-  });
+  /** @param {number} index @param {string} label */
+  const side = (index, label) => open ? radio('side', String(index + 1), label) : h('h3', {}, label);
   if (step) {
-    parts.push(h('h3', {}, 'The buffered step'), textBlock(JSON.stringify({events: step.events, updates: step.updates})));
-  } else if (open) {
-    parts.push(radio('side', 'other', 'Another value'), field('Value', textarea('text')));
+    return [
+      h('h3', {}, 'The buffered step'),
+      textBlock(JSON.stringify({events: step.events, updates: step.updates})),
+      ...(open ? sides.map(({text}, i) => side(i, text)) : []),
+    ];
   }
-  return parts;
+  return [
+    ...sides.flatMap(({text, wall_millis}, i) => [side(i, `Version ${i + 1}, written ${time(wall_millis)}`), textBlock(text)]),
+    ...(open ? [radio('side', 'other', 'Another value'), field('Value', textarea('text'))] : []),
+  ];
 }
 
 /** @param {string} fleet @param {Conflict} listed */
@@ -68,7 +69,7 @@ function row(fleet, conflict) {
   return [
     h('b', {}, conflict.id),
     conflict.cause,
-    conflict.sides.map((side, i) => h('div.clamped', {}, h('span.soft', {}, `${i + 1}. `), side.text)),
+    conflict.sides.map((side, i) => h('div.clamped', {}, h('span.soft', {}, `${i + 1}.\u00a0`), side.text)),
     conflict.open ? h('span.state.wait', {}, 'open') : h('div.clamped', {}, outcome(conflict)),
     ago(conflict.wall_millis),
     conflictButton(fleet, conflict),

@@ -12,4 +12,4 @@ const load = ({fleet, id}) => readRun(fleet, {run_id: id});
 /** @param {Run} run @param {Query} query */
 const view = (run, query) => [heading([`Run ${query.id}`]), runSummary(run), timeline(run, query)];
 
-export default {load, view};
+export default {load, view, pausePerLoad: 10};

@@ -13,7 +13,7 @@ async function load({fleet, id}) {
   const request = {fleet, task_id: id, read: HERE};
   const explanation = await call('tasks/explain', request);
   // During a rolling upgrade, the cluster may not serve histories yet.
-  const run = explanation.task.run_id
+  const run = explanation.task.run_id || explanation.task.parent_run_id
     ? await readRun(fleet, {task_id: id}, explanation.task.finished_tick).catch(e => e.reason === 'UNSUPPORTED' ? null : Promise.reject(e)) : null;
   return run ? {...explanation, run} : {...explanation, task: (await call('tasks/get', request)).task};
 }
@@ -69,7 +69,8 @@ function view({info, remarks, able_agents, attempts_left, task, run}, query) {
   const first = strongest(remarks);
   return [
     heading([task.id, ' ', state('TASK_STATE', task.state)], run && runAction(run), actions(task, fleet)),
-    why([...remarks].sort((a, b) => Number(b === first) - Number(a === first)).map(remark => told(fleet, remark))),
+    run && task.state.endsWith('COMPLETED') ? null
+      : why([...remarks].sort((a, b) => Number(b === first) - Number(a === first)).map(remark => told(fleet, remark))),
     ...(run ? [runSummary(run), timeline(run, query)] : []),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'History'), life(info, task, fleet)),
@@ -85,4 +86,4 @@ function view({info, remarks, able_agents, attempts_left, task, run}, query) {
   ];
 }
 
-export default {load, view};
+export default {load, view, pausePerLoad: 10};

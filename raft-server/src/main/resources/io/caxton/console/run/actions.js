@@ -14,17 +14,19 @@ const waitsFor = (entry, kind) => kindOf(entry) === kind && statusOf(entry) === 
 
 /** @param {Run} run of a task */
 export function runAction(run) {
+  if (run.task?.redriven_to) return null;
   return hasEnded(run) ? forkButton(run, '') : signalButton(run, run.entries.find(entry => waitsFor(entry, 'signal'))?.name ?? '');
 }
 
 /** @param {Run} run @param {Entry} entry */
 export function entryActions(run, entry) {
+  if (run.task?.redriven_to) return [];
   const canContinue = !hasEnded(run) || run.task?.state === 'TASK_STATE_DEAD';
   return [
     statusOf(entry) === 'unknown' && canContinue ? settleButton(run, entry) : null,
     waitsFor(entry, 'question') ? answerButton(run.fleet, entry.child_id) : null,
     waitsFor(entry, 'signal') && !hasEnded(run) ? signalButton(run, entry.name) : null,
-    run.task && hasEnded(run) && !entry.derived ? forkButton(run, entry.key) : null,
+    run.task && hasEnded(run) && kindOf(entry) !== 'buffered signal' ? forkButton(run, entry.key) : null,
   ];
 }
 
@@ -51,6 +53,7 @@ function settleButton(run, entry) {
   return dialogButton('Settle', () => ({
     content: [
       h('p', {}, `Caxton does not know whether the call “${entry.key}” took effect. Check the external system first.`),
+      h('p', {}, 'Its idempotency key is ', h('code', {}, `${run.run_id}/${entry.key}`), '.'),
       radio('outcome', 'retry', 'It did not take effect. Make the call again.'),
       radio('outcome', 'done', 'It took effect. Continue with this result:'),
       payloadField('Result'),

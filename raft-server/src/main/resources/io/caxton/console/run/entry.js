@@ -27,6 +27,9 @@ function childLink({fleet}, entry) {
 function context(run, entry) {
   const due = time(entry.due_wall_millis);
   switch (kindOf(entry)) {
+    case 'value':
+      // A recorded time has no result of its own.
+      return entry.result ? null : time(entry.ended_wall_millis);
     case 'sleep':
       return due && `Until ${due}`;
     case 'signal':
@@ -57,7 +60,7 @@ export function entrySummary(run, entry) {
     h('div.excerpt', {}, context(run, entry)),
     failed ? h('div.excerpt.bad', {}, entry.failure) : null,
     entry.result && statusOf(entry) === 'done' && !entry.question ? payloadExcerpt(entry.result) : null,
-    h('small.excerpt.soft', {}, notes.filter(Boolean).join(' · ')),
+    h('small.clamped.soft', {}, notes.filter(Boolean).join(' · ')),
   ];
 }
 

@@ -24,7 +24,7 @@ function keyList(entries) {
 
 /** @param {Entry[]} entries */
 function previewView(entries) {
-  const repeated = entries.filter(entry => !entry.reused && kindOf(entry) !== 'buffered signal');
+  const repeated = entries.filter(entry => !entry.reused);
   const effects = repeated.filter(entry => kindOf(entry) === 'effect');
   const warning = `${plural(effects.length, 'external call')} may take effect a second time: `;
   return h('div', {},
@@ -39,7 +39,7 @@ export function forkButton({fleet, task, entries}, fromKey) {
   return dialogButton('Fork', async () => {
     const initial = await readPreview(fromKey);
     const preview = h('div', {'aria-live': 'polite'}, previewView(initial.entries));
-    const keys = entries.filter(entry => !entry.derived).map(entry => [entry.key, entry.key]);
+    const keys = entries.filter(entry => kindOf(entry) !== 'buffered signal').map(entry => [entry.key, entry.key]);
     const from = select('from', [['', 'The beginning'], ...keys], fromKey);
     from.addEventListener('change', async () => {
       const chosen = from.value;

@@ -37,21 +37,22 @@ export function spansOf(run) {
 }
 
 /**
- * Maps the start and end of each span to a position from 0 to 1. No gap between two of these times is drawn longer
- * than the slowest call, so that a sleep of days leaves space for steps of milliseconds.
+ * Maps the start and end of each span to a position from 0 to 1. Gaps between these times grow logarithmically beyond
+ * the duration of the slowest call, so that a sleep of days leaves space for steps of milliseconds.
  *
  * @param {Span[]} spans
  * @returns {(millis: number) => number}
  */
 export function timeScale(spans) {
-  const calls = spans.filter(span => 'entry' in span && isWork(span.entry) && span.entry.unknowns === 0);
-  const gapMax = Math.max(GAP_MILLIS_MIN, ...calls.map(span => span.end - span.start));
+  const calls = spans.filter(span => 'entry' in span && isWork(span.entry) && span.entry.tries <= 1 && span.entry.unknowns === 0);
+  const linearMax = Math.max(GAP_MILLIS_MIN, ...calls.map(span => span.end - span.start));
   const times = spans.flatMap(span => [span.start, span.end]).filter(millis => millis > 0).sort((a, b) => a - b);
   /** @type {Map<number, number>} */
   const offsets = new Map();
   let total = 0;
   times.forEach((millis, i) => {
-    if (i > 0) total += Math.min(gapMax, millis - times[i - 1]);
+    const gap = i > 0 ? millis - times[i - 1] : 0;
+    total += gap <= linearMax ? gap : linearMax * (1 + Math.log10(gap / linearMax));
     offsets.set(millis, total);
   });
   return millis => (offsets.get(millis) ?? 0) / (total || 1);
