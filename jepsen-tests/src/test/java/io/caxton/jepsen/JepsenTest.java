@@ -53,12 +53,6 @@ class JepsenTest {
   }
 
   @Test
-  @Tag("long")
-  void shouldKeepWorkflowsCorrect() throws InterruptedException {
-    assertValid("workflows", List.of("kill", "pause", "partition"), 3, true);
-  }
-
-  @Test
   void shouldGrantNothingTwiceBehindProxies() throws InterruptedException {
     assertValid("tasks", List.of("kill", "pause", "partition"), 3, true);
   }

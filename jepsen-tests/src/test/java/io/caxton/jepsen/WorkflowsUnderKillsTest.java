@@ -3,6 +3,7 @@ package io.caxton.jepsen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.jepsen.bug.SeededBugs;
 import io.caxton.jepsen.checker.ReplicaAgreement;
 import io.caxton.jepsen.checker.Verdict;
 import io.caxton.jepsen.client.RawNode;
@@ -24,10 +25,13 @@ import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the workflows workload through 200 kills of busy workers and leaders. -Dcaxton.rounds
@@ -75,10 +79,7 @@ class WorkflowsUnderKillsTest {
         kills++;
       }
     } finally {
-      stopping = true;
-    }
-    for (FutureTask<Void> client : load) {
-      client.get();
+      stop(load);
     }
     cluster.restartDown();
     workload.drain(context);
@@ -91,6 +92,45 @@ class WorkflowsUnderKillsTest {
     assertThat(verdict.answer()).as("%s", verdict).isEqualTo(Verdict.Answer.VALID);
     assertThat(kills).as("kills of a busy worker or a serving leader").isEqualTo(KILLS);
     ReplicaAgreement.check(context.nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "step-forgotten | but ran under \\[\\d+,",
+        "signal-twice | received signal",
+        "sleep-ends-early | ended after [1-9]",
+        "race-changes-winner | changed its winner"
+      })
+  void shouldCatchASeededBug(String bug, String anomaly) throws Exception {
+    cluster = clusters.of(1);
+    cluster.nodes().getFirst().jvmFlags(SeededBugs.jvmFlags(bug));
+    cluster.start();
+    Path file = clusters.folder().resolve("history.jsonl");
+    Context context = new ClusterContext(clusters.closing(History.create(file)));
+    workload.setUp(context);
+    WorkflowChecker checker = new WorkflowChecker(WorkflowChecker.DRIFT_PERCENT);
+
+    List<FutureTask<Void>> load = workload.clients(context).stream().map(this::start).toList();
+    try {
+      Awaitility.await()
+          .pollInterval(Duration.ofMillis(500))
+          .ignoreException(IllegalArgumentException.class) // The last line may be half written.
+          .untilAsserted(
+              () ->
+                  assertThat(checker.check(History.read(file)).anomalies().toString())
+                      .containsPattern(anomaly));
+    } finally {
+      stop(load);
+    }
+  }
+
+  private void stop(List<FutureTask<Void>> load) throws Exception {
+    stopping = true;
+    for (FutureTask<Void> client : load) {
+      client.get();
+    }
   }
 
   private boolean kill(Victim victim) throws InterruptedException {
