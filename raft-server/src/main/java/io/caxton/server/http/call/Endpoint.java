@@ -19,7 +19,9 @@ import java.util.Set;
 /** One call of the protocol: what it is named and takes, and the service that answers it. */
 public final class Endpoint {
   private static final Set<String> READING =
-      Set.of("Get", "List", "Count", "Explain", "Await", "Read", "Load", "Watch", "Resolve");
+      Set.of(
+          "Get", "List", "Count", "Explain", "Await", "Read", "Load", "Watch", "Resolve",
+          "Preview");
 
   private final MethodDescriptor<Message, Message> method;
   private final ServerCallHandler<Message, Message> handler;
