@@ -45,7 +45,9 @@ class SeededBugsTest {
     }
   }
 
-  /** Those of its own package are only seen by classes of the same loader. */
+  /**
+   * Package-private interfaces and nested records are visible only to classes of the same loader.
+   */
   private static Map<String, byte[]> withItsInterfaces(String className, byte[] altered)
       throws Exception {
     Map<String, byte[]> classes = new HashMap<>();
@@ -53,6 +55,11 @@ class SeededBugsTest {
     for (Class<?> parent : target.getInterfaces()) {
       if (parent.getPackageName().equals(target.getPackageName())) {
         classes.put(parent.getName(), classFile(parent.getName()));
+      }
+    }
+    for (Class<?> nested : target.getDeclaredClasses()) {
+      if (nested.isRecord() && nested.getInterfaces().length == 0) {
+        classes.put(nested.getName(), classFile(nested.getName()));
       }
     }
     classes.put(className, altered);

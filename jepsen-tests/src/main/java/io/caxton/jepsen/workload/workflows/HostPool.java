@@ -74,10 +74,14 @@ final class HostPool {
           context.nodes().stream()
               .map(node -> node.channel().authority())
               .collect(Collectors.joining(","));
+      List<String> command =
+          new ArrayList<>(
+              JavaProgram.agent(WorkflowHost.class, List.of(addresses, context.prefix())));
+      // Linux shares CPU time by session, so a starting worker in its own session would starve the
+      // nodes.
+      command.removeIf(word -> word.endsWith("/setsid"));
       try {
-        process =
-            context.start(
-                JavaProgram.agent(WorkflowHost.class, List.of(addresses, context.prefix())));
+        process = context.start(command);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
