@@ -8,7 +8,6 @@ import io.caxton.client.agent.AttemptEnd;
 import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.TaskHandler;
 import io.caxton.client.agent.life.AgentLife;
-import io.caxton.client.agent.life.RunningTask;
 import io.caxton.v1.Queue;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -68,7 +67,7 @@ public final class Worker implements AutoCloseable {
   }
 
   private ByteString handle(TaskHandler handler, TaskContext task) throws Exception {
-    ((RunningTask) task).watchForCancellation();
+
     handlers.add(Thread.currentThread());
     try {
       return handler.handle(task);

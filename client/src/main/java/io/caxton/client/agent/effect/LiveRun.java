@@ -42,7 +42,7 @@ import java.util.regex.Pattern;
 public final class LiveRun implements Run {
   private static final Pattern KEY = Pattern.compile("[A-Za-z0-9._:/-]{1,100}");
 
-  final RunHistory history;
+  final HistoryCache history;
   private final RunLog line;
   private final Map<Thread, TryScope> scopes = new ConcurrentHashMap<>();
   private final TryScope root = new TryScope();
@@ -68,7 +68,7 @@ public final class LiveRun implements Run {
    * @param stopped whether the handler was told to stop
    */
   public LiveRun(RunLog line, RunItem.Builder subject, String runId, BooleanSupplier stopped) {
-    history = new RunHistory(line, runId);
+    history = new HistoryCache(line, runId);
     this.line = line;
     this.subject =
         subject.setToken(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)).build();
@@ -442,7 +442,7 @@ public final class LiveRun implements Run {
         line.effects(runId).stream()
             .filter(
                 effect ->
-                    RunHistory.isDone(effect) && effect.getKind() == EntryKind.ENTRY_KIND_EFFECT)
+                    HistoryCache.isDone(effect) && effect.getKind() == EntryKind.ENTRY_KIND_EFFECT)
             .forEach(history::put);
       }
     } finally {
@@ -452,6 +452,6 @@ public final class LiveRun implements Run {
   }
 
   private Optional<ByteString> result(String key) {
-    return history.find(key).filter(RunHistory::isDone).map(RecordedEffect::getResult);
+    return history.find(key).filter(HistoryCache::isDone).map(RecordedEffect::getResult);
   }
 }

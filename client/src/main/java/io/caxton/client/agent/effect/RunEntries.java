@@ -28,7 +28,7 @@ public final class RunEntries {
   private static final long POLL_MILLIS_MAX = 500;
 
   private final LiveRun run;
-  private final RunHistory history;
+  private final HistoryCache history;
 
   public RunEntries(LiveRun run) {
     this.run = run;
@@ -208,7 +208,7 @@ public final class RunEntries {
   private boolean isRunning(StartedEntry member) {
     return member instanceof StartedEntry.Local local
         && !local.outcome().isDone()
-        && history.find(local.key()).filter(RunHistory::isDone).isEmpty();
+        && history.find(local.key()).filter(HistoryCache::isDone).isEmpty();
   }
 
   public void all(String given, List<StartedEntry> members) {
@@ -267,7 +267,7 @@ public final class RunEntries {
       if (item.isPresent()) {
         RecordedEffect entry =
             busy ? history.accept(run.send(item.get()).getEffect()) : write(item.get());
-        if (RunHistory.isSettled(entry)) {
+        if (HistoryCache.isSettled(entry)) {
           return entry;
         }
       }

@@ -51,7 +51,7 @@ final class StepTries {
         .settled(key)
         .map(StepTries::markCancelled)
         .filter(
-            entry -> RunHistory.isDone(entry) || entry.getFailures() > 0 || entry.getCancelled());
+            entry -> HistoryCache.isDone(entry) || entry.getFailures() > 0 || entry.getCancelled());
   }
 
   private static RecordedEffect markCancelled(RecordedEffect entry) {

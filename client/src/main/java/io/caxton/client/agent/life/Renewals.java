@@ -10,17 +10,13 @@ import java.util.OptionalLong;
 final class Renewals {
   private static final long PAUSE_NANOS = 100_000_000;
 
-  private static final long HURRIED_NANOS = 500_000_000;
-
   private final AgentLife agent;
-  private volatile boolean hurried;
   private final long intervalNanos;
   private final SentCalls accepted;
 
   // Guarded by this.
   private OptionalLong sentNanos = OptionalLong.empty();
   private long dueNanos;
-  private boolean failing;
 
   Renewals(AgentLife agent, long registeredNanos, long registeredPosition) {
     this.agent = agent;
@@ -29,20 +25,13 @@ final class Renewals {
     accepted = new SentCalls(registeredNanos, registeredPosition);
   }
 
-  void hurryWhileRunning() {
-    hurried = true;
-  }
-
   /** Sends a renewal if it is time and none is under way. */
   void sendIfDue(long nowNanos) {
-    long earlyNanos =
-        hurried && agent.runs().held() > 0 ? Math.max(0, intervalNanos - HURRIED_NANOS) : 0;
     synchronized (this) {
-      if (sentNanos.isPresent() || nowNanos + (failing ? 0 : earlyNanos) - dueNanos < 0) {
+      if (sentNanos.isPresent() || nowNanos - dueNanos < 0) {
         return;
       }
       sentNanos = OptionalLong.of(nowNanos);
-      failing = false;
       dueNanos = nowNanos + intervalNanos;
     }
     Renewal renewal =
@@ -79,7 +68,6 @@ final class Renewals {
   private void failed(Throwable failure) {
     synchronized (this) {
       sentNanos = OptionalLong.empty();
-      failing = true;
       dueNanos = agent.nanoTime() + Math.min(PAUSE_NANOS, intervalNanos);
     }
     if (failure instanceof CaxtonException refusal && !agent.endsWith(refusal)) {

@@ -65,11 +65,6 @@ public final class RunningTask implements TaskContext {
     lease = new Lease(countedFromNanos, grant.getLeaseMillis());
   }
 
-  /** Renews more often while the agent holds tasks, because a renewal reports cancelled tasks. */
-  public void watchForCancellation() {
-    agent.renewals().hurryWhileRunning();
-  }
-
   Grant grant() {
     return grant;
   }

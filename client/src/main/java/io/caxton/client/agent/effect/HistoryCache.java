@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The entries of a run that one handler invocation knows. They are read once, on first use. */
-final class RunHistory {
+final class HistoryCache {
   private static final int KEYS_MAX = 1_000;
 
   private final RunLog log;
@@ -31,7 +31,7 @@ final class RunHistory {
   private volatile boolean loaded;
   private volatile String runId;
 
-  RunHistory(RunLog log, String runId) {
+  HistoryCache(RunLog log, String runId) {
     this.log = log;
     this.runId = runId;
     loaded = runId.isEmpty();
@@ -84,7 +84,7 @@ final class RunHistory {
   }
 
   Optional<RecordedEffect> settled(String key) {
-    return find(key).filter(RunHistory::isSettled);
+    return find(key).filter(HistoryCache::isSettled);
   }
 
   RecordedEffect put(RecordedEffect entry) {
@@ -116,7 +116,7 @@ final class RunHistory {
   /** The closed question of {@code Run.ask}, provided that it permits the same call. */
   Optional<Question> answer(String key, NewQuestion asked) {
     return derived(key, EntryKind.ENTRY_KIND_QUESTION)
-        .filter(RunHistory::isDone)
+        .filter(HistoryCache::isDone)
         .map(RecordedEffect::getQuestion)
         .filter(question -> question.getAsked().getPermits().equals(asked.getPermits()))
         .findFirst();
@@ -125,7 +125,7 @@ final class RunHistory {
   /** The outcomes of {@code Run.delegate}, if its group is decided. */
   Optional<List<TaskOutcome>> outcomes(String key) {
     return derived(key, EntryKind.ENTRY_KIND_GROUP)
-        .filter(RunHistory::isSettled)
+        .filter(HistoryCache::isSettled)
         .findFirst()
         .map(
             group ->
@@ -148,7 +148,7 @@ final class RunHistory {
         .setTaskId(child.getChildId())
         .setState(state)
         .setResult(child.getResult())
-        .setFailure(child.getFailure())
+        .setFailure(child.getCancelled() ? "" : child.getFailure())
         .build();
   }
 
@@ -158,6 +158,7 @@ final class RunHistory {
 
   /** Whether an earlier invocation got further than this one has. */
   boolean hasUnreachedEntries() {
+    load();
     return Stream.concat(entries.values().stream(), derived.values().stream().flatMap(List::stream))
         .anyMatch(entry -> !reached.contains(entry.getKey()) && !isNestedInReached(entry));
   }

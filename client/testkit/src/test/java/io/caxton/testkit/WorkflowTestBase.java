@@ -1,0 +1,49 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.caxton.client.durable.RunFailed;
+import io.caxton.client.durable.RunHandle;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.Workflow;
+import io.caxton.client.durable.WorkflowHandler;
+import io.caxton.v1.TaskState;
+import java.time.Duration;
+
+/** Starts workers and runs for tests of the typed API. */
+abstract class WorkflowTestBase extends RunTestBase {
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Workflow<String, String> FLOW = Workflow.of("flow", String.class, String.class);
+  static final Workflow<String, String> CHILD = Workflow.of("child", String.class, String.class);
+
+  final <I, O> Worker serve(Workflow<I, O> workflow, WorkflowHandler<I, O> handler) {
+    return closing(Worker.builder(client).handle(workflow, handler).start());
+  }
+
+  final RunHandle<String> start(WorkflowHandler<String, String> handler) {
+    serve(FLOW, handler);
+    return FLOW.submit(client, "input");
+  }
+
+  final String note(String call) {
+    calls.add(call);
+    return call;
+  }
+
+  final void awaitSuspended(RunHandle<?> handle, String condition) {
+    soon()
+        .until(
+            () -> client.tasks().get(handle.id()).join(),
+            task ->
+                task.getState() == TaskState.TASK_STATE_PENDING
+                    && task.getWaitsFor().contains(condition));
+  }
+
+  final void assertFailsOnce(RunHandle<?> handle, String... words) {
+    assertThatThrownBy(() -> handle.result(PATIENCE))
+        .isInstanceOf(RunFailed.class)
+        .hasMessageContainingAll(words);
+    assertThat(ended(handle.id()).getFailuresCount()).isOne();
+  }
+}

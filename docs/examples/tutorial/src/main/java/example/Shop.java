@@ -1,0 +1,17 @@
+package example;
+
+/** Stand-ins for an order database and a bank. */
+final class Shop {
+  record Order(String id, int cents) {}
+
+  static Order load(String id) {
+    System.out.println("Loading order " + id);
+    return new Order(id, 900);
+  }
+
+  /** A real bank uses the idempotency key to drop duplicates. */
+  static String refund(Order order, String idempotencyKey) {
+    System.out.println("Paying " + order.cents() + " cents");
+    return "receipt-" + order.id();
+  }
+}
