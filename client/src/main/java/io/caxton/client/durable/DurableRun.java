@@ -286,11 +286,11 @@ public final class DurableRun {
     return ask(key, Ask.of(text).choices(choices)).text();
   }
 
-  public Answer ask(String key, Ask ask) {
+  public QuestionAnswer ask(String key, Ask ask) {
     return question(key, ask, true).get();
   }
 
-  public Pending<Answer> startQuestion(String key, Ask ask) {
+  public Pending<QuestionAnswer> startQuestion(String key, Ask ask) {
     return question(key, ask, false);
   }
 
@@ -466,13 +466,13 @@ public final class DurableRun {
         .filter(entry -> !entry.getTimedOut());
   }
 
-  private Pending<Answer> question(String key, Ask ask, boolean wait) {
+  private Pending<QuestionAnswer> question(String key, Ask ask, boolean wait) {
     return remote(
         key,
         EntryKind.ENTRY_KIND_QUESTION,
         RunItem.newBuilder().setQuestion(ask.question),
         wait,
-        entry -> Answer.of(entry.getQuestion()));
+        entry -> QuestionAnswer.of(entry.getQuestion()));
   }
 
   private <T> Pending<T> remote(

@@ -58,13 +58,23 @@ class SampleProjectTest {
 
   @Test
   void shouldRunTheAgentsOfTheGuides() throws Exception {
-    test("guides", Map.of("StatefulAgentsTest", 4, "TaskAgentsTest", 7, "RefundDeskTest", 2));
+    test(
+        "guides",
+        Map.of(
+            "StatefulAgentsTest",
+            4,
+            "TaskAgentsTest",
+            7,
+            "RefundDeskTest",
+            2,
+            "ShopWorkflowsTest",
+            4));
   }
 
   @Test
   @Tag("long")
   void shouldRecoverTheTutorialAgentsAfterAKill() throws Exception {
-    Path project = test("tutorial", Map.of("SumAgentTest", 1));
+    Path project = test("tutorial", Map.of("SumAgentTest", 1, "RefundAgentTest", 1));
     try (TestCluster caxton = TestCluster.start()) {
       CaxtonClient client = caxton.client();
       runAndKill(
@@ -78,7 +88,7 @@ class SampleProjectTest {
           caxton,
           () -> expect(client, submit(client, "numbers", "7"), "sum 12"));
 
-      String ticket = submit(client, "tickets", "it is late");
+      String ticket = submit(client, "tickets", "{\"text\":\"it is late\"}");
       String before =
           runAndKill(
               project,
@@ -87,12 +97,25 @@ class SampleProjectTest {
               () -> RunTestBase.soon().until(() -> !questions(client).isEmpty()));
       client.questions().answer(questions(client).getFirst().getId(), "yes", "support").join();
       String after =
-          runAndKill(project, "ReplyAgent", caxton, () -> expect(client, ticket, "sent"));
+          runAndKill(project, "ReplyAgent", caxton, () -> expect(client, ticket, "\"sent\""));
 
       assertThat(before).containsOnlyOnce("Calling the model").doesNotContain("Sending");
       assertThat(after)
           .containsOnlyOnce("Sending: We are sorry that it is late.")
           .doesNotContain("Calling the model");
+
+      String refund = submit(client, "refund", "{\"order\":\"A7\"}");
+      runAndKill(
+          project,
+          "RefundAgent",
+          caxton,
+          () -> RunTestBase.soon().until(() -> !questions(client).isEmpty()));
+      client.questions().answer(questions(client).getFirst().getId(), "yes", "support").join();
+      assertThat(
+              runAndKill(
+                  project, "RefundAgent", caxton, () -> expect(client, refund, "\"receipt-A7\"")))
+          .containsOnlyOnce("Paying 900 cents")
+          .doesNotContain("Loading");
     }
   }
 

@@ -8,9 +8,9 @@ import io.caxton.v1.QuestionState;
  *
  * @param expired true if no one answered in time, so that the text is the default answer
  */
-public record Answer(String text, String by, String note, boolean expired) {
-  static Answer of(Question question) {
-    return new Answer(
+public record QuestionAnswer(String text, String by, String note, boolean expired) {
+  static QuestionAnswer of(Question question) {
+    return new QuestionAnswer(
         question.getAnswer(),
         question.getAnsweredBy(),
         question.getNote(),
