@@ -1,32 +1,30 @@
 package example;
 
-import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.StatefulAgent;
-import io.caxton.client.agent.TaskContext;
-import io.caxton.client.agent.state.StateType;
-import io.caxton.client.agent.state.Step;
+import io.caxton.client.durable.TypedState;
+import io.caxton.client.durable.TypedStep;
+import io.caxton.client.durable.Workflow;
 
 /** Adds up the numbers that are submitted to the queue "numbers". */
 public final class SumAgent {
-  static final StateType<Long> SUM =
-      StateType.of(
-          "sum-1", // schema id: names the checkpoint format
-          () -> 0L, // initial state
-          (sum, event) -> sum + Long.parseLong(event.body().toStringUtf8()), // apply an event
-          sum -> ByteString.copyFromUtf8(sum.toString()), // encode a checkpoint
-          bytes -> Long.valueOf(bytes.toStringUtf8())); // decode a checkpoint
+  record Added(long number) {}
 
-  static Step add(long sum, TaskContext task) {
-    long number = Long.parseLong(task.payload().toStringUtf8());
-    return new Step().event(Long.toString(number)).result("sum " + (sum + number));
+  // "sum-1" names the stored format. The sum starts at 0, and the lambda applies an event.
+  static final TypedState<Long, Added> SUM =
+      TypedState.of("sum-1", Long.class, Added.class, 0L, (sum, added) -> sum + added.number());
+  static final Workflow<Long, Long> ADD = Workflow.of("numbers", Long.class, Long.class);
+
+  static long add(long sum, long number, TypedStep.ForTask<Added> step) {
+    step.event(new Added(number));
+    return sum + number;
   }
 
   static StatefulAgent<Long> start(CaxtonClient client) {
     return StatefulAgent.builder(client, SUM)
         .id("adder")
-        .queues("numbers")
-        .onTask(SumAgent::add)
+        .queues(ADD.name())
+        .onTask(SUM.taskHandler(ADD, SumAgent::add))
         .start();
   }
 

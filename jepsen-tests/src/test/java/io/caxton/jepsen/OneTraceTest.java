@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.Agent;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.Workflow;
 import io.caxton.jepsen.host.Children;
 import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.trace.ChargingAgent;
@@ -13,6 +15,9 @@ import io.caxton.jepsen.trace.Collector.Span;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.NewTask;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
 import io.opentelemetry.context.Scope;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import java.io.IOException;
@@ -74,6 +79,36 @@ class OneTraceTest {
             "claim orders > process orders [completed]");
     assertThat(spans).extracting(Span::traceId).containsOnly(order.getSpanContext().getTraceId());
     assertThat(spans).extracting(Span::id).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shouldContinueATraceInTheStepsAndChildrenOfAWorkflow() throws Exception {
+    CaxtonClient client = clusters.closing(clusters.of(1).start().client());
+    Workflow<Integer, String> nested = Workflow.of("nested", Integer.class, String.class);
+    clusters.closing(
+        Worker.builder(client)
+            .handle(
+                nested,
+                (run, depth) ->
+                    depth > 0
+                        ? run.call("child", nested, depth - 1)
+                        : run.startStep(
+                                "trace",
+                                String.class,
+                                () ->
+                                    io.opentelemetry.api.trace.Span.current()
+                                        .getSpanContext()
+                                        .getTraceId())
+                            .get())
+            .start());
+    io.opentelemetry.api.trace.Span order =
+        io.opentelemetry.api.trace.Span.wrap(
+            SpanContext.create(
+                "a".repeat(32), "b".repeat(16), TraceFlags.getSampled(), TraceState.getDefault()));
+
+    try (Scope within = order.makeCurrent()) {
+      assertThat(nested.submit(client, 2).result(Duration.ofSeconds(30))).isEqualTo("a".repeat(32));
+    }
   }
 
   private static int level(TestCluster cluster) {

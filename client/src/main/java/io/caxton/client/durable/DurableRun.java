@@ -453,8 +453,12 @@ public final class DurableRun {
    */
   @SuppressWarnings("TypeParameterUnusedInFormals") // Callers hold the Class or TypeRef of T.
   private <T> T payload(RecordedEffect signal, Type type) {
-    return Payloads.decodeInput(
-        codec, signal.getResult(), type, true, "signal '" + signal.getName() + "'");
+    try {
+      return Payloads.decodeInput(
+          codec, signal.getResult(), type, true, "signal '" + signal.getName() + "'");
+    } catch (FinalFailure undecodable) {
+      throw new InvalidSignal(signal.getKey(), undecodable);
+    }
   }
 
   private Optional<RecordedEffect> receiveWithin(String key, String name, Duration timeout) {

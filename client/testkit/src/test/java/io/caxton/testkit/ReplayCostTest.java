@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -43,9 +44,11 @@ class ReplayCostTest extends WorkflowTestBase {
   @Test
   void shouldReadOnceAndWriteNothingForSettledEntries() throws Exception {
     serve(CHILD, (run, input) -> input);
+    AtomicReference<TaskContext> real = new AtomicReference<>();
     TaskHandler handler =
         task -> {
           DurableRun run = DurableRun.of(task, Codec.json());
+          real.compareAndSet(null, task);
           Run untyped = run.untyped();
           run.step("step", () -> {});
           run.now("now");
@@ -93,7 +96,14 @@ class ReplayCostTest extends WorkflowTestBase {
             RunItem.newBuilder().setTaskId(id),
             runId,
             () -> false);
-    assertThat(handler.handle(proxy(TaskContext.class, (self, method, arguments) -> replay)))
+    assertThat(
+            handler.handle(
+                proxy(
+                    TaskContext.class,
+                    (self, method, arguments) ->
+                        method.getName().equals("recorded")
+                            ? replay
+                            : method.invoke(real.get(), arguments))))
         .isEqualTo(bytes(result));
     assertThat(networkCalls()).containsExactly("entries");
     assertThat(result).isEqualTo("yes" + line.outcomes(runId + "/group"));

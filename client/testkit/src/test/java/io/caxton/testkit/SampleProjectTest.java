@@ -78,15 +78,9 @@ class SampleProjectTest {
     try (TestCluster caxton = TestCluster.start()) {
       CaxtonClient client = caxton.client();
       runAndKill(
-          project,
-          "SumAgent",
-          caxton,
-          () -> expect(client, submit(client, "numbers", "5"), "sum 5"));
+          project, "SumAgent", caxton, () -> expect(client, submit(client, "numbers", "5"), "5"));
       runAndKill(
-          project,
-          "SumAgent",
-          caxton,
-          () -> expect(client, submit(client, "numbers", "7"), "sum 12"));
+          project, "SumAgent", caxton, () -> expect(client, submit(client, "numbers", "7"), "12"));
 
       String ticket = submit(client, "tickets", "{\"text\":\"it is late\"}");
       String before =

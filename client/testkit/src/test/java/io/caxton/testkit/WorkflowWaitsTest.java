@@ -13,6 +13,7 @@ import io.caxton.client.durable.WaitCancelled;
 import io.caxton.client.durable.Workflow;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +50,34 @@ class WorkflowWaitsTest extends WorkflowTestBase {
     assertThatThrownBy(() -> handle.signal("word", "late")).isInstanceOf(DefiniteFailure.class);
     assertThatThrownBy(() -> FLOW.handle(client, "typo").result())
         .isInstanceOf(DefiniteFailure.class);
+  }
+
+  @Test
+  void shouldRecoverFromAMalformedSignalByForking() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) ->
+                run.effect("pay", String.class, call -> note("paid "))
+                    + run.signal("wait", "count", Integer.class));
+    handle.signal("count", "many");
+    assertFailsOnce(handle, "InvalidSignal", "'wait'", "fork");
+    RunHandle<String> fork = handle.fork("wait");
+    fork.signal("count", 3);
+    assertThat(fork.result(PATIENCE)).isEqualTo("paid 3");
+    assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void shouldNotWaitForAHangingStepAfterItsRaceHasFailed() {
+    assertFailsOnce(
+        start(
+            (run, input) ->
+                run.any(
+                        "race",
+                        run.startStep("slow", String.class, gate::get),
+                        run.startStep("bad", UUID.class, () -> run.uuid("bad key")))
+                    .key()),
+        "bad key");
   }
 
   @Test

@@ -88,6 +88,7 @@ final class EffectTries {
 
   ByteString run() {
     runId = run.runId();
+    // The caller has already looked for a result, so a settled entry is a failure.
     Optional<RecordedEffect> failed = run.history.settled(key);
     failureDetail = failed.map(entry -> run.references().load(entry.getResult()));
     RecordedEffect effect = failed.orElseGet(() -> attempt(1, ""));

@@ -98,6 +98,9 @@ public final class LiveRun implements Run {
   }
 
   private void finish() {
+    if (abort.get() != null) {
+      root.steps.forEach(StepTries::abandon);
+    }
     root.awaitAsyncEffects();
     parts.flush();
     requireActive(root);

@@ -45,6 +45,7 @@ public final class RunEntries {
     String key = run.takeEntry(given, EntryKind.ENTRY_KIND_STEP);
     TryScope scope = run.scope();
     StepTries step = new StepTries(run, scope, key, policy, body);
+    scope.steps.add(step);
     CompletableFuture<RecordedEffect> outcome =
         step.recorded()
             .map(entry -> CompletableFuture.completedFuture(guarded(key, () -> loaded(entry))))
@@ -54,8 +55,8 @@ public final class RunEntries {
         outcome,
         step::cancel,
         () -> {
-          scope.losers.add(step);
-          outcome.whenComplete((entry, failure) -> scope.losers.remove(step));
+          scope.racers.add(step);
+          outcome.whenComplete((entry, failure) -> scope.racers.remove(step));
         });
   }
 
@@ -169,6 +170,7 @@ public final class RunEntries {
 
   /** Returns the index of the member that was ready first. */
   public int any(String given, List<StartedEntry> members) {
+    locals(members).forEach(local -> local.enterRace().run());
     String key = run.takeEntry(given, EntryKind.ENTRY_KIND_ANY);
     return guarded(
         key,
@@ -188,7 +190,7 @@ public final class RunEntries {
                     + "', which is no longer one of its members. Give the changed race a new key");
           }
           readOutcomes(List.of(members.get(index)));
-          locals(members).forEach(local -> local.lostRace().run());
+
           return index;
         });
   }

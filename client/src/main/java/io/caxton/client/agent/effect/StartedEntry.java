@@ -15,9 +15,9 @@ public sealed interface StartedEntry {
    * A step or effect that runs in this process.
    *
    * @param cancel stops a step and records that it was cancelled
-   * @param lostRace lets the handler end without waiting for a step
+   * @param enterRace lets the handler end without waiting for a step
    */
   record Local(
-      String key, CompletableFuture<RecordedEffect> outcome, Runnable cancel, Runnable lostRace)
+      String key, CompletableFuture<RecordedEffect> outcome, Runnable cancel, Runnable enterRace)
       implements StartedEntry {}
 }

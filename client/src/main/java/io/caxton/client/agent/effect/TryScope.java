@@ -12,10 +12,11 @@ final class TryScope {
   final String prefix;
   final Set<String> keys = ConcurrentHashMap.newKeySet();
   final Set<Thread> asyncEffects = ConcurrentHashMap.newKeySet();
+  final Set<StepTries> steps = ConcurrentHashMap.newKeySet();
   final Semaphore asyncEnded = new Semaphore(0);
 
-  /** The running steps that lost a race. The scope does not wait for their results. */
-  final Set<StepTries> losers = ConcurrentHashMap.newKeySet();
+  /** The running steps that took part in a race. The scope ends without their results. */
+  final Set<StepTries> racers = ConcurrentHashMap.newKeySet();
 
   private final Optional<TryScope> parent;
 
@@ -47,11 +48,11 @@ final class TryScope {
   }
 
   boolean isBusy() {
-    return asyncEffects.size() > losers.size();
+    return asyncEffects.size() > racers.size();
   }
 
   void awaitAsyncEffects() {
-    losers.forEach(StepTries::abandon);
+    racers.forEach(StepTries::abandon);
     while (!asyncEffects.isEmpty()) {
       try {
         for (Thread thread : asyncEffects) {
