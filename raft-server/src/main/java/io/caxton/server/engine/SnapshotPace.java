@@ -27,7 +27,8 @@ public final class SnapshotPace implements Pacer {
 
   private synchronized long pay(long bytes) {
     long now = System.nanoTime();
-    dueNanos = Math.max(dueNanos, now) + bytes * 1_000_000_000L / bytesPerSecond;
+    // The bytes are already written, so the time that this took counts toward the rate.
+    dueNanos = Math.max(dueNanos + bytes * 1_000_000_000L / bytesPerSecond, now);
     return dueNanos - now;
   }
 }
