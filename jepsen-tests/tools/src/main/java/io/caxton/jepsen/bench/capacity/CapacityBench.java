@@ -92,6 +92,14 @@ public final class CapacityBench extends Bench {
   private int marginSeconds;
 
   @Option(
+      names = "--burst-percent",
+      paramLabel = "N",
+      defaultValue = "10",
+      description =
+          "The percentage of tasks that fall due at the same time (default: ${DEFAULT-VALUE}).")
+  private int burstPercent;
+
+  @Option(
       names = "--read-every",
       paramLabel = "N",
       defaultValue = "1",
@@ -125,13 +133,14 @@ public final class CapacityBench extends Bench {
     Range.check("--payload-bytes", options.payloadBytes, Integer.BYTES, 1 << 10);
     Range.check("--ordering-keys", orderingKeys, 1, 1_000_000);
     Range.check("--margin-seconds", marginSeconds, 1, 600);
+    Range.check("--burst-percent", burstPercent, 1, 90);
     Range.check("--read-every", readEvery, 1, 1_000_000);
     if (options.noGather) {
       throw new CommandFailure(
           ExitCode.USAGE, "this benchmark always sends batches", "Omit --no-gather.");
     }
     return new CapacityWorkload(
-        items, options.payloadBytes, orderingKeys, marginSeconds, readEvery);
+        items, options.payloadBytes, orderingKeys, marginSeconds, readEvery, burstPercent);
   }
 
   private Measurement.Times measure(CapacityWorkload workload, Figures figures) throws IOException {

@@ -9,14 +9,14 @@ import io.caxton.v1.PutBudgetRequest;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Waiting tasks of ten kinds in equal shares. One kind falls due all at the same time. */
+/** Waiting tasks of ten kinds. One kind falls due all at the same time. */
 final class TaskScenario implements Scenario {
   private static final int CLOCK_TOLERANCE_MILLIS = 100;
 
   private final Load load;
   private final CapacityWorkload workload;
   private final Figures figures;
-  private final int tenth;
+  private final int burstSize;
   private final Backlog mixed;
   private final Backlog retried;
   private final Backlog delayed;
@@ -28,18 +28,19 @@ final class TaskScenario implements Scenario {
     this.load = load;
     this.workload = workload;
     this.figures = figures;
-    tenth = workload.size() / 10;
+    burstSize = (int) ((long) workload.size() * workload.burstPercent() / 100);
+    int perKind = (workload.size() - burstSize) / 9;
     List<Kind> features = List.copyOf(EnumSet.complementOf(EnumSet.of(Kind.PLAIN)));
     mixed =
         new Backlog(
             load,
             "mixed",
-            workload.size() - 3 * tenth,
+            workload.size() - burstSize - 2 * perKind,
             new TaskMix(features, workload.payloadBytes(), workload.orderingKeys()));
     TaskMix plain = new TaskMix(List.of(Kind.PLAIN), workload.payloadBytes(), 0);
-    retried = new Backlog(load, "retried", tenth, plain);
-    delayed = new Backlog(load, "delayed", tenth, plain);
-    burst = new Backlog(load, "burst", tenth, plain);
+    retried = new Backlog(load, "retried", perKind, plain);
+    delayed = new Backlog(load, "delayed", perKind, plain);
+    burst = new Backlog(load, "burst", burstSize, plain);
   }
 
   /** Timers must outlast the fill and the restart, so they are set last, from the speed so far. */
@@ -54,11 +55,12 @@ final class TaskScenario implements Scenario {
     mixed.submit(task -> task);
     retried.submit(task -> task);
     long marginMillis = workload.marginSeconds() * 1_000L;
-    long eightTenthsMillis = load.busyNanos() / 1_000_000;
-    delayMillis = eightTenthsMillis + marginMillis;
+    long millisPerKind = load.busyNanos() / 1_000_000 / 8;
+    long burstMillis = millisPerKind * 9 * burstSize / (workload.size() - burstSize);
+    delayMillis = 7 * millisPerKind + burstMillis + marginMillis;
     retried.failAll(delayMillis);
     delayed.submit(task -> task.setDelayMillis(delayMillis));
-    dueWallMillis = System.currentTimeMillis() + eightTenthsMillis / 8 + marginMillis;
+    dueWallMillis = System.currentTimeMillis() + burstMillis + marginMillis;
     burst.submit(task -> task.setDueWallMillis(dueWallMillis));
   }
 
@@ -79,12 +81,13 @@ final class TaskScenario implements Scenario {
     long waiting = burst.notDue(caller);
     long leftMillis = dueWallMillis - System.currentTimeMillis();
     figures.put("delayed_after_restart", waiting + retried.notDue(caller) + delayed.notDue(caller));
-    figures.put("burst_tasks", waiting, waiting == tenth);
+    figures.put("burst_tasks", waiting, waiting == burstSize);
     System.err.println(
         leftMillis > 0
             ? "the burst is due in " + Text.millis(leftMillis)
             : "the burst began before the restart ended; increase --margin-seconds");
-    Load.awaitZero("first burst task due", leftMillis, () -> burst.notDue(caller) == tenth ? 1 : 0);
+    Load.awaitZero(
+        "first burst task due", leftMillis, () -> burst.notDue(caller) == burstSize ? 1 : 0);
     long began = System.currentTimeMillis();
     verify(
         began >= dueWallMillis - CLOCK_TOLERANCE_MILLIS,
