@@ -28,7 +28,7 @@ public final class RunEntries {
   private static final long POLL_MILLIS_MAX = 500;
 
   private final LiveRun run;
-  private final RunHistory history;
+  private final HistoryCache history;
 
   public RunEntries(LiveRun run) {
     this.run = run;
@@ -45,6 +45,7 @@ public final class RunEntries {
     String key = run.takeEntry(given, EntryKind.ENTRY_KIND_STEP);
     TryScope scope = run.scope();
     StepTries step = new StepTries(run, scope, key, policy, body);
+    scope.steps.add(step);
     CompletableFuture<RecordedEffect> outcome =
         step.recorded()
             .map(entry -> CompletableFuture.completedFuture(guarded(key, () -> loaded(entry))))
@@ -54,8 +55,8 @@ public final class RunEntries {
         outcome,
         step::cancel,
         () -> {
-          scope.losers.add(step);
-          outcome.whenComplete((entry, failure) -> scope.losers.remove(step));
+          scope.racers.add(step);
+          outcome.whenComplete((entry, failure) -> scope.racers.remove(step));
         });
   }
 
@@ -169,6 +170,7 @@ public final class RunEntries {
 
   /** Returns the index of the member that was ready first. */
   public int any(String given, List<StartedEntry> members) {
+    locals(members).forEach(local -> local.enterRace().run());
     String key = run.takeEntry(given, EntryKind.ENTRY_KIND_ANY);
     return guarded(
         key,
@@ -188,7 +190,7 @@ public final class RunEntries {
                     + "', which is no longer one of its members. Give the changed race a new key");
           }
           readOutcomes(List.of(members.get(index)));
-          locals(members).forEach(local -> local.lostRace().run());
+
           return index;
         });
   }
@@ -208,7 +210,7 @@ public final class RunEntries {
   private boolean isRunning(StartedEntry member) {
     return member instanceof StartedEntry.Local local
         && !local.outcome().isDone()
-        && history.find(local.key()).filter(RunHistory::isDone).isEmpty();
+        && history.find(local.key()).filter(HistoryCache::isDone).isEmpty();
   }
 
   public void all(String given, List<StartedEntry> members) {
@@ -267,7 +269,7 @@ public final class RunEntries {
       if (item.isPresent()) {
         RecordedEffect entry =
             busy ? history.accept(run.send(item.get()).getEffect()) : write(item.get());
-        if (RunHistory.isSettled(entry)) {
+        if (HistoryCache.isSettled(entry)) {
           return entry;
         }
       }
