@@ -110,7 +110,8 @@ final class ReplayLog implements RunLog {
     }
     if (entry != null && (item.hasQuestion() || item.hasAsk())) {
       comparePermits(entry, item.hasAsk() ? item.getAsk() : item.getQuestion());
-      if (entry.getState() == EffectState.EFFECT_STATE_DONE || !(item.getWait() || item.hasAsk())) {
+      if (entry.getState() == EffectState.EFFECT_STATE_DONE
+          || !(item.getWait() || item.getPoll() || item.hasAsk())) {
         return result(entry);
       }
     }

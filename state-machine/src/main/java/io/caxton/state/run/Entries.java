@@ -66,6 +66,11 @@ final class Entries {
     return switch (question.getState()) {
       case QUESTION_STATE_OPEN -> entry.setState(EffectState.EFFECT_STATE_WAITING);
       case QUESTION_STATE_WITHDRAWN -> cancelled(entry);
+      case QUESTION_STATE_EXPIRED ->
+          entry
+              .setState(EffectState.EFFECT_STATE_DONE)
+              .setEndedWallMillis(
+                  question.getAskedWallMillis() + question.getAsked().getWithinMillis());
       default -> entry.setState(EffectState.EFFECT_STATE_DONE);
     };
   }

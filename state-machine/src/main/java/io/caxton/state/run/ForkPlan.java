@@ -104,7 +104,10 @@ public final class ForkPlan {
             ? entry.getBegunPosition() < cut
             : entry.getIndex() < first.getIndex();
     // A step is recorded after the entries that are nested in it.
-    if (!earlier || !Entries.isSettled(entry) || entry.getKey().startsWith(fromKey + '/')) {
+    if (!earlier
+        || !Entries.isSettled(entry)
+        || (first.getKind() == EntryKind.ENTRY_KIND_STEP
+            && entry.getKey().startsWith(fromKey + '/'))) {
       return false;
     }
     // Work that overlapped the first entry is reused if it succeeded and did not enclose that

@@ -1,13 +1,16 @@
 package io.caxton.state.run;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.order.QueueDefaults;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.replica.WorkLimit;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.task.PlannedSubmits;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.v1.EffectState;
@@ -19,6 +22,7 @@ import io.caxton.v1.Refusal;
 import io.caxton.v1.StartChild;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -64,9 +68,21 @@ record RunChildren(
     return effects.put(fleet, run, Entries.cancelled(entry.toBuilder()));
   }
 
-  /** Submits the cleanups of a cancelled task, latest first, and cancels its children. */
-  void taskCancelled(Fleet fleet, StoredRun.Builder run, Task task) {
-    for (RecordedEffect entry : waiting(fleet, run).toList().reversed()) {
+  /**
+   * Submits the cleanups of a cancelled task, latest first, and cancels its children. Returns false
+   * if a later command must continue.
+   */
+  boolean taskCancelled(Fleet fleet, StoredRun.Builder run, WorkLimit work) {
+    Task task = run.getCancelledTask();
+    byte[] prefix = HistoryKeys.waiting(run.getId()).build();
+    Iterator<RecordedEffect> waiting =
+        fleet
+            .table(FleetTable.EFFECTS)
+            .freeze()
+            .scan(prefix, prefix, IndexKey.after(prefix), true)
+            .iterator();
+    while (waiting.hasNext() && !work.isReached()) {
+      RecordedEffect entry = waiting.next();
       if (entry.hasCleanup()) {
         String id =
             tasks
@@ -83,6 +99,7 @@ record RunChildren(
         cancel(fleet, run, entry);
       }
     }
+    return !waiting.hasNext();
   }
 
   /** Children continue, and their outcomes are still recorded. */
@@ -99,6 +116,7 @@ record RunChildren(
     boolean idle = task != null && (TaskPhase.isDeadLetter(task) || task.getAttempt() == 0);
     // A parent that has recorded anything since may have acted on the failure.
     if (idle
+        && parent.getChildren() == 0
         && entry.getChildId().equals(child.getRedrivenFrom())
         && effects
             .matching(

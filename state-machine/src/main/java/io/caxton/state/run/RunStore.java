@@ -135,7 +135,14 @@ public final class RunStore implements TaskFollower {
           if (replica.progress().recordsHistory()) {
             run.clearAwaited().setEndedWallMillis(replica.progress().wallMillis());
             if (task.getState() == TaskState.TASK_STATE_CANCELLED || !TaskPhase.isFinished(task)) {
-              children.taskCancelled(fleet, run, task);
+              run.setCancelledTask(
+                  Task.newBuilder()
+                      .setId(task.getId())
+                      .setQueue(task.getQueue())
+                      .setTraceparent(task.getTraceparent())
+                      .setTracestate(task.getTracestate()));
+              continueCancellation(fleet, run);
+              return;
             }
           }
           if (TaskPhase.isDeadLetter(task)) {
@@ -151,6 +158,14 @@ public final class RunStore implements TaskFollower {
           task.getParentKey(),
           task.getId(),
           entry -> Entries.withOutcome(entry, GroupStore.outcome(task)));
+    }
+  }
+
+  private void continueCancellation(Fleet fleet, StoredRun.Builder run) {
+    if (children.taskCancelled(fleet, run, replica.work())) {
+      end(fleet, run.clearCancelledTask());
+    } else {
+      rows.put(fleet, run.setDueWallMillis(replica.progress().wallMillis()).build());
     }
   }
 
@@ -366,9 +381,21 @@ public final class RunStore implements TaskFollower {
   void due(Fleet fleet, StoredRun run) {
     if (run.getEndedOrder() != 0) {
       forget(fleet, run);
+    } else if (run.hasCancelledTask()) {
+      continueCancellation(fleet, run.toBuilder());
     } else if (isNeeded(fleet, run)) {
-      resume(
-          fleet, run.toBuilder().setDueWallMillis(replica.progress().wallMillis() + LOOK_MILLIS));
+      rows.put(
+          fleet,
+          run.toBuilder().setDueWallMillis(replica.progress().wallMillis() + LOOK_MILLIS).build());
+      // Questions and children that end in this sweep take part in the run's race.
+      if (run.getAwaitedCount() > 0) {
+        resumeAfterwards(fleet, run.getId());
+      }
+    } else if (replica.progress().recordsHistory()
+        && hasTask(fleet, run)
+        && fleet.tasks().get(run.getSubject()).getState() == TaskState.TASK_STATE_CANCELLED) {
+      // This sweep has just ended the task, and taskEnded has yet to submit its cleanups.
+      rows.put(fleet, run.toBuilder().setDueWallMillis(nextDeletion()).build());
     } else {
       end(fleet, run.toBuilder());
     }

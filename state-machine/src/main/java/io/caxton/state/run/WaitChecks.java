@@ -46,7 +46,7 @@ final class WaitChecks {
       default -> {
         if (item.hasCancel() && !item.getCancel()) {
           checks.fail(path, "cancel", "false", "it must be true");
-        } else if (!item.hasCancel() && !item.getWait()) {
+        } else if (!item.hasCancel() && !item.getWait() && !item.getPoll()) {
           checks.fail(path, "action", "not given", "this field is required");
         }
       }
@@ -59,9 +59,15 @@ final class WaitChecks {
           case SLEEP, RECEIVE, CHILD, QUESTION, JOIN, ACTION_NOT_SET -> true;
           default -> false;
         };
-    if (item.getWait() && !awaitable) {
+    if (item.getWait() && item.getPoll()) {
+      checks.fail(path, "poll", "true", "set either it or wait, not both");
+    }
+    if ((item.getWait() || item.getPoll()) && !awaitable) {
       checks.fail(
-          path, "wait", "true", "it applies only to sleep, receive, child, question and join");
+          path,
+          item.getWait() ? "wait" : "poll",
+          "true",
+          "it applies only to sleep, receive, child, question and join");
     }
     if (item.hasMessage() && (item.hasReceive() || item.hasCleanup())) {
       checks.fail(

@@ -12,6 +12,7 @@ import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
+import io.caxton.v1.QuestionState;
 import io.caxton.v1.ReceiveSignal;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
@@ -119,7 +120,9 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
       Fleet fleet, StoredRun.Builder run, RecordedEffect.Builder entry, NewQuestion asked) {
     String id = QuestionStore.idInRun(run.getId(), entry.getKey(), asked);
     Question question = questions.get(fleet, id);
-    if (question == null) {
+    if (question == null
+        || (question.getState() == QuestionState.QUESTION_STATE_WITHDRAWN
+            && question.getRunId().equals(run.getId()))) {
       question =
           questions.ask(
               fleet,
@@ -132,6 +135,9 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
         || !question.getRunId().equals(run.getId())) {
       return Optional.of(Refusals.taken("question", id));
     }
+    if (entry.hasQuestion() && Entries.isWaiting(entry)) {
+      questions.withdraw(fleet, questions.get(fleet, entry.getChildId()));
+    }
     Entries.withQuestion(entry.clearReused(), question);
     return Optional.empty();
   }
@@ -140,7 +146,7 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
       Fleet fleet, StoredRun.Builder run, RecordedEffect started, RunItem item) {
     WaitEvaluation evaluation = runs.evaluation(fleet, run);
     RecordedEffect entry =
-        (item.getWait() || item.hasJoin()) ? evaluation.settle(started) : started;
+        (item.getWait() || item.hasJoin() || item.getPoll()) ? evaluation.settle(started) : started;
     if (!item.getWait() || Entries.isSettled(entry)) {
       return Entries.reply(entry);
     }

@@ -22,6 +22,16 @@ import org.junit.jupiter.api.Test;
 /** What a fork reuses, and when it is rejected. */
 class ForkRunTest extends RunFixture {
   @Test
+  void shouldReuseEarlierEntriesWhoseScopeIsNamedLikeTheKey() {
+    send(step("items/pay", ""));
+    send(sleep("items", 0).setWait(true));
+    kill(grant);
+    fork("t", "items");
+    assertThat(resumes()).isTrue();
+    assertThat(history()).extracting(RecordedEffect::getKey).containsExactly("items/pay");
+  }
+
+  @Test
   void shouldReuseExactlyWhatThePreviewLists() {
     send(step("load", "order"));
     RunItem.Builder ask =

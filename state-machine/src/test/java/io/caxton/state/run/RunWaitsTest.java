@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.question.QuestionStore;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.BeginEffect;
@@ -15,10 +16,12 @@ import io.caxton.v1.EffectState;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewQuestion;
+import io.caxton.v1.NewTask;
 import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.ReceiveSignal;
 import io.caxton.v1.Record;
 import io.caxton.v1.SettleEffectRequest;
+import io.caxton.v1.StartChild;
 import io.caxton.v1.TaskState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +29,45 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps, sleeps, signals, joins, children and cleanups. */
 class RunWaitsTest extends RunFixture {
+  @Test
+  void shouldNotSuspendARunThatOnlyPolls() {
+    send(receive("reply").setPoll(true));
+    replica.apply(TestReplica.release(agent, grant));
+    assertThat(resumes()).isTrue();
+    signal("", "a");
+    send(item("reply").setPoll(true));
+    assertThat(result("reply")).isEqualTo("a");
+  }
+
+  @Test
+  void shouldLetAnEarlierDeadlineWinAfterAnOutage() {
+    send(item("q").setQuestion(NewQuestion.newBuilder().setText("?").setWithinMillis(1_000)));
+    send(sleep("nap", 2_000));
+    suspend(join("race", false, "nap", "q"));
+    replica.pass(3_000);
+    assertThat(entry("race").getWinner()).isEqualTo("q");
+  }
+
+  @Test
+  void shouldSpreadALargeCancellationOverSeveralCommands() {
+    send(item("release").setCleanup(Compensation.getDefaultInstance()));
+    NewTask large =
+        NewTask.newBuilder()
+            .setQueue("children")
+            .setPayload(ByteString.copyFrom(new byte[1 << 20]))
+            .build();
+    for (int i = 0; i < 24; i++) {
+      send(item("c" + i).setChild(StartChild.newBuilder().setTask(large)));
+    }
+    replica.apply(
+        Command.newBuilder().setCancelTasks(CancelTasksRequest.newBuilder().addTaskIds("t")));
+    assertThat(history()).anyMatch(Entries::isWaiting);
+    replica.sweep();
+    replica.sweep();
+    assertThat(history()).allMatch(Entries::isSettled);
+    assertThat(replica.grants(agent, 10, "children", "default")).hasSize(1);
+  }
+
   @Test
   void shouldNotShortenASleepWhenTheClockCatchesUp() {
     AdvanceRunsRequest.Builder request =
@@ -152,7 +194,11 @@ class RunWaitsTest extends RunFixture {
     NewQuestion.Builder question = NewQuestion.newBuilder().setText("?");
     answer(send(item("q").setQuestion(question.setPermits("pay 9"))).getChildId());
     assertThat(entry("q").getQuestion().getAnswer()).isEqualTo("yes");
+    send(item("q").setQuestion(question.setPermits("pay 90")));
     suspend(item("q").setQuestion(question.setPermits("pay 900")));
+    assertThat(fleet().rows(FleetTable.QUESTIONS).values())
+        .filteredOn(QuestionStore::isOpen)
+        .hasSize(1);
     assertThat(entry("q").getQuestion().getAnswer()).isEmpty();
   }
 

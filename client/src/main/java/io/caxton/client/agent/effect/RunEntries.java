@@ -85,6 +85,7 @@ public final class RunEntries {
         () ->
             history
                 .settled(key)
+                .filter(HistoryCache::isDone)
                 .orElseGet(
                     () ->
                         StepTries.write(
@@ -268,7 +269,9 @@ public final class RunEntries {
       run.requireRunning(scope);
       if (item.isPresent()) {
         RecordedEffect entry =
-            busy ? history.accept(run.send(item.get()).getEffect()) : write(item.get());
+            busy
+                ? history.accept(run.send(item.get().clone().clearWait().setPoll(true)).getEffect())
+                : write(item.get());
         if (HistoryCache.isSettled(entry)) {
           return entry;
         }
