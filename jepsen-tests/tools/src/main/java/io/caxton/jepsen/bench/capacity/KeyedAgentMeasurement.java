@@ -42,7 +42,7 @@ final class KeyedAgentMeasurement {
   }
 
   private final BenchHome home;
-  private final Caller caller;
+  private final CapacityCaller caller;
   private final Figures figures;
   private final KeyedCalls calls;
   private final Process[] workers = new Process[2];
