@@ -30,6 +30,8 @@ public final class Compactor {
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   /** How long a read of a frozen view can still use a deleted file. */
   private static final Duration GRACE = Duration.ofSeconds(20);
 
@@ -50,6 +52,10 @@ public final class Compactor {
   private StateMachine machine;
 
   private volatile long retryAtNanos = System.nanoTime();
+
+  // Guarded by the state lock.
+  private long plannedPosition = Long.MAX_VALUE;
+  private long idleNanos = System.nanoTime();
 
   /**
    * @param worker one background thread
@@ -127,7 +133,7 @@ public final class Compactor {
       if (state == null) {
         return false;
       }
-      plan = state.planCompaction(bytesMax);
+      plan = unlessDraining(state.planCompaction(bytesMax), state.position());
       bodies = state.freezeBodyRuns();
     } finally {
       stateLock.unlock();
@@ -138,6 +144,24 @@ public final class Compactor {
     }
     mergeBodies(state, bodies);
     return !plan.isEmpty();
+  }
+
+  /**
+   * A busy queue empties its oldest segment within seconds, so copying the rest of it would be
+   * wasted.
+   */
+  private List<PackPart> unlessDraining(List<PackPart> plan, long position) {
+    boolean busy = position > plannedPosition;
+    plannedPosition = position;
+    if (plan.isEmpty()) {
+      idleNanos = System.nanoTime();
+    }
+    boolean postpone =
+        busy
+            && !isDiskScarce()
+            && System.nanoTime() - idleNanos < DRAIN_NANOS
+            && plan.stream().allMatch(part -> part.sources().size() <= 2);
+    return postpone ? List.of() : plan;
   }
 
   private void compact(StateMachine state, List<PackPart> plan)

@@ -4,19 +4,26 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.state.wording.Wording;
+import io.caxton.v1.AdvanceRunsResponse;
 import io.caxton.v1.Checkpoint;
+import io.caxton.v1.CompleteTasksResponse;
 import io.caxton.v1.Conflict;
 import io.caxton.v1.ConflictKind;
+import io.caxton.v1.ItemResult;
 import io.caxton.v1.Refusal;
+import io.caxton.v1.RunResult;
 import io.caxton.v1.Saga;
 import io.caxton.v1.Schedule;
 import io.caxton.v1.ScheduleState;
 import io.caxton.v1.SkippedCheckpoint;
+import io.caxton.v1.SubmitResult;
+import io.caxton.v1.SubmitTasksResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** Applies {@link Wording} to the per-item errors and stored causes anywhere in a response. */
 public final class ResponseWording {
@@ -37,7 +44,29 @@ public final class ResponseWording {
   /** Returns the same instance if the response contains no stored text. */
   @SuppressWarnings("unchecked") // A message's builder builds the same type.
   public static <T> T of(T response) {
-    return response instanceof Message message ? (T) rewordText(rewordFields(message)) : response;
+    if (!(response instanceof Message message) || isSuccessfulBatch(message)) {
+      return response;
+    }
+    return (T) rewordText(rewordFields(message));
+  }
+
+  /** Spares the most frequent responses the reflection. */
+  private static boolean isSuccessfulBatch(Message response) {
+    return switch (response) {
+      case SubmitTasksResponse batch -> none(batch.getResultsList(), SubmitResult::hasRefusal);
+      case CompleteTasksResponse batch -> none(batch.getResultsList(), ItemResult::hasRefusal);
+      case AdvanceRunsResponse batch -> none(batch.getResultsList(), RunResult::hasRefusal);
+      default -> false;
+    };
+  }
+
+  private static <T> boolean none(List<T> items, Predicate<T> matches) {
+    for (int i = 0; i < items.size(); i++) {
+      if (matches.test(items.get(i))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Message rewordText(Message message) {

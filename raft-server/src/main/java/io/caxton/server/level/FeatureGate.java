@@ -62,7 +62,8 @@ public final class FeatureGate {
       return new Finding(path + "#" + number, "a field", LEVEL_OF_THE_UNKNOWN);
     }
     Shape shape = shapes.computeIfAbsent(message.getDescriptorForType(), FeatureGate::shape);
-    for (Later later : shape.later()) {
+    for (int i = 0; i < shape.later().size(); i++) {
+      Later later = shape.later().get(i);
       if (later.since() > level && isSet(message, later.field())) {
         return new Finding(path + later.field().getName(), "a field", later.since());
       }
@@ -89,10 +90,10 @@ public final class FeatureGate {
           ? look((Message) message.getField(field), path + field.getName() + ".", level)
           : null;
     }
-    int count = message.getRepeatedFieldCount(field);
-    for (int i = 0; i < count; i++) {
+    List<?> items = (List<?>) message.getField(field);
+    for (int i = 0; i < items.size(); i++) {
       // The path is only put together for what is found.
-      Message item = (Message) message.getRepeatedField(field, i);
+      Message item = (Message) items.get(i);
       if (look(item, "", level) != null) {
         return look(item, path + field.getName() + "[" + i + "].", level);
       }

@@ -40,6 +40,9 @@ final class BlockIndexWriter {
     while (!inputs.isEmpty()) {
       Input first = inputs.remove();
       writer.add(first.head());
+      while (inputs.isEmpty() && first.rest().hasNext()) {
+        writer.add(first.rest().next());
+      }
       if (first.rest().hasNext()) {
         inputs.add(new Input(first.rest().next(), first.rest()));
       }

@@ -145,7 +145,7 @@ public final class AwaitedTasks {
   public void ended(String fleet, String taskId) {
     Set<Waiter> done;
     synchronized (this) {
-      done = waiters.remove(new Key(fleet, taskId));
+      done = waiters.isEmpty() ? null : waiters.remove(new Key(fleet, taskId));
     }
     if (done != null) {
       done.forEach(waiter -> waiter.ended.complete(true));
