@@ -15,6 +15,7 @@ import io.caxton.v1.Completion;
 import io.caxton.v1.DeadFilter;
 import io.caxton.v1.DeadSelection;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.ExecuteTaskRequest;
 import io.caxton.v1.ExtendTasksRequest;
 import io.caxton.v1.Extension;
 import io.caxton.v1.FailTasksRequest;
@@ -58,7 +59,20 @@ final class TaskSamples {
         redrive(story),
         purgeDead(story),
         change(story),
-        settle(story));
+        settle(story),
+        execute(story));
+  }
+
+  private static Sample<?> execute(Story story) {
+    return new Sample<>(
+            story,
+            TasksGrpc.getExecuteTaskMethod(),
+            () ->
+                ExecuteTaskRequest.newBuilder()
+                    .setTask(NewTask.newBuilder().setQueue("unserved"))
+                    .setWaitMillis(1))
+        .malformed("task.queue", BAD)
+        .malformed("wait_millis", 60_001);
   }
 
   private static NewTask.Builder task(String id) {

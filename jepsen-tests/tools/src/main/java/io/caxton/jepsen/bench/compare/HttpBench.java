@@ -8,10 +8,10 @@ import io.caxton.client.console.Range;
 import io.caxton.jepsen.bench.run.Bench;
 import io.caxton.jepsen.bench.run.BenchHome;
 import io.caxton.jepsen.bench.run.Stored;
-import io.caxton.jepsen.bench.sequential.Comparison;
 import io.caxton.jepsen.bench.sequential.HttpConnection;
 import io.caxton.jepsen.bench.sequential.SequentialCaller;
 import io.caxton.jepsen.bench.sequential.SequentialLoad;
+import io.caxton.jepsen.bench.sequential.SystemComparison;
 import io.caxton.jepsen.bench.task.Queues;
 import io.caxton.jepsen.host.Shell;
 import java.io.IOException;
@@ -83,7 +83,7 @@ public final class HttpBench extends Bench {
       description = "The etcd server binary (default: etcd on the PATH).")
   private String etcd;
 
-  private final Comparison comparison = new Comparison();
+  private final SystemComparison comparison = new SystemComparison();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -117,7 +117,7 @@ public final class HttpBench extends Bench {
               "\"submitted\"");
       return new Stored(
           "submits",
-          measure(Comparison.CAXTON, write, home.pids()),
+          measure(SystemComparison.CAXTON, write, home.pids()),
           Queues.count(home.client(), QUEUE));
     }
   }
@@ -149,11 +149,18 @@ public final class HttpBench extends Bench {
     long acknowledged = 0;
     for (int i = 0; i < connections.size(); i++) {
       for (boolean keyed :
-          i == 0 && system.equals(Comparison.CAXTON) ? List.of(false, true) : List.of(false)) {
+          i == 0 && system.equals(SystemComparison.CAXTON)
+              ? List.of(false, true)
+              : List.of(false)) {
         Map<String, Object> workload =
             Json.object("nodes", options.nodes, "connections", connections.get(i));
         Map<String, Object> variant = Json.object("idempotency_key", keyed);
-        say(system + ": " + Comparison.describe(workload) + " " + Comparison.describe(variant));
+        say(
+            system
+                + ": "
+                + SystemComparison.describe(workload)
+                + " "
+                + SystemComparison.describe(variant));
         SequentialLoad.Outcome outcome =
             load.run(
                 Stream.generate(() -> caller(write, keyed)).limit(connections.get(i)).toList(),

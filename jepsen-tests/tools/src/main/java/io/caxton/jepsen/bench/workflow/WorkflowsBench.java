@@ -4,9 +4,9 @@ import io.caxton.client.cluster.TemporaryCluster;
 import io.caxton.client.console.Json;
 import io.caxton.jepsen.bench.run.Bench;
 import io.caxton.jepsen.bench.run.BenchHome;
-import io.caxton.jepsen.bench.sequential.Comparison;
 import io.caxton.jepsen.bench.sequential.SequentialCaller;
 import io.caxton.jepsen.bench.sequential.SequentialLoad;
+import io.caxton.jepsen.bench.sequential.SystemComparison;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class WorkflowsBench extends Bench {
   @Mixin private SequentialLoad load;
   @Mixin private RivalPrograms programs;
 
-  private final Comparison comparison = new Comparison();
+  private final SystemComparison comparison = new SystemComparison();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -86,7 +86,7 @@ public final class WorkflowsBench extends Bench {
 
   private void onCaxton(int nodes) throws IOException, InterruptedException {
     try (BenchHome home = BenchHome.open(options, nodes)) {
-      measure(Comparison.CAXTON, nodes, new CaxtonSystem(home), matrix.caxtonCases(nodes));
+      measure(SystemComparison.CAXTON, nodes, new CaxtonSystem(home), matrix.caxtonCases(nodes));
     }
   }
 
@@ -130,8 +130,8 @@ public final class WorkflowsBench extends Bench {
               .formatted(
                   i + 1,
                   cases.size(),
-                  Comparison.describe(workload),
-                  Comparison.describe(variant)));
+                  SystemComparison.describe(workload),
+                  SystemComparison.describe(variant)));
       List<SequentialCaller> callers = new ArrayList<>();
       while (callers.size() < work.callers()) {
         callers.add(caller(work, system.connect(work, callers.size())));

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects measurements, and divides Caxton's by those of other systems on the same workload. */
-public final class Comparison {
+public final class SystemComparison {
   public static final String CAXTON = "caxton";
 
   private static final List<String> FIGURE_HEADINGS =
