@@ -162,7 +162,11 @@ class TlsTest {
     submit(client);
     long before = views().mapToLong(GetNodeResponse::getPosition).max().orElseThrow();
     node.start();
-    Awaitility.await().until(() -> node.lastWords(200).contains("serves clients at"));
+    // The log still has the banner of the previous start.
+    Awaitility.await()
+        .atMost(Clusters.PATIENCE)
+        .ignoreExceptions()
+        .until(() -> metric(node, "caxton_position") >= 0);
     long until = System.nanoTime() + Duration.ofSeconds(5).toNanos();
     while (System.nanoTime() < until) {
       submit(client);
