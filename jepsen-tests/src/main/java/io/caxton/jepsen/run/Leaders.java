@@ -62,7 +62,7 @@ final class Leaders {
   /** By node. */
   private static Map<String, String> logs(Path nodes) {
     Map<String, String> logs = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(nodes)) {
+    try (Stream<Path> files = Files.walk(nodes, 2)) {
       for (Path log : files.filter(file -> file.endsWith("server.log")).toList()) {
         logs.put(
             log.getParent().getFileName().toString(),

@@ -36,7 +36,7 @@ final class NodeLogs {
     List<String> bad = new ArrayList<>();
     long lines = 0;
     long explained = 0;
-    try (Stream<Path> logs = Files.walk(nodes)) {
+    try (Stream<Path> logs = Files.walk(nodes, 2)) {
       for (Path log : logs.filter(file -> file.endsWith("server.log")).sorted().toList()) {
         String node = log.getParent().getFileName().toString();
         List<String> all = readAll(log);
