@@ -47,8 +47,12 @@ final class MemoryRequests {
     this.sagas = new SagaRequests(random, known);
   }
 
+  boolean isFollowingPlan() {
+    return sagas.isFollowingPlan();
+  }
+
   Command next(Call forCall) {
-    if (random.nextInt(3) == 0) {
+    if (isFollowingPlan() || random.nextInt(4) == 0) {
       return sagas.next(forCall);
     }
     call = forCall;

@@ -16,8 +16,11 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.ResolveCompensationRequest;
 import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.SubmitSagaRequest;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 
 /** Sagas, agents that work on them, cancels, and held compensations that somebody resolves. */
 final class SagaRequests {
@@ -29,12 +32,26 @@ final class SagaRequests {
   private final Random random;
   private final Knowledge known;
 
+  /** Random requests almost never complete two steps of one saga and then undo them. */
+  private final Deque<Function<Call, Command.Builder>> planned = new ArrayDeque<>();
+
   SagaRequests(Random random, Knowledge known) {
     this.random = random;
     this.known = known;
   }
 
+  /** Whether the next request depends on the response to the previous one. */
+  boolean isFollowingPlan() {
+    return !planned.isEmpty();
+  }
+
   Command next(Call call) {
+    if (planned.isEmpty() && known.registered && random.nextInt(5) == 0) {
+      planUndoOfTwoSteps();
+    }
+    if (!planned.isEmpty()) {
+      return planned.remove().apply(call).build();
+    }
     Command.Builder command = Command.newBuilder();
     switch (random.nextInt(20)) {
       case 0 ->
@@ -52,6 +69,39 @@ final class SagaRequests {
       default -> command.setSubmitSaga(submit(call));
     }
     return command.build();
+  }
+
+  private void planUndoOfTwoSteps() {
+    String id = "saga" + random.nextInt(IDS);
+    NewSagaStep step =
+        NewSagaStep.newBuilder()
+            .setTask(NewTask.newBuilder().setQueue(id))
+            .setCompensation(Compensation.newBuilder().setQueue(id))
+            .build();
+    planned.add(
+        call ->
+            Command.newBuilder()
+                .setSubmitSaga(
+                    SubmitSagaRequest.newBuilder()
+                        .setCall(call)
+                        .setSagaId(id)
+                        .addAllSteps(List.of(step, step, step))));
+    for (int i = 0; i < 2; i++) {
+      planned.add(
+          call -> Command.newBuilder().setClaimTasks(claim(call).clearQueues().addQueues(id)));
+      planned.add(call -> Command.newBuilder().setCompleteTasks(complete(call)));
+    }
+    planned.add(
+        call ->
+            Command.newBuilder()
+                .setCancelSaga(CancelSagaRequest.newBuilder().setCall(call).setSagaId(id)));
+    planned.add(
+        call -> Command.newBuilder().setClaimTasks(claim(call).clearQueues().addQueues(id)));
+    planned.add(
+        call ->
+            random.nextBoolean()
+                ? Command.newBuilder().setFailTasks(fail(call))
+                : Command.newBuilder().setCompleteTasks(complete(call)));
   }
 
   /** From everywhere: what follows of a step is soon found. */

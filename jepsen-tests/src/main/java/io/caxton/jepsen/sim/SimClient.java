@@ -69,9 +69,13 @@ final class SimClient {
       }
     } else if (!open.isEmpty() && (resting || random.nextInt(6) == 0)) {
       sendAgain();
-    } else if (!resting && open.size() < OPEN_MAX) {
+    } else if (!resting && open.size() < (isFollowingPlan() ? 1 : OPEN_MAX)) {
       begin();
     }
+  }
+
+  private boolean isFollowingPlan() {
+    return memories.filter(MemoryRequests::isFollowingPlan).isPresent();
   }
 
   private void openSession() {
@@ -132,7 +136,7 @@ final class SimClient {
   }
 
   private Command next(Call call) {
-    return memories.isPresent() && known.registered && random.nextInt(5) > 1
+    return isFollowingPlan() || (memories.isPresent() && known.registered && random.nextInt(4) > 0)
         ? memories.get().next(call)
         : requests.next(call, wallMillis.getAsLong());
   }
