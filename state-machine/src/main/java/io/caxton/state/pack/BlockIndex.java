@@ -1,9 +1,9 @@
 package io.caxton.state.pack;
 
-import io.caxton.state.hash.Hash64;
 import io.caxton.v1.PackedIndex;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.OptionalLong;
 
 /** Reads a {@link PackedIndex}. Only its filter and the first key of each block are on the heap. */
 record BlockIndex(PackFile file, int size, ByteBuffer directory, KeyFilter filter)
@@ -34,9 +34,8 @@ record BlockIndex(PackFile file, int size, ByteBuffer directory, KeyFilter filte
   }
 
   @Override
-  public boolean mayHave(byte[] prefix) {
-    int end = partitionEnd(prefix);
-    return end < 0 || filter.mayHave(Hash64.of(prefix, 0, end, 0));
+  public boolean mayHave(OptionalLong filterHash) {
+    return filterHash.isEmpty() || filter.mayHave(filterHash.getAsLong());
   }
 
   @Override

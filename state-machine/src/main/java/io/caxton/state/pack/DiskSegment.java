@@ -14,6 +14,10 @@ public final class DiskSegment {
   private long liveBytes;
   private SegmentView frozen;
 
+  // One bit for each index tag, which is an ASCII letter.
+  private long tagsChecked;
+  private long tagsPresent;
+
   public DiskSegment(long number, PackSection section, RowMarks gone, Optional<RowOrder> order) {
     this.number = number;
     this.section = section;
@@ -35,6 +39,20 @@ public final class DiskSegment {
 
   public SortedIndex index() {
     return index;
+  }
+
+  /**
+   * Whether any row has a key in this index. This is faster than the filter for rarely used
+   * indexes.
+   */
+  public boolean hasIndex(byte tag) {
+    long bit = 1L << tag;
+    if ((tagsChecked & bit) == 0) {
+      int first = index.ceiling(new byte[] {tag});
+      tagsPresent |= first < index.size() && index.key(first)[0] == tag ? bit : 0;
+      tagsChecked |= bit;
+    }
+    return (tagsPresent & bit) != 0;
   }
 
   public int live() {

@@ -46,6 +46,14 @@ public final class IndexedRows<V extends Message> {
     return row;
   }
 
+  /** The same for a row that has no timer and whose id is known to be unused. */
+  public V insert(Fleet fleet, V row) {
+    replica.fleets().touch(fleet);
+    replica.work().count(row.getSerializedSize());
+    fleet.table(table).insert(id.apply(row), row);
+    return row;
+  }
+
   public void remove(Fleet fleet, V row) {
     replica.fleets().touch(fleet);
     replica.work().count(row.getSerializedSize());

@@ -95,11 +95,12 @@ final class EffectStore {
       }
     }
     RecordedEffect row = entry.build();
+    boolean isNew = row.getIndex() >= run.getEffects();
     run.setEffects(Math.max(run.getEffects(), row.getIndex() + 1));
     if (Entries.isSettled(row)) {
       run.setBytes(run.getBytes() + row.getSerializedSize());
     }
-    return rows.put(fleet, row);
+    return isNew ? rows.insert(fleet, row) : rows.put(fleet, row);
   }
 
   /** 0, which is not stored, at the feature levels that record no times. */
@@ -108,7 +109,7 @@ final class EffectStore {
   }
 
   RunResult.Builder step(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
-    RecordedEffect known = find(fleet, run.getId(), item.getKey());
+    RecordedEffect known = run.getEffects() == 0 ? null : find(fleet, run.getId(), item.getKey());
     RecordedEffect.Builder entry = next(run, agent, item);
     if (known != null) {
       if (!Entries.isCall(known)) {
@@ -148,7 +149,7 @@ final class EffectStore {
 
   RunResult.Builder begin(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
     BeginEffect begin = item.getBegin();
-    RecordedEffect known = find(fleet, run.getId(), item.getKey());
+    RecordedEffect known = run.getEffects() == 0 ? null : find(fleet, run.getId(), item.getKey());
     if (known == null && RunStore.isFull(run)) {
       return RunStore.full();
     }

@@ -70,6 +70,17 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
   /** The same for a row whose index keys also depend on other rows. */
   public void put(String id, V row, List<byte[]> keys) {
     remove(id);
+    insert(id, row, keys);
+  }
+
+  /**
+   * Adds a row without searching the files for its id. The caller must know that the id is unused.
+   */
+  public void insert(String id, V row) {
+    insert(id, row, schema.indexKeys().apply(row));
+  }
+
+  private void insert(String id, V row, List<byte[]> keys) {
     add(
         id,
         hasRoomForParsed()

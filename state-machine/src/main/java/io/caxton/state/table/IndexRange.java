@@ -5,6 +5,7 @@ import io.caxton.state.pack.DiskSegment;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.SortedIndex;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 
 /**
@@ -110,9 +111,12 @@ public final class IndexRange<V extends MessageLite> {
 
   private int openNewSegments() {
     heads.removeIf(head -> head.segment().isRetired());
+    OptionalLong filterHash = SortedIndex.filterHash(prefix);
     int skipped = 0;
     for (DiskSegment segment : table.layers().segments) {
-      if (segment.number() > lastSegmentNumber && segment.index().mayHave(prefix)) {
+      if (segment.number() > lastSegmentNumber
+          && segment.hasIndex(prefix[0])
+          && segment.index().mayHave(filterHash)) {
         skipped += advance(segment, segment.index().ceiling(prefix));
       }
     }
