@@ -6,7 +6,11 @@ import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.NodeRole;
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +24,13 @@ final class LeaderSearch {
   /** Elections end well before; later the questions come less often. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /**
+   * With this header, a node responds when it becomes the leader, or after this time at the latest.
+   */
+  private static final long LONG_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private static final ClientInterceptor LONG_POLL = longPollHeader();
+
   private final Connections connections;
   private final LeaderFinder finder;
   private final Set<Node> asked = ConcurrentHashMap.newKeySet();
@@ -29,6 +40,13 @@ final class LeaderSearch {
   LeaderSearch(Connections connections, LeaderFinder finder) {
     this.connections = connections;
     this.finder = finder;
+  }
+
+  private static ClientInterceptor longPollHeader() {
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("caxton-await-leadership", Metadata.ASCII_STRING_MARSHALLER), "true");
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
   void start() {
@@ -43,31 +61,36 @@ final class LeaderSearch {
   private void askAll() {
     for (Node node : connections.nodes().all()) {
       if (asked.add(node)) {
-        ask(node);
+        ask(node, false);
       }
     }
   }
 
-  private void ask(Node node) {
+  private void ask(Node node, boolean longPoll) {
     if (over || connections.closed()) {
       return;
     }
     // A busy leader may need longer, and would never be found if every answer came too late.
     long searchedNanos = connections.timer().nanoTime() - startNanos;
-    long waitNanos = Math.clamp(2 * searchedNanos, QUESTION_NANOS, 4 * QUESTION_NANOS);
+    long waitNanos =
+        Math.clamp(2 * searchedNanos, QUESTION_NANOS, 4 * QUESTION_NANOS)
+            + (longPoll ? LONG_POLL_NANOS : 0);
     CallOptions options =
         CallOptions.DEFAULT.withDeadline(connections.timer().deadlineAfter(waitNanos));
     ClientCalls.asyncUnaryCall(
-        node.channel().newCall(ClusterGrpc.getGetNodeMethod(), options),
+        (longPoll ? ClientInterceptors.intercept(node.channel(), LONG_POLL) : node.channel())
+            .newCall(ClusterGrpc.getGetNodeMethod(), options),
         GetNodeRequest.getDefaultInstance(),
         new Question(node));
   }
 
-  private void askAgain(Node node) {
+  private void askAgain(Node node, boolean responded) {
     // Others may have been discovered meanwhile.
     askAll();
     boolean patient = connections.timer().nanoTime() - startNanos > PATIENCE_NANOS;
-    connections.later(patient ? Pauses.longNanos() : Pauses.shortNanos(), () -> ask(node));
+    connections.later(
+        patient || !responded ? Pauses.longNanos() : Pauses.shortNanos(),
+        () -> ask(node, responded));
   }
 
   private final class Question implements StreamObserver<GetNodeResponse> {
@@ -93,12 +116,12 @@ final class LeaderSearch {
     @Override
     public void onError(Throwable error) {
       finder.notApart(node);
-      askAgain(node);
+      askAgain(node, false);
     }
 
     @Override
     public void onCompleted() {
-      askAgain(node);
+      askAgain(node, true);
     }
   }
 }

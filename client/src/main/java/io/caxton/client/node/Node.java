@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** One node of the cluster as this client knows it: an address and a connection kept warm. */
 public final class Node {
-  private static final int BACKOFF_INITIAL_MILLIS = 50;
-  private static final int BACKOFF_MAX_MILLIS = 250;
+  /** Sooner attempts at a killed leader would only take CPU time from the election. */
+  private static final long RECONNECT_NANOS = 250_000_000;
 
   private final String address;
   private final Connections connections;
@@ -79,24 +79,24 @@ public final class Node {
   }
 
   void keepWarm() {
-    keepWarm(channel, BACKOFF_INITIAL_MILLIS);
+    keepWarm(channel);
   }
 
   /** Connects when idle, and when connecting failed tries again sooner than gRPC would. */
-  private void keepWarm(ManagedChannel warm, int backoffMillis) {
+  private void keepWarm(ManagedChannel warm) {
     ConnectivityState state = warm.getState(true);
     if (!warm.equals(channel) || state == ConnectivityState.SHUTDOWN) {
       return;
     }
     if (state == ConnectivityState.TRANSIENT_FAILURE) {
       connections.later(
-          backoffMillis * 1_000_000L,
+          RECONNECT_NANOS,
           () -> {
             warm.resetConnectBackoff();
-            keepWarm(warm, Math.min(2 * backoffMillis, BACKOFF_MAX_MILLIS));
+            keepWarm(warm);
           });
     } else {
-      warm.notifyWhenStateChanged(state, () -> keepWarm(warm, BACKOFF_INITIAL_MILLIS));
+      warm.notifyWhenStateChanged(state, () -> keepWarm(warm));
     }
   }
 

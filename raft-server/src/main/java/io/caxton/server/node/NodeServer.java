@@ -17,6 +17,7 @@ import io.caxton.server.error.RefusedException;
 import io.caxton.server.error.StartException;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.grpc.GrpcServer;
+import io.caxton.server.grpc.gate.LeadershipWait;
 import io.caxton.server.grpc.gate.Permissions;
 import io.caxton.server.level.LevelRaiser;
 import io.caxton.server.metrics.MetricsServer;
@@ -245,7 +246,8 @@ public final class NodeServer implements AutoCloseable {
             tls.server(),
             threads.calls(),
             api.services(),
-            gate);
+            new LeadershipWait(
+                () -> leader.leadership().leading() && ready(), threads.calls(), gate));
     certificates = tls.live().map(live -> new CertificateWatch(live, metrics.registry()).start());
     ClockKeeper clockKeeper = new ClockKeeper(leader.clock(), peerClocks, probe, selfId);
     housekeeping =

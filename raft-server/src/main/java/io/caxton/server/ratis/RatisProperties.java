@@ -68,7 +68,7 @@ final class RatisProperties {
     // After losing its majority a leader does not stand for this long: 10 s of default would leave
     // a healed cluster of three without a leader if the others lag. Also the pause after which a
     // leader that was stopped steps down by itself.
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, seconds(2));
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, seconds(1));
     // Nobody doubles the voters in one step.
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, false);
     // A new node has caught up when it is this close; our records are large.

@@ -83,9 +83,15 @@ public final class Training {
           CompletableFuture.supplyAsync(
               () -> NodeServer.start(config), Thread::startVirtualThread));
     }
-    List<NodeServer> nodes = starting.stream().map(CompletableFuture::join).toList();
+    List<NodeServer> nodes =
+        new ArrayList<>(starting.stream().map(CompletableFuture::join).toList());
     try {
       onLeader(nodes, work);
+      // Otherwise the first failover would have to load its classes.
+      NodeServer leader = awaitLeader(nodes);
+      nodes.remove(leader);
+      leader.close();
+      awaitLeader(nodes);
     } finally {
       nodes.forEach(NodeServer::close);
     }
@@ -94,7 +100,7 @@ public final class Training {
   /** Again after an election: what a training leaves out is slow in every server. */
   private static void onLeader(List<NodeServer> nodes, Consumer<ManagedChannel> work) {
     for (int tries = 1; ; tries++) {
-      ManagedChannel channel = channelToLeader(nodes);
+      ManagedChannel channel = connect(awaitLeader(nodes));
       try {
         work.accept(channel);
         nodes.forEach(node -> HttpTrainingLoad.run(node.adminAddress(), MILLIS / 6));
@@ -135,20 +141,23 @@ public final class Training {
             .orElseThrow());
   }
 
-  private static ManagedChannel channelToLeader(List<NodeServer> nodes) {
+  private static ManagedChannel connect(NodeServer node) {
+    return NettyChannelBuilder.forTarget(node.clientAddress()).usePlaintext().build();
+  }
+
+  private static NodeServer awaitLeader(List<NodeServer> nodes) {
     long beganNanos = System.nanoTime();
     while (System.nanoTime() - beganNanos < LEADER_NANOS_MAX) {
       for (NodeServer node : nodes) {
-        ManagedChannel channel =
-            NettyChannelBuilder.forTarget(node.clientAddress()).usePlaintext().build();
+        ManagedChannel channel = connect(node);
         GetNodeResponse view =
             ClusterGrpc.newBlockingStub(channel).getNode(GetNodeRequest.getDefaultInstance());
+        channel.shutdownNow();
         if (view.getRole() == NodeRole.NODE_ROLE_LEADER
             && view.getReady()
             && view.getFeatureLevel() == FeatureLevel.NEWEST) {
-          return channel;
+          return node;
         }
-        channel.shutdownNow();
       }
       LockSupport.parkNanos(LOOK_NANOS);
     }
