@@ -1,5 +1,6 @@
 package io.caxton.client.batch;
 
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,17 +15,35 @@ final class Linger {
   /** Longer than a full call takes on a healthy cluster. */
   private static final long LONG_AGO_NANOS = 50_000_000;
 
-  private record Call(int items, long leftNanos) {}
+  /** One response wakes many callers, whose next items arrive over about this time. */
+  static final long BURST_NANOS_MAX = 1_500_000;
+
+  private static final long BURST_NANOS_PER_ITEM = 60_000;
+  private static final int BURST_ITEMS_MIN = 8;
+
+  /** A burst is no longer expected after this pause. */
+  static final long IDLE_NANOS = 500_000_000;
+
+  /**
+   * @param burstItems the size of the largest recent call, which decays with each smaller one
+   */
+  private record Call(int items, int burstItems, long leftNanos) {}
 
   private final LongSupplier nanoTime;
-  private volatile Call last = new Call(0, 0);
+  private volatile Call last = new Call(0, 0, 0);
+  private volatile OptionalLong burstStartNanos = OptionalLong.empty();
 
   Linger(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   void left(int items) {
-    last = new Call(items, nanoTime.getAsLong());
+    Call before = last;
+    boolean alone = items == 1 && before.items == 1;
+    last =
+        new Call(
+            items, alone ? 0 : Math.max(items, before.burstItems * 9 / 10), nanoTime.getAsLong());
+    burstStartNanos = OptionalLong.empty();
   }
 
   /** Whether no call has left for long. */
@@ -37,6 +56,16 @@ final class Linger {
    */
   long waitNanos(int items) {
     Call before = last;
-    return items >= before.items ? 0 : before.leftNanos + WAIT_NANOS - nanoTime.getAsLong();
+    long now = nanoTime.getAsLong();
+    long nanos = items >= before.items ? 0 : before.leftNanos + WAIT_NANOS - now;
+    if (items >= before.burstItems
+        || before.burstItems < BURST_ITEMS_MIN
+        || now - before.leftNanos > IDLE_NANOS) {
+      return nanos;
+    }
+    long start = burstStartNanos.orElse(now);
+    burstStartNanos = OptionalLong.of(start);
+    return Math.max(
+        nanos, start + Math.min(BURST_NANOS_MAX, before.burstItems * BURST_NANOS_PER_ITEM) - now);
   }
 }

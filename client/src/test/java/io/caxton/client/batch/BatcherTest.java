@@ -59,9 +59,9 @@ class BatcherTest extends ClientTestBase {
     int calls = cluster.state().executions();
     assertThat(calls).isEqualTo(1 + 2);
     awaitIdle(client);
-    timer.advance(Duration.ofNanos(Linger.WAIT_NANOS));
+    timer.advance(Duration.ofNanos(Linger.IDLE_NANOS + 1));
 
-    // many do not: further calls leave beside the one under way
+// many do not: further calls leave beside the one under way
     cluster.node(0).pause();
     int requests = cluster.node(0).requests();
     List<CompletableFuture<Submitted>> many = submit(client, 40);

@@ -10,6 +10,24 @@ class LingerTest {
   private final Linger company = new Linger(nanos::get);
 
   @Test
+  void shouldWaitBrieflyForTheRestOfABurstAfterASlowCall() {
+    company.left(40);
+    nanos.addAndGet(3 * Linger.WAIT_NANOS);
+    assertThat(company.waitNanos(1)).isEqualTo(Linger.BURST_NANOS_MAX);
+    assertThat(company.waitNanos(40)).isZero();
+    nanos.addAndGet(Linger.BURST_NANOS_MAX);
+    assertThat(company.waitNanos(39)).isZero();
+  }
+
+  @Test
+  void shouldStopExpectingBurstsFromALoneCaller() {
+    company.left(1_000);
+    company.left(1);
+    company.left(1);
+    assertThat(company.waitNanos(1)).isZero();
+  }
+
+  @Test
   void shouldNotLetTheFirstWait() {
     assertThat(company.waitNanos(1)).isZero();
   }

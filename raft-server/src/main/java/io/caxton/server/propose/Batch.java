@@ -70,6 +70,14 @@ public final class Batch implements Proposal, ResultSink {
     }
   }
 
+  int groupWeight() {
+    int sum = 0;
+    for (PendingCommand command : commands) {
+      sum += command.groupWeight();
+    }
+    return sum;
+  }
+
   int weight() {
     return commands.stream().mapToInt(PendingCommand::weight).sum();
   }

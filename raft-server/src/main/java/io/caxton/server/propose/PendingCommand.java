@@ -20,6 +20,11 @@ final class PendingCommand {
     this.admittedNanos = admittedNanos;
   }
 
+  /** Also counts the steps of runs, each of which has a handler waiting for it. */
+  int groupWeight() {
+    return weight() + command.getAdvanceRuns().getItemsCount();
+  }
+
   /** About what it costs to apply: its items, and its kilobytes. */
   int weight() {
     return 1

@@ -24,13 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Gathers commands into log records, adaptively: while few records are in flight a command leaves
- * at once, in its caller's thread; otherwise it waits and shares the next record with all that
- * wait. A Raft entry costs the same with 1 or 1 000 commands in it, so this is where throughput
- * comes from. Thread-safe.
+ * Gathers commands into log records. A command is proposed on its caller's thread, unless too many
+ * records are in flight or {@link GroupCommit} expects further commands. A Raft entry costs the
+ * same with 1 or 1 000 commands in it, so this is where throughput comes from. Thread-safe.
  */
 public final class Proposer {
   /** The format of the records this code writes. */
@@ -49,6 +49,7 @@ public final class Proposer {
   private final LeaderClock clock;
   private final Bounds bounds;
   private final Executor replies;
+  private final ObjLongConsumer<Runnable> timer;
   private final Consumer<Effect> effects;
   private final LongSupplier nanoTime;
   private final Meter commandsMeter;
@@ -62,6 +63,10 @@ public final class Proposer {
   private boolean open;
   private long term;
   private int gathering;
+  private final GroupCommit groupCommit = new GroupCommit();
+  private long waitingWeight;
+  private boolean timerSet;
+  private long timerNanos;
 
   private volatile long proposedTick;
 
@@ -70,6 +75,7 @@ public final class Proposer {
       LeaderClock clock,
       Bounds bounds,
       Executor replies,
+      ObjLongConsumer<Runnable> timer,
       Consumer<Effect> effects,
       LongSupplier nanoTime,
       MetricRegistry metrics) {
@@ -77,6 +83,7 @@ public final class Proposer {
     this.clock = clock;
     this.bounds = bounds;
     this.replies = replies;
+    this.timer = timer;
     this.effects = effects;
     this.nanoTime = nanoTime;
     this.commandsMeter = metrics.meter("caxton_commands_proposed");
@@ -101,6 +108,7 @@ public final class Proposer {
       open = false;
       refused = new ArrayList<>(waiting);
       waiting.clear();
+      waitingWeight = 0;
       refused.forEach(command -> pendingBytes -= command.bytes);
     }
     replies.execute(() -> refuse(refused, notLeading()));
@@ -139,6 +147,7 @@ public final class Proposer {
       }
       pendingBytes += bytes;
       waiting.addLast(pending);
+      waitingWeight += pending.groupWeight();
       if (gathering == 0) {
         proposeWhileRoom();
       }
@@ -172,6 +181,7 @@ public final class Proposer {
     synchronized (this) {
       while (!waiting.isEmpty() && now - waiting.peekFirst().admittedNanos > timeoutNanos) {
         PendingCommand command = waiting.removeFirst();
+        waitingWeight -= command.groupWeight();
         pendingBytes -= command.bytes;
         refused.add(command);
       }
@@ -211,8 +221,12 @@ public final class Proposer {
 
   /** Proposes in log order: the stamp and the append happen under this lock. */
   private void proposeWhileRoom() {
-    while (open && !waiting.isEmpty() && inFlight.size() < bounds.recordsInFlightMax()) {
+    while (open
+        && !waiting.isEmpty()
+        && inFlight.size() < bounds.recordsInFlightMax()
+        && !awaitsMore()) {
       Batch batch = nextBatch();
+      groupCommit.proposed(batch.proposedNanos);
       inFlight.add(batch);
       commandsPerRecord.update(batch.record().getCommandsCount());
       commandsMeter.mark(batch.record().getCommandsCount());
@@ -225,6 +239,22 @@ public final class Proposer {
       applied.whenComplete(
           Fatal.guard((ok, failure) -> replies.execute(() -> finish(batch, failure))));
     }
+  }
+
+  private boolean awaitsMore() {
+    long now = nanoTime.getAsLong();
+    long nanos = groupCommit.waitNanos(now, waiting.getFirst().admittedNanos, waitingWeight);
+    if (nanos > 0 && (!timerSet || now + nanos - timerNanos < 0)) {
+      timerSet = true;
+      timerNanos = now + nanos;
+      timer.accept(this::timerFired, nanos);
+    }
+    return nanos > 0;
+  }
+
+  private synchronized void timerFired() {
+    timerSet &= nanoTime.getAsLong() - timerNanos < 0;
+    proposeWhileRoom();
   }
 
   private Batch nextBatch() {
@@ -245,6 +275,7 @@ public final class Proposer {
         break;
       }
       waiting.removeFirst();
+      waitingWeight -= command.groupWeight();
       bytes += command.bytes;
       pending += command.bytes;
       commands.add(command);
@@ -268,6 +299,7 @@ public final class Proposer {
   /** On a reply thread: room for the next record first, then the answers. */
   private void finish(Batch batch, Throwable failure) {
     synchronized (this) {
+      measureLoad(batch);
       inFlight.remove(batch);
       pendingBytes -= batch.bytes;
       proposeWhileRoom();
@@ -280,6 +312,17 @@ public final class Proposer {
       unknownOutcomes.mark();
       batch.fail(unknownOutcome());
     }
+  }
+
+  private void measureLoad(Batch finished) {
+    int commands = waiting.size();
+    long weight = waitingWeight;
+    for (Batch batch : inFlight) {
+      commands += batch.record().getCommandsCount();
+      weight += batch.groupWeight();
+    }
+    long now = nanoTime.getAsLong();
+    groupCommit.finished(now, now - finished.proposedNanos, commands, weight);
   }
 
   private static RuntimeException translate(NotAppendedException refused) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,12 +33,14 @@ class ProposerTest {
   private final FakeConsensus consensus = new FakeConsensus();
   private final LeaderClock clock = new LeaderClock(nanos::get, () -> 0);
   private final List<Effect> performed = new ArrayList<>();
+  private final List<Runnable> timers = new ArrayList<>();
   private final Proposer proposer =
       new Proposer(
           consensus,
           clock,
           new Proposer.Bounds(2, 65_536, PENDING_BYTES_MAX, 1_000),
           Runnable::run,
+          (task, delayNanos) -> timers.add(task),
           performed::add,
           nanos::get,
           new MetricRegistry());
@@ -160,6 +163,48 @@ class ProposerTest {
 
   private io.caxton.v1.Record record(int index) {
     return consensus.log.get(index).proposal().record();
+  }
+
+  @Test
+  void shouldWaitForMostOfTheCallersThatItHasJustServed() {
+    serveTogether(20);
+    for (int i = 0; i < 10; i++) {
+      proposer.propose(NO_OP, Priority.ORDINARY);
+    }
+    assertThat(consensus.log).hasSize(1);
+    proposer.propose(NO_OP, Priority.ORDINARY);
+    assertThat(record(1).getCommandsCount()).isEqualTo(11);
+  }
+
+  @Test
+  void shouldWaitOnlyOnceForCallersThatDoNotReturn() {
+    serveTogether(20);
+    proposer.propose(NO_OP, Priority.ORDINARY);
+    assertThat(consensus.log).hasSize(1);
+    nanos.addAndGet(GroupCommit.WAIT_NANOS_MAX);
+    timers.removeFirst().run();
+    apply(1);
+    proposer.propose(NO_OP, Priority.ORDINARY);
+    assertThat(consensus.log).hasSize(3);
+  }
+
+  @Test
+  void shouldNotDelayALoneCallerAfterItsLargeRequest() {
+    proposer.propose(submit(50_000), Priority.ORDINARY);
+    nanos.addAndGet(GroupCommit.WAIT_NANOS_MAX);
+    apply(0);
+    proposer.propose(NO_OP, Priority.ORDINARY);
+    assertThat(consensus.log).hasSize(2);
+  }
+
+  private void serveTogether(int callers) {
+    proposer.together(
+        () ->
+            IntStream.range(0, callers)
+                .mapToObj(i -> proposer.propose(NO_OP, Priority.ORDINARY))
+                .toList());
+    nanos.addAndGet(GroupCommit.WAIT_NANOS_MAX);
+    apply(0);
   }
 
   private void apply(int index) {

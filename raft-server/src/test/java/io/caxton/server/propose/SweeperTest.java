@@ -24,6 +24,7 @@ class SweeperTest {
           clock,
           new Proposer.Bounds(8, 65_536, 1_000_000, 1_000),
           Runnable::run,
+          (task, delayNanos) -> {},
           effect -> {},
           nanos::get,
           new MetricRegistry());

@@ -159,7 +159,6 @@ final class HistoryCache {
   /** Whether an earlier invocation got further than this one has. */
   boolean hasUnreachedEntries() {
     load();
-    load();
     return Stream.concat(entries.values().stream(), derived.values().stream().flatMap(List::stream))
         .anyMatch(entry -> !reached.contains(entry.getKey()) && !isNestedInReached(entry));
   }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -38,6 +37,7 @@ public final class AwaitedTasks {
   private final Map<Key, Set<Waiter>> waiters = new HashMap<>();
 
   private final BiFunction<String, String, Optional<GetTaskResponse>> applied;
+  private final LazyTimeouts timeouts = new LazyTimeouts();
   private final LongSupplier proposedTick;
   private final String selfId;
 
@@ -128,8 +128,7 @@ public final class AwaitedTasks {
     synchronized (this) {
       waiters.computeIfAbsent(waiter.key, key -> new LinkedHashSet<>()).add(waiter);
     }
-    waiter.ended.completeOnTimeout(
-        false, waitMillis == 0 ? WAIT_MILLIS_DEFAULT : waitMillis, TimeUnit.MILLISECONDS);
+    timeouts.add(waiter.ended, waitMillis == 0 ? WAIT_MILLIS_DEFAULT : waitMillis);
     return waiter;
   }
 

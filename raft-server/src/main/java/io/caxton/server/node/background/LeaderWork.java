@@ -13,6 +13,8 @@ import io.caxton.server.propose.Sweeper;
 import io.caxton.server.schedule.ScheduleProposer;
 import io.caxton.state.result.Effect;
 import io.caxton.v1.Sweep;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -45,6 +47,10 @@ public record LeaderWork(
             clock,
             bounds(config),
             threads.replies(),
+            (task, delayNanos) ->
+                CompletableFuture.delayedExecutor(
+                        delayNanos, TimeUnit.NANOSECONDS, threads.replies())
+                    .execute(task),
             effects,
             System::nanoTime,
             metrics);
