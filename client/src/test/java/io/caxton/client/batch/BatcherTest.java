@@ -61,7 +61,7 @@ class BatcherTest extends ClientTestBase {
     awaitIdle(client);
     timer.advance(Duration.ofNanos(Linger.IDLE_NANOS + 1));
 
-// many do not: further calls leave beside the one under way
+    // many do not: further calls leave beside the one under way
     cluster.node(0).pause();
     int requests = cluster.node(0).requests();
     List<CompletableFuture<Submitted>> many = submit(client, 40);
