@@ -216,8 +216,9 @@ final class Upgrade implements Nemesis {
 
   @Override
   public boolean explains(String errorLine) {
-    // The second one, where it was stopped before it had written down the level.
+    // The others occur if the node was stopped before it had stored the new level.
     return errorLine.contains("not started")
-        || errorLine.contains("a command that this version does not know");
+        || errorLine.contains("a command that this version does not know")
+        || errorLine.contains("and this build knows " + released.featureLevel() + ":");
   }
 }

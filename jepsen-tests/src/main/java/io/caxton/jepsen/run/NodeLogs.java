@@ -26,7 +26,8 @@ final class NodeLogs {
           "(Caused by: )?java\\.((io\\.IOException|nio\\.file\\.FileSystemException): (.*:"
               + " )?(Input/output error|Read-only file system|No space left on device|Structure"
               + " needs cleaning)|lang\\.IllegalStateException: (the Raft log contains )?a command"
-              + " that this version does not know)");
+              + " that this version does not know)"
+              + "|io\\.caxton\\.state\\.limit\\.NewerLevelException: .*");
 
   private static final Pattern TRACE = Pattern.compile("\\s.*|Caused by: .*|[a-z][\\w.$]+: .*");
 

@@ -109,6 +109,20 @@ class NodeLogsTest {
     assertThat(check("upgrade").answer()).isEqualTo(Verdict.Answer.VALID);
   }
 
+  @Test
+  void shouldAcceptThatAnOldReleaseHaltsAtARaisedFeatureLevel() throws IOException {
+    String halt = AT + "ERROR [apply] i.c.s.consensus.Halt - FATAL, this node halts";
+    says(
+        halt,
+        "io.caxton.state.limit.NewerLevelException: the cluster is at feature level 10 and this"
+            + " build knows 7: start this node with a build as new as the other nodes'");
+    assertThat(check("upgrade-1a072859").answer()).isEqualTo(Verdict.Answer.VALID);
+    assertThat(check("kill").answer()).isEqualTo(Verdict.Answer.INVALID);
+
+    says(halt, "java.lang.IllegalStateException: something else");
+    assertThat(check("upgrade-1a072859").answer()).isEqualTo(Verdict.Answer.INVALID);
+  }
+
   private Verdict check(String nemesis) {
     return NodeLogs.check(nodes, Nemeses.of(nemesis));
   }
