@@ -30,7 +30,9 @@ public final class WorkflowsWorkload implements Workload {
   private static final int CLIENTS = 4;
   private static final int CALL_PAUSE_MILLIS = 350;
   private static final int KILL_PAUSE_MILLIS = 4_000;
-  private static final Duration DRAIN = Duration.ofSeconds(60);
+
+  /** A run that has lost many workers first waits for a retry backoff of up to a minute. */
+  private static final Duration DRAIN = Duration.ofSeconds(150);
 
   private final List<WorkflowClient> clients = new ArrayList<>();
   private final AtomicInteger runs = new AtomicInteger();
