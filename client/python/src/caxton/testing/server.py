@@ -1,0 +1,108 @@
+"""A test's view of a server in test mode."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import warnings
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from http.client import HTTPException
+from typing import Any
+
+from caxton.testing._http import post
+from caxton.testing._process import run_server
+
+
+@dataclass(frozen=True)
+class TestServer:
+    """One fleet (namespace) on a server in test mode. All fleets share the server's clock."""
+
+    __test__ = False
+
+    address: str
+    admin_address: str
+    fleet: str = "default"
+
+    @classmethod
+    @contextmanager
+    def start(cls, command: str | None = None) -> Iterator[TestServer]:
+        """Runs a new server with `command`, by default CAXTON_COMMAND or `caxton` on the PATH."""
+        with run_server(command or os.environ.get("CAXTON_COMMAND") or "caxton") as admin_address:
+            yield cls.attach(admin_address)
+
+    @classmethod
+    def attach(cls, admin_address: str) -> TestServer:
+        """Uses a running `caxton dev --test-mode`, given the address or URL of its console."""
+        admin_address = admin_address.removeprefix("http://").rstrip("/")
+        try:
+            # Only a server in test mode accepts this, which keeps tests off real clusters.
+            post(admin_address, "cluster/advance-clock", {"patience_millis": 1}, timeout=60)
+            node = post(admin_address, "cluster/get-node", {}, timeout=60)
+        except (OSError, HTTPException) as error:
+            raise RuntimeError(
+                f"No test server has its console at {admin_address}. Start one with "
+                "'caxton dev --test-mode' and use the console's URL, not the client address."
+            ) from error
+        return cls(node["leader_client_address"], admin_address)
+
+    def advance(
+        self,
+        duration: timedelta | float,
+        *,
+        expire_leases: bool = False,
+        patience: timedelta | float = 10,
+    ) -> datetime:
+        """Skips `duration` (a timedelta or seconds) and returns the server's new time.
+
+        Timers fire in order. Before each, the server waits up to `patience` of real time for
+        running handlers. With `expire_leases`, disconnected workers lose their tasks.
+        """
+        request = {
+            "millis": _millis(duration),
+            "patience_millis": max(1, _millis(patience)),
+            "expire_leases": expire_leases,
+        }
+        response = post(self.admin_address, "cluster/advance-clock", request)
+        if busy := response.get("busy_agents"):
+            warnings.warn(
+                f"The clock advanced while {', '.join(busy)} was busy, so its timers may not have "
+                "fired. Raise `patience`, or use advance_async if handlers share this event loop.",
+                stacklevel=2,
+            )
+        return _time(response)
+
+    async def advance_async(
+        self,
+        duration: timedelta | float,
+        *,
+        expire_leases: bool = False,
+        patience: timedelta | float = 10,
+    ) -> datetime:
+        """Like `advance`, without blocking the event loop."""
+        return await asyncio.to_thread(
+            self.advance, duration, expire_leases=expire_leases, patience=patience
+        )
+
+    def now(self) -> datetime:
+        """Returns the server's time."""
+        return _time(post(self.admin_address, "cluster/advance-clock", {"patience_millis": 1}))
+
+    def http(self, path: str, **fields: Any) -> Any:
+        """Calls the HTTP API in this fleet, for example `http("tasks/explain", task_id="a")`."""
+        if not path.startswith(("cluster/", "sessions/")):
+            fields.setdefault("fleet", self.fleet)
+        return post(self.admin_address, path, fields)
+
+
+def _millis(duration: timedelta | float) -> int:
+    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
+    if seconds < 0:
+        raise ValueError(f"The duration must not be negative, but is {duration}.")
+    return round(seconds * 1000)
+
+
+def _time(response: dict[str, Any]) -> datetime:
+    return datetime.fromtimestamp(int(response["wall_millis"]) / 1000, timezone.utc)

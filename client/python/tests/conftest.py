@@ -1,0 +1,38 @@
+import os
+import uuid
+from pathlib import Path
+
+import pytest
+from cluster import Cluster
+
+pytest_plugins = ["caxton.testing.plugin"]
+
+PROJECT = Path(__file__).resolve().parents[1]
+
+os.environ.setdefault("CAXTON_COMMAND", str(PROJECT.parents[1] / "bin/caxton"))
+os.environ.setdefault("CAXTON_SERVER_HEAP", "384m")
+os.environ.update(
+    # Worker processes import the SDK and the test modules from any working directory.
+    PYTHONPATH=os.pathsep.join([str(PROJECT / "src"), str(PROJECT / "tests")]),
+    AWS_EC2_METADATA_DISABLED="true",
+    LANGSMITH_TRACING="false",
+    LANGCHAIN_TRACING_V2="false",
+    PYDANTIC_AI_NO_VERSION_CHECK="1",
+    PYDANTIC_AI_NO_BANNER="1",
+)
+
+
+@pytest.fixture(scope="session")
+def session_cluster(tmp_path_factory):
+    with Cluster(tmp_path_factory.mktemp("cluster")) as cluster:
+        yield cluster
+
+
+@pytest.fixture
+def cluster(session_cluster, monkeypatch):
+    """An empty fleet on three real nodes. Nodes that an earlier test killed are running again."""
+    session_cluster.start()
+    session_cluster.fleet = f"test-{uuid.uuid4().hex[:12]}"
+    monkeypatch.setenv("CAXTON_ADDRESSES", ",".join(session_cluster.addresses))
+    monkeypatch.setenv("CAXTON_FLEET", session_cluster.fleet)
+    return session_cluster

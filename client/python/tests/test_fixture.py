@@ -1,0 +1,39 @@
+from datetime import timedelta
+
+import pytest
+
+from caxton.testing import TestServer
+
+
+@pytest.mark.parametrize("payload", [1, 2])
+def test_each_test_has_an_empty_fleet(caxton_server, payload):
+    response = caxton_server.http("tasks/submit", tasks=[{"id": "same", "payload": payload}])
+    assert response["results"][0]["submitted"]["created"]
+
+
+def test_advance_skips_time(caxton_server):
+    before = caxton_server.now()
+    skipped = caxton_server.advance(timedelta(hours=1)) - before
+    assert timedelta(hours=1) <= skipped < timedelta(hours=2)
+    with pytest.raises(ValueError, match="negative"):
+        caxton_server.advance(-1)
+
+
+def test_attach_takes_the_console_url(caxton_server):
+    attached = TestServer.attach(f"http://{caxton_server.admin_address}/")
+    assert attached.address == caxton_server.address
+    with pytest.raises(RuntimeError, match="not the client address"):
+        TestServer.attach(caxton_server.address)
+
+
+def test_missing_command_names_the_remedy(tmp_path):
+    with pytest.raises(RuntimeError, match="CAXTON_COMMAND"), TestServer.start(f"{tmp_path}/none"):
+        pass
+
+
+def test_failed_start_shows_the_output(tmp_path):
+    command = tmp_path / "caxton"
+    command.write_text("#!/bin/sh\necho 'no JDK found' >&2\nexit 1\n")
+    command.chmod(0o755)
+    with pytest.raises(RuntimeError, match="no JDK found"), TestServer.start(str(command)):
+        pass
