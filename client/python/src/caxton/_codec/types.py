@@ -1,0 +1,139 @@
+"""Inspects type annotations."""
+
+import dataclasses
+import functools
+import inspect
+import operator
+import sys
+import types
+import typing
+from collections import abc
+from typing import Annotated, Any, TypeVar, get_args, get_origin
+
+NONE = type(None)
+UNION = types.UnionType
+
+
+class Mismatch(Exception):
+    """A value does not fit its type. The path grows as the exception propagates."""
+
+    path = ""
+
+
+def at(place: str | int, function: abc.Callable[..., Any], *args: Any) -> Any:
+    try:
+        return function(*args)
+    except Mismatch as error:
+        error.path = (f"[{place}]" if isinstance(place, int) else f".{place}") + error.path
+        raise
+
+
+def hints(function: Any) -> dict[str, Any]:
+    while isinstance(function, functools.partial):
+        function = function.func
+    if not inspect.isroutine(function) and not hasattr(function, "__wrapped__"):
+        function = type(function).__call__
+    try:
+        return typing.get_type_hints(function)
+    except NameError as error:
+        raise TypeError(
+            f"the annotations of {function.__qualname__} cannot be resolved: {error}. "
+            "Define or import the type at module level"
+        ) from None
+
+
+def return_type(function: Any) -> Any:
+    """Resolves only the return annotation, since parameters may use TYPE_CHECKING imports."""
+    while isinstance(function, functools.partial):
+        function = function.func
+    if isinstance(function, type):
+        return function
+    hint = getattr(function, "__annotations__", {}).get("return", Any)
+    if hint is Any or hint is None or type(hint) is type:
+        return hint
+    holder = types.SimpleNamespace(__annotations__={"return": hint})
+    try:
+        scope = getattr(inspect.unwrap(function), "__globals__", {})
+        hint = typing.get_type_hints(holder, scope)["return"]
+    except NameError as error:
+        raise TypeError(
+            f"the return type {hint!r} cannot be resolved: {error}. Pass returns="
+        ) from None
+    return get_args(hint)[-1] if get_origin(hint) in (abc.Awaitable, abc.Coroutine) else hint
+
+
+def split(hint: Any) -> tuple[Any, tuple[Any, ...]]:
+    """Returns a hint's class and arguments, looking through aliases and qualifiers."""
+    if hint is Any or hint is object or isinstance(hint, TypeVar):
+        return Any, ()
+    if type(hint) is type:
+        return hint, ()
+    origin, args = get_origin(hint) or hint or NONE, get_args(hint)
+    if origin is Annotated or getattr(origin, "_name", "") in (
+        "Final",
+        "Required",
+        "NotRequired",
+        "ReadOnly",
+    ):
+        return split(args[0])
+    if hasattr(origin, "__supertype__"):
+        return split(origin.__supertype__)
+    if type(origin).__name__ == "TypeAliasType":
+        return split(_bind(origin.__value__, origin, args))
+    return UNION if origin is typing.Union else origin, args
+
+
+def _bind(hint: Any, owner: Any, args: tuple[Any, ...]) -> Any:
+    bound = dict(zip(getattr(owner, "__parameters__", ()), args, strict=False))
+    if isinstance(hint, TypeVar):
+        return bound.get(hint, Any)
+    if bound and get_origin(hint) and getattr(hint, "__parameters__", ()):
+        return hint[tuple(bound.get(parameter, Any) for parameter in hint.__parameters__)]
+    return hint
+
+
+@functools.lru_cache(maxsize=1024)
+def fields(cls: Any, args: tuple[Any, ...]) -> dict[str, tuple[Any, bool]] | None:
+    """Returns each field's type and whether it is required, or None if this is not a record."""
+    if dataclasses.is_dataclass(cls):
+        required = {
+            f.name: f.init and f.default is f.default_factory is dataclasses.MISSING
+            for f in dataclasses.fields(cls)
+        }
+    elif hasattr(cls, "__required_keys__"):
+        required = {name: name in cls.__required_keys__ for name in cls.__annotations__}
+    elif hasattr(cls, "_field_defaults"):
+        required = {name: name not in cls._field_defaults for name in cls._fields}
+    else:
+        return None
+    found = typing.get_type_hints(cls, localns={cls.__name__: cls})
+    return {name: (_bind(found.get(name, Any), cls, args), required[name]) for name in required}
+
+
+def variants(members: tuple[Any, ...]) -> dict[str, Any]:
+    """Names the dataclasses of a union that need a "type" field, like a Java sealed interface."""
+    found = {
+        cls.__name__: member
+        for member in members
+        if hasattr(cls := split(member)[0], "__dataclass_fields__")
+        and "type" not in cls.__dataclass_fields__
+    }
+    return found if len(found) > 1 else {}
+
+
+def item_types(cls: Any, args: tuple[Any, ...], count: int) -> tuple[Any, ...]:
+    if cls is tuple and args and args[-1] is not ...:
+        if len(args) != count:
+            raise Mismatch(f"expected {len(args)} items, but found {count}")
+        return args
+    return (args[0] if args else Any,) * count
+
+
+@functools.lru_cache(maxsize=1024)
+def pydantic_adapter(cls: Any, *alternatives: Any) -> Any:
+    """Returns None unless the class is one of Pydantic's. Pydantic is never imported here."""
+    if hasattr(cls, "__pydantic_validator__") or hasattr(cls, "__get_pydantic_core_schema__"):
+        return sys.modules["pydantic"].TypeAdapter(
+            functools.reduce(operator.or_, alternatives, cls)
+        )
+    return None
