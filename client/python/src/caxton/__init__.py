@@ -1,6 +1,8 @@
 """Durable functions and agents on Caxton."""
 
+from caxton.budgets import Budget
 from caxton.client import Client
+from caxton.documents import Document, DocumentBatch
 from caxton.errors import (
     AlreadyExists,
     CaxtonError,
@@ -32,9 +34,12 @@ from caxton.tls import Tls
 
 __all__ = [
     "AlreadyExists",
+    "Budget",
     "CaxtonError",
     "ChildFailed",
     "Client",
+    "Document",
+    "DocumentBatch",
     "EffectFailed",
     "EffectUnknown",
     "FinalFailure",

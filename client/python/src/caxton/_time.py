@@ -30,6 +30,10 @@ def from_wall(wall_millis: int) -> datetime:
     return _EPOCH + timedelta(milliseconds=wall_millis)
 
 
+def from_optional_wall(wall_millis: int) -> datetime | None:
+    return from_wall(wall_millis) if wall_millis else None
+
+
 def to_wall(time: datetime) -> int:
     if time.tzinfo is None:
         raise ValueError(f"{time} has no time zone; add one, such as tzinfo=timezone.utc")

@@ -7,10 +7,12 @@ from collections.abc import Sequence
 from typing import Any
 
 from caxton import _codec
-from caxton._references import References
 from caxton._runtime import blocking, io_loop
 from caxton._time import Duration, seconds
 from caxton._transport.transport import Transport
+from caxton.budgets import Budgets
+from caxton.documents import Documents
+from caxton.store.references import ObjectStore, References
 from caxton.tls import Tls
 
 _ADDRESS = re.compile(r"([\w.-]+|\[[\w:.%]+\])(?::(\d+))?")
@@ -30,7 +32,7 @@ class Client:
         *,
         fleet: str | None = None,
         tls: Tls | None = None,
-        store: Any = None,
+        store: ObjectStore | str | os.PathLike[str] | None = None,
         store_above: int = 65_536,
         timeout: Duration = 30,
     ) -> None:
@@ -48,6 +50,14 @@ class Client:
     @property
     def fleet(self) -> str:
         return self._fleet or os.environ.get("CAXTON_FLEET") or "default"
+
+    @property
+    def documents(self) -> Documents:
+        return Documents(self)
+
+    @property
+    def budgets(self) -> Budgets:
+        return Budgets(self)
 
     async def close(self) -> None:
         """Closes this process's connections. Stop the client's workers first."""

@@ -1,12 +1,14 @@
 """Replaces large values with the text caxton-ref:SHA256:BYTES:TYPE, and loads them again."""
 
-import asyncio
 import hashlib
 import os
 import re
 from typing import Protocol
 
+from caxton._runtime import in_thread
+from caxton.errors import PayloadError
 from caxton.store.folder import FolderStore
+from caxton.store.s3 import S3Store
 
 _REFERENCE = re.compile(rb"caxton-ref:([0-9a-f]{64}):[0-9]{1,18}:[ -~]{0,128}")
 
@@ -32,23 +34,23 @@ class References:
         self, store: ObjectStore | str | os.PathLike[str] | None = None, above_bytes: int = 65_536
     ) -> None:
         if not 256 <= above_bytes <= 65_536:
-            raise ValueError(f"store_above_bytes is {above_bytes}, but must be from 256 to 65536")
+            raise ValueError(f"store_above is {above_bytes}, but must be from 256 to 65536")
         self._store = _open(os.fspath(store)) if isinstance(store, str | os.PathLike) else store
         self._above_bytes = above_bytes
 
     async def slim(self, data: bytes, what: str = "the value", limit: int = 1 << 20) -> bytes:
-        """Returns what the cluster should store. Raises ValueError if that exceeds the limit."""
+        """Returns what the cluster should store. Raises PayloadError if that exceeds the limit."""
         if self._store is None:
             if len(data) > limit:
-                raise ValueError(
+                raise PayloadError(
                     f"{what} has {len(data)} bytes, but the limit is {limit}. Use a smaller value,"
-                    " or configure an object store with App(store=...)"
+                    " or configure an object store with Client(store=...)"
                 )
             return data
         # Data that looks like a reference is stored too, so that it is read back unchanged.
         if len(data) <= self._above_bytes and not _REFERENCE.fullmatch(data):
             return data
-        return await asyncio.to_thread(_save, self._store, data)
+        return await in_thread(_save, self._store, data)
 
     async def load(self, data: bytes) -> bytes:
         """Returns the object that a reference names, and any other data unchanged."""
@@ -57,13 +59,17 @@ class References:
             return data
         problem = f"{data.decode()} cannot be read"
         if self._store is None:
-            raise OSError(f"{problem} without an object store. Configure one with App(store=...)")
-        return await asyncio.to_thread(_fetch, self._store, reference[1].decode(), problem)
+            raise OSError(
+                f"{problem} without an object store. Configure one with Client(store=...)"
+            )
+        return await in_thread(_fetch, self._store, reference[1].decode(), problem)
 
 
 def _open(place: str) -> ObjectStore:
+    if place.startswith("s3://"):
+        return S3Store(place)
     if not place or "://" in place:
-        raise ValueError(f"the store {place!r} is not a folder")
+        raise ValueError(f"the store {place!r} is neither a folder nor s3://BUCKET/FOLDER")
     return FolderStore(place)
 
 
