@@ -1,0 +1,1 @@
+"""Takes tasks from queues and keeps their leases."""

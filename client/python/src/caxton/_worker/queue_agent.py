@@ -1,0 +1,107 @@
+"""Serves one queue as its own agent, so that a backlog in one function cannot starve another."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import re
+import socket
+import uuid
+from typing import TYPE_CHECKING
+
+from caxton._protocol import pb
+from caxton._runtime import start_io
+from caxton._time import millis
+from caxton._worker.intake import Intake, Served
+from caxton._worker.lease import AgentLease
+from caxton.errors import CaxtonError, NotFound, RevisionMismatch
+from caxton.run.tries import log
+
+if TYPE_CHECKING:
+    from caxton.worker import Worker
+
+_RETENTION_MILLIS = 7 * 86_400_000
+_SETTINGS = (
+    "retry",
+    "lease_millis",
+    "tasks_max",
+    "running_max",
+    "rate_tasks",
+    "rate_period_millis",
+    "dead_retention_millis",
+    "dead_tasks_max",
+    "criticality",
+)
+
+
+class QueueAgent:
+    def __init__(self, worker: Worker, queue: str, served: Served) -> None:
+        self._worker = worker
+        self._transport = worker.client._transport
+        self._queue = queue
+        self._served = served
+        self._id = f"{re.sub('[:/]', '-', queue[:64])}-{uuid.uuid4().hex[-12:]}"
+
+    async def start(self) -> None:
+        try:
+            await self._configure()
+        except CaxtonError as error:
+            log.warning("could not set the retention of queue %s: %s", self._queue, error)
+        await self._register()
+        self._supervisor = start_io(self._supervise())
+
+    async def stop(self) -> None:
+        self._supervisor.cancel()
+        await self._supervisor.wait()
+        announcement = start_io(self._lease.call("DrainAgent", pb.DrainAgentRequest()))
+        await self._intake.drain(self._worker.grace)
+        announcement.cancel()
+        await self._lease.close()
+
+    async def _configure(self, tries: int = 5) -> None:
+        """Keeps finished runs and their input for a week, unless the queue has its own setting."""
+        try:
+            queue = (
+                await self._transport.call("GetQueue", pb.GetQueueRequest(name=self._queue))
+            ).queue
+        except NotFound:
+            queue = pb.Queue()
+        if queue.retention_millis or queue.retention_tasks:
+            return
+        kept = {field.name: value for field, value in queue.ListFields() if field.name in _SETTINGS}
+        settings = pb.Queue(
+            name=self._queue, retention_millis=_RETENTION_MILLIS, keep_payload=True, **kept
+        )
+        try:
+            await self._transport.call(
+                "PutQueue", pb.PutQueueRequest(queue=settings, expected_revision=queue.revision)
+            )
+        except RevisionMismatch:
+            if tries == 1:
+                raise
+            await self._configure(tries - 1)
+
+    async def _register(self) -> None:
+        worker = self._worker
+        request = pb.RegisterAgentRequest(
+            agent_id=self._id,
+            lease_millis=millis(worker.lease),
+            instance=f"{socket.gethostname()} pid {os.getpid()}",
+        )
+        epoch = (await self._transport.call("RegisterAgent", request)).agent.epoch
+        self._lease = AgentLease(worker.client, self._id, epoch, worker.lease)
+        self._intake = Intake(self._lease, [self._queue], self._served, worker.loop)
+
+    async def _supervise(self) -> None:
+        while error := await self._lease.ended:
+            if error.reason not in ("AGENT_LOST", "NOT_FOUND"):
+                return self._worker.fail(error)
+            log.warning("the worker of %s is registering again: %s", self._queue, error)
+            try:
+                # After an outage the old epoch may still hold tasks. This saves them an attempt.
+                await self._lease.deregister()
+                await self._register()
+            except CaxtonError as failure:
+                if not failure.transient:
+                    return self._worker.fail(failure)
+                await asyncio.sleep(1)

@@ -1,0 +1,148 @@
+"""The registry of a program's handlers."""
+
+from __future__ import annotations
+
+import os
+import signal
+import threading
+import time
+from collections.abc import Awaitable, Callable
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
+
+from caxton._protocol import Message
+from caxton._time import Duration
+from caxton._worker.intake import Served
+from caxton.client import Client
+from caxton.function import Function, Handler, TaskOptions
+from caxton.run.run import Run
+from caxton.run.sync import SyncRun
+from caxton.worker import Worker, check_concurrency
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+In = TypeVar("In")
+Out = TypeVar("Out")
+
+
+class _Decorator(Protocol):
+    @overload
+    def __call__(self, f: Callable[[Run, In], Awaitable[Out]], /) -> Function[In, Out]: ...
+    @overload
+    def __call__(self, f: Callable[[Run], Awaitable[Out]], /) -> Function[None, Out]: ...
+    @overload
+    def __call__(self, f: Callable[[SyncRun, In], Out], /) -> Function[In, Out]: ...
+    @overload
+    def __call__(self, f: Callable[[SyncRun], Out], /) -> Function[None, Out]: ...
+
+
+class App:
+    """Defines durable functions and serves them. Creating an app does not contact the cluster."""
+
+    def __init__(self, client: Client | None = None) -> None:
+        if not isinstance(client, Client | None):
+            raise TypeError("use App() or App(Client(addresses, fleet=...))")
+        self.client = client or Client()
+        self._queues: dict[str, Served] = {}
+        # Each starts with a worker, and returns the function that stops it.
+        self._services: list[Callable[[Worker], Awaitable[Callable[[], Awaitable[None]]]]] = []
+
+    @overload
+    def task(self, f: Callable[[Run, In], Awaitable[Out]], /) -> Function[In, Out]: ...
+    @overload
+    def task(self, f: Callable[[Run], Awaitable[Out]], /) -> Function[None, Out]: ...
+    @overload
+    def task(self, f: Callable[[SyncRun, In], Out], /) -> Function[In, Out]: ...
+    @overload
+    def task(self, f: Callable[[SyncRun], Out], /) -> Function[None, Out]: ...
+    @overload
+    def task(
+        self,
+        *,
+        name: str | None = None,
+        concurrency: int | None = None,
+        **options: Unpack[TaskOptions],
+    ) -> _Decorator: ...
+
+    def task(
+        self,
+        f: Any = None,
+        /,
+        *,
+        name: str | None = None,
+        concurrency: int | None = None,
+        **options: Any,
+    ) -> Any:
+        """Makes a function durable. It takes a run and at most one input."""
+        if isinstance(f, str):
+            raise TypeError(f"use @app.task(name={f!r})")
+
+        def define(f: Callable[..., Any]) -> Function[Any, Any]:
+            handler = Handler(f)
+            function: Function[Any, Any] = Function(
+                self, name or f.__name__, handler.input_type, handler.output_type, options
+            )
+            self._serve(function.name, handler, blocking=handler.blocking, concurrency=concurrency)
+            return function
+
+        return define if f is None else define(f)
+
+    def remote(
+        self, name: str, *, input: Any = Any, returns: Any = Any, **options: Unpack[TaskOptions]
+    ) -> Function[Any, Any]:
+        """Refers to a function that another program serves, in any language."""
+        return Function(self, name, input, returns, options)
+
+    def worker(
+        self, *, concurrency: int = 64, lease: Duration = 10, grace: Duration = 10
+    ) -> Worker:
+        """Returns a worker to use with `with` or `async with`.
+
+        `concurrency` limits the running handlers of each function. `lease` is how long the runs
+        of a crashed worker wait for another, and `grace` is how long stopping waits for handlers.
+        """
+        return Worker(self, concurrency, lease, grace)
+
+    def serve(self, *, concurrency: int = 64, lease: Duration = 10, grace: Duration = 10) -> None:
+        """Runs a worker until SIGTERM or SIGINT, then drains it. A second signal ends the wait."""
+        worker = self.worker(concurrency=concurrency, lease=lease, grace=grace)
+        pid = os.getpid()
+        previous: dict[int, Any] = {}
+        received: list[int] = []
+
+        def restore() -> None:
+            for number, handler in previous.items():
+                signal.signal(number, handler)
+
+        def on_signal(number: int, frame: object) -> None:
+            restore()
+            received.append(number)
+            # A process that a handler forked inherits this function, and must still terminate.
+            if os.getpid() != pid:
+                signal.raise_signal(number)
+
+        if threading.current_thread() is threading.main_thread():
+            for number in (signal.SIGTERM, signal.SIGINT):
+                previous[number] = signal.signal(number, on_signal)
+        try:
+            with worker:
+                # A signal handler cannot safely take a lock, so this polls.
+                while not received and not worker._stopping.done:
+                    time.sleep(0.1)
+            worker.wait_sync()
+        finally:
+            restore()
+
+    def _serve(
+        self,
+        queue: str,
+        handler: Callable[[Run], Awaitable[bytes | None]],
+        *,
+        blocking: bool | Callable[[Message], bool],
+        concurrency: int | None = None,
+    ) -> None:
+        if queue in self._queues:
+            raise ValueError(f"the app already has a handler for '{queue}'; choose another name")
+        self._queues[queue] = Served(
+            handler, blocking, 0 if concurrency is None else check_concurrency(concurrency)
+        )

@@ -1,0 +1,77 @@
+"""The parts of a run's API that never wait, shared by `Run` and `SyncRun`."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from caxton._protocol import Message, pb
+from caxton.errors import HandlerExit
+from caxton.run.live import LiveRun
+
+if TYPE_CHECKING:
+    from caxton.client import Client
+
+Self = TypeVar("Self", bound="RunContext")
+
+
+class RunContext:
+    def __init__(self, live: LiveRun, grant: Message, prefix: str = "") -> None:
+        self.client: Client = live.client
+        self._live = live
+        self._lease = live.lease
+        self._grant = live.grant = grant
+        self._prefix = prefix
+
+    @property
+    def id(self) -> str:
+        """The id of the run's task. A redrive or fork has a new id."""
+        return str(self._grant.task_id)
+
+    @property
+    def attempt(self) -> int:
+        """The number of the current attempt, from 1. It is not recorded."""
+        return int(self._grant.attempt)
+
+    @property
+    def fence(self) -> int:
+        """A token that increases with each invocation, so other systems can reject stale writes."""
+        return int(self._grant.fence)
+
+    @property
+    def queue(self) -> str:
+        return str(self._grant.queue)
+
+    @property
+    def ordering_key(self) -> str:
+        return str(self._grant.ordering_key)
+
+    @property
+    def labels(self) -> dict[str, str]:
+        return {label.key: label.value for label in self._grant.labels}
+
+    @property
+    def stopping(self) -> bool:
+        """Whether the calling code's result is no longer wanted. Check it in long blocking work."""
+        return self._live.scope().closed
+
+    def scope(self: Self, name: object) -> Self:
+        """Returns a view whose keys begin with `name/`, for a loop iteration or a helper."""
+        return type(self)(self._live, self._grant, f"{self._prefix}{name}/")
+
+    def say(self, text: str) -> None:
+        """Appends to the text that `Handle.follow` streams. A replay writes the text again."""
+        if not self.id:
+            raise RuntimeError("only a task handler can stream output")
+        scope = self._live.scope()
+        # A running step or effect may finish even though the run is being suspended.
+        if scope.closed or not scope.owner:
+            scope.check()
+        scope.say(text.encode(errors="replace"))
+
+    def _commit(self, **fields: Any) -> None:
+        """Adds fields to a Commit that also completes the task."""
+        self._live.commit = self._live.commit or pb.CommitRequest()
+        self._live.commit.MergeFrom(pb.CommitRequest(**fields))
+
+    def _fail(self, error: Exception) -> HandlerExit:
+        return self._live.scope().fail(error)
