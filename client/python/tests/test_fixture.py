@@ -2,6 +2,7 @@ from datetime import timedelta
 
 import pytest
 
+from caxton import App, Run
 from caxton.testing import TestServer
 
 
@@ -37,3 +38,22 @@ def test_failed_start_shows_the_output(tmp_path):
     command.chmod(0o755)
     with pytest.raises(RuntimeError, match="no JDK found"), TestServer.start(str(command)):
         pass
+
+
+app = App()
+
+
+@app.task
+async def nap(run: Run, hours: int) -> int:
+    await run.sleep("nap", timedelta(hours=hours))
+    return hours
+
+
+@pytest.mark.parametrize("hours", [1, 2])
+async def test_async_tests_share_a_module_level_app(caxton_server, hours):
+    own_client = app.client
+    async with caxton_server.serve(app):
+        handle = await nap.submit(hours, id="same")
+        await caxton_server.advance_async(timedelta(hours=hours))
+        assert await handle.result(timeout=30) == hours
+    assert app.client is own_client

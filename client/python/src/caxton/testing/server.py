@@ -12,8 +12,10 @@ from datetime import datetime, timedelta, timezone
 from http.client import HTTPException
 from typing import Any
 
+from caxton import App, Client
 from caxton.testing._http import post
 from caxton.testing._process import run_server
+from caxton.testing._served import ServedApp
 
 
 @dataclass(frozen=True)
@@ -47,6 +49,17 @@ class TestServer:
                 "'caxton dev --test-mode' and use the console's URL, not the client address."
             ) from error
         return cls(node["leader_client_address"], admin_address)
+
+    def client(self, **options: Any) -> Client:
+        """Returns a new client for this fleet, which the caller closes."""
+        return Client(self.address, fleet=self.fleet, **options)
+
+    def serve(self, app: App, *, client: Client | None = None, **options: Any) -> ServedApp:
+        """Connects `app` to this fleet and runs a worker, for a `with` or `async with` block.
+
+        The options are those of `App.worker`. The client is closed at the end of the block.
+        """
+        return ServedApp(app, client or self.client(), options)
 
     def advance(
         self,
