@@ -88,8 +88,8 @@ class Client:
             weakref.finalize(self, transport.close).atexit = False
         return self._transports[loop]
 
-    async def _pack(self, value: Any, type: Any, what: str) -> bytes:
-        return await self._references.slim(_codec.encode(value, type, what), what)
+    async def _pack(self, value: Any, type: Any, what: str, sort: bool = True) -> bytes:
+        return await self._references.slim(_codec.encode(value, type, what, sort), what)
 
     async def _unpack(self, data: bytes, type: Any, what: str, strict: bool = False) -> Any:
         return _codec.decode(await self._references.load(data), type, what, strict)

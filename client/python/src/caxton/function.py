@@ -177,4 +177,6 @@ class Handler:
             result = await invoke(self._function, run.sync, *args)
         else:
             result = await self._function(run, *args)
-        return await run.client._pack(result, self.output_type, f"the result of '{run.queue}'")
+        return await run.client._pack(
+            result, self.output_type, f"the result of '{run.queue}'", sort=False
+        )

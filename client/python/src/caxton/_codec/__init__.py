@@ -10,11 +10,12 @@ from caxton.errors import PayloadError
 __all__ = ["decode", "encode", "hints", "return_type"]
 
 
-def encode(value: Any, type: Any = Any, what: str = "the value") -> bytes:
+def encode(value: Any, type: Any = Any, what: str = "the value", sort: bool = True) -> bytes:
+    """Without `sort`, dicts keep their order, so equal values may have different bytes."""
     if type is None or type is NONE:
         return b""
     try:
-        return write(value, type, 0).encode()
+        return write(value, type, 0, sort).encode()
     except Exception as error:
         raise PayloadError(f"{what} cannot be encoded: {_describe(error)}") from None
 

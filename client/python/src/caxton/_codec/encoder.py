@@ -24,7 +24,7 @@ from caxton._codec.types import (
 _DEPTH_MAX = 200
 
 
-def write(value: Any, hint: Any, depth: int) -> str:
+def write(value: Any, hint: Any, depth: int, sort: bool = True) -> str:
     if isinstance(value, str):
         return quote(value)
     if value is None:
@@ -41,10 +41,10 @@ def write(value: Any, hint: Any, depth: int) -> str:
         return write(value.value, Any, depth)
     if depth >= _DEPTH_MAX:
         raise Mismatch(f"the value is circular or nested deeper than {_DEPTH_MAX} levels")
-    return _composite(value, hint, depth + 1)
+    return _composite(value, hint, depth + 1, sort)
 
 
-def _composite(value: Any, hint: Any, depth: int) -> str:
+def _composite(value: Any, hint: Any, depth: int, sort: bool) -> str:
     actual: Any = type(value)
     if adapter := pydantic_adapter(actual):
         return str(adapter.dump_json(value, by_alias=True, round_trip=True).decode())
@@ -56,18 +56,18 @@ def _composite(value: Any, hint: Any, depth: int) -> str:
         cls, args = next((m for m in map(split, args) if _is_instance(value, m[0])), (Any, ()))
     if (layout := fields(actual, args)) is not None:
         for name, (kind, _) in layout.items():
-            members.append((name, at(name, write, getattr(value, name), kind, depth)))
+            members.append((name, at(name, write, getattr(value, name), kind, depth, sort)))
         return _object(members)
     if isinstance(value, Mapping):
         layout = fields(cls, args) or {}
         for key, item in value.items():
             name = key if isinstance(key, str) else _key(write(key, Any, depth))
             kind = layout[name][0] if name in layout else args[1] if len(args) == 2 else Any
-            members.append((name, at(name, write, item, kind, depth)))
-        return _object(sorted(members))
+            members.append((name, at(name, write, item, kind, depth, sort)))
+        return _object(sorted(members) if sort else members)
     if isinstance(value, list | tuple | Set | deque):
         kinds = item_types(cls, args, len(value))
-        items = [at(i, write, item, kinds[i], depth) for i, item in enumerate(value)]
+        items = [at(i, write, item, kinds[i], depth, sort) for i, item in enumerate(value)]
         return "[" + ",".join(sorted(items) if isinstance(value, Set) else items) + "]"
     for kind, (to_text, _) in FORMATS.items():
         if isinstance(value, kind):

@@ -45,8 +45,10 @@ class LiveRun:
         # The fields of a Commit that completes the task.
         self.commit: Message | None = None
         self.on_child: Callable[[Message, bool], Exception | None] | None = None
+        # Whether operations have overlapped, so that a wait cannot suspend the run by itself.
         self.concurrent = False
-        self.polling = False
+        self.next_poll = 0.0
+        # Counts finished operations, each of which may have let the handler continue.
         self.progress = 0
         self._subject = subject
         self._token = new_token()

@@ -84,7 +84,7 @@ class Tries:
             and (is_dataclass(value) or hasattr(value, "model_dump"))
         ):
             _warn_untyped(type(value).__name__)
-        return _codec.encode(value, self.returns, f"the result of '{key}'")
+        return _codec.encode(value, self.returns, f"the result of '{key}'", sort=False)
 
     async def once(
         self,

@@ -1,6 +1,8 @@
 """Waits for entries that the cluster settles, and suspends the run when nothing else is running."""
 
 import asyncio
+import math
+import time
 
 from caxton._protocol import Message, pb
 from caxton._runtime import is_blocking, on_io
@@ -34,12 +36,13 @@ async def wait(operation: Operation, item: Message) -> Message:
         await live.ended.wait(pause)
         pause = min(2 * pause, POLL_MAX)
         operation.check()
-        if not live.polling and not live.history.settled(key):
-            live.polling = True
+        # One waiter polls on behalf of all.
+        if time.monotonic() >= live.next_poll and not live.history.settled(key):
+            live.next_poll = math.inf
             try:
                 await _poll(operation, progress)
             finally:
-                live.polling = False
+                live.next_poll = time.monotonic() + pause / 2
     operation.parked = False
     return entry
 
@@ -52,7 +55,6 @@ async def _poll(operation: Operation, progress: int) -> None:
     if not await on_io(_still_waiting(live, keys, poll=True)):
         return
     if None in waits or operation not in waits or live.progress != progress:
-        await live.ended.wait(POLL_MIN)
         return
     operation.check()
     if set(live.root.waits()) == waits and await on_io(_still_waiting(live, keys, wait=True)):

@@ -1,0 +1,109 @@
+import math
+import re
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta, timezone
+from decimal import Decimal
+from enum import Enum
+from typing import Any, Generic, Literal, NamedTuple, TypedDict, TypeVar
+from uuid import UUID
+
+import pytest
+from pydantic import BaseModel, Field
+
+from caxton import PayloadError
+from caxton._codec import decode, encode
+
+T = TypeVar("T")
+Size = Enum("Size", {"SMALL": "SMALL"})
+
+
+@dataclass
+class Card:
+    number: str
+
+
+@dataclass
+class Cash:
+    number: str
+
+
+@dataclass
+class Tree(Generic[T]):
+    value: T
+    note: str | None
+    children: "list[Tree[T]]" = field(default_factory=list)
+
+
+class Point(NamedTuple):
+    x: int
+
+
+class Row(TypedDict, total=False):
+    day: date
+
+
+class Model(BaseModel):
+    user_id: int = Field(alias="userId", gt=0)
+
+
+@pytest.mark.parametrize(
+    ("value", "hint", "text"),
+    [
+        (None, None, ""),
+        (None, Card | None, "null"),
+        (None, Model | None, "null"),
+        ({"b": [1, 0.1, None], "a": "é"}, Any, '{"a":"é","b":[1,0.1,null]}'),
+        ([Cash("1")], list[Card | Cash], '[{"type":"Cash","number":"1"}]'),
+        (Tree(b"a", None), Tree[bytes], '{"value":"YQ==","note":null,"children":[]}'),
+        ({2: {"b", "a"}}, dict[int, set[str]], '{"2":["a","b"]}'),
+        ((Size.SMALL, "a"), tuple[Size, Literal["a"]], '["SMALL","a"]'),
+        (Decimal("0.12345678901234567890123"), Decimal, "0.12345678901234567890123"),
+        (-math.inf, float, '"-Infinity"'),
+        (timedelta(days=2, seconds=10.5), timedelta, '"PT48H10.5S"'),
+        (timedelta(minutes=-90), timedelta, '"PT-1H-30M"'),
+        (datetime(2030, 1, 2, tzinfo=timezone.utc), datetime, '"2030-01-02T00:00:00Z"'),
+        (UUID(int=0), UUID, f'"{UUID(int=0)}"'),
+        (Point(1), Point, '{"x":1}'),
+        ({"day": date(2030, 1, 2)}, Row | None, '{"day":"2030-01-02"}'),
+        ([Model(userId=1)], list[Model], '[{"userId":1}]'),
+    ],
+)
+def test_round_trip(value, hint, text):
+    assert encode(value, hint).decode() == text
+    assert decode(text.encode(), hint, strict=True) == value
+
+
+@pytest.mark.parametrize(
+    ("text", "hint", "message"),
+    [
+        (
+            '{"value":1,"children":[{"value":"9"}]}',
+            Tree[int],
+            '$.children[0].value: expected int, but found "9"',
+        ),
+        ('{"numbr":"1"}', Card, "$.numbr: unknown field; Card has the fields [number]"),
+        ("{}", Card, "$.number: missing field"),
+        ("true", int, "expected int"),
+        ("1.5", int, "expected int"),
+        ("1e999999999", int, "expected int"),
+        ('"S"', Size, 'expected one of ["SMALL"]'),
+        ('[{"userId":0}]', list[Model], "$[0].userId: Input should be greater than 0"),
+        ("hello", str, "malformed JSON"),
+        ('{"a":1,"a":2}', Any, "duplicate field"),
+        pytest.param("[" * 100_000, Any, "cannot be decoded", id="deep"),
+    ],
+)
+def test_errors_name_the_field(text, hint, message):
+    with pytest.raises(PayloadError, match=re.escape(message)):
+        decode(text.encode(), hint, strict=True)
+
+
+def test_recorded_values_may_have_unknown_fields():
+    assert decode(b'{"value":1,"old":2}', Tree[int]) == Tree(1, None)
+
+
+def test_a_circular_value_is_rejected():
+    loop = []
+    loop.append(loop)
+    with pytest.raises(PayloadError, match="circular"):
+        encode(loop)
