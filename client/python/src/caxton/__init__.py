@@ -34,12 +34,21 @@ from caxton.errors import (
 )
 from caxton.function import Function
 from caxton.handle import Handle, HistoryEntry
+from caxton.keyed.agent import KeyedAgent
+from caxton.keyed.method import KeyedMethod
+from caxton.keyed.state import State
+from caxton.messages.mailbox import Mailbox
+from caxton.messages.message import Message
 from caxton.run.effects import EffectCall
 from caxton.run.output import Output
 from caxton.run.pending import Pending, SyncPending
 from caxton.run.questions import Answer, Question
 from caxton.run.run import Run, current_run
 from caxton.run.sync import SyncRun
+from caxton.schedules import Schedule
+from caxton.stateful.agent import StatefulAgent
+from caxton.stateful.replica import ApplyFailed
+from caxton.stateful.turn import Turn
 from caxton.tls import Tls
 from caxton.worker import Worker
 
@@ -47,6 +56,7 @@ __all__ = [
     "AlreadyExists",
     "Answer",
     "App",
+    "ApplyFailed",
     "Budget",
     "CaxtonError",
     "Charge",
@@ -64,8 +74,12 @@ __all__ = [
     "HistoryEntry",
     "InvalidArgument",
     "InvalidSignal",
+    "KeyedAgent",
+    "KeyedMethod",
     "LeaseLost",
     "LimitReached",
+    "Mailbox",
+    "Message",
     "NotFound",
     "OperationFailed",
     "OutcomeUnknown",
@@ -79,12 +93,16 @@ __all__ = [
     "Run",
     "RunCancelled",
     "RunFailed",
+    "Schedule",
     "SignalTimeout",
+    "State",
+    "StatefulAgent",
     "StepFailed",
     "SyncPending",
     "SyncRun",
     "TaskFinished",
     "Tls",
+    "Turn",
     "Unavailable",
     "WaitCancelled",
     "Worker",

@@ -12,6 +12,7 @@ from caxton._time import Duration, seconds
 from caxton._transport.transport import Transport
 from caxton.budgets import Budgets
 from caxton.documents import Documents
+from caxton.schedules import Schedules
 from caxton.store.references import ObjectStore, References
 from caxton.tls import Tls
 
@@ -58,6 +59,10 @@ class Client:
     @property
     def budgets(self) -> Budgets:
         return Budgets(self)
+
+    @property
+    def schedules(self) -> Schedules:
+        return Schedules(self)
 
     async def close(self) -> None:
         """Closes this process's connections. Stop the client's workers first."""

@@ -14,6 +14,7 @@ from caxton._runtime import blocking, invoke, is_async
 from caxton._time import Duration, limit, millis
 from caxton.charge import Charge, _messages
 from caxton.handle import Handle
+from caxton.run.held_keys import check_direct_call
 from caxton.run.run import Run
 from caxton.run.sync import SyncRun
 
@@ -91,6 +92,9 @@ class Function(Generic[In, Out]):
         wait = _EXECUTE_SECONDS if left is None else max(0.001, min(left, _EXECUTE_SECONDS))
         request = pb.ExecuteTaskRequest(task=await self._new_task(input), wait_millis=millis(wait))
         request.task.id = id
+        # A call with an id may refer to a run that has already ended.
+        if not id:
+            check_direct_call(self._app.client.fleet, request.task)
         response = await self._app.client._transport.call("ExecuteTask", request, wait)
         handle = self.handle(response.task_id)
         if response.task.state == pb.TASK_STATE_COMPLETED:

@@ -14,24 +14,12 @@ from caxton._runtime import start_io
 from caxton._time import millis
 from caxton._worker.intake import Intake, Served
 from caxton._worker.lease import AgentLease
-from caxton.errors import CaxtonError, NotFound, RevisionMismatch
+from caxton._worker.retention import set_retention
+from caxton.errors import CaxtonError
 from caxton.run.tries import log
 
 if TYPE_CHECKING:
     from caxton.worker import Worker
-
-_RETENTION_MILLIS = 7 * 86_400_000
-_SETTINGS = (
-    "retry",
-    "lease_millis",
-    "tasks_max",
-    "running_max",
-    "rate_tasks",
-    "rate_period_millis",
-    "dead_retention_millis",
-    "dead_tasks_max",
-    "criticality",
-)
 
 
 class QueueAgent:
@@ -43,10 +31,7 @@ class QueueAgent:
         self._id = f"{re.sub('[:/]', '-', queue[:64])}-{uuid.uuid4().hex[-12:]}"
 
     async def start(self) -> None:
-        try:
-            await self._configure()
-        except CaxtonError as error:
-            log.warning("could not set the retention of queue %s: %s", self._queue, error)
+        await set_retention(self._worker.client, self._queue)
         await self._register()
         self._supervisor = start_io(self._supervise())
 
@@ -57,29 +42,6 @@ class QueueAgent:
         await self._intake.drain(self._worker.grace)
         announcement.cancel()
         await self._lease.close()
-
-    async def _configure(self, tries: int = 5) -> None:
-        """Keeps finished runs and their input for a week, unless the queue has its own setting."""
-        try:
-            queue = (
-                await self._transport.call("GetQueue", pb.GetQueueRequest(name=self._queue))
-            ).queue
-        except NotFound:
-            queue = pb.Queue()
-        if queue.retention_millis or queue.retention_tasks:
-            return
-        kept = {field.name: value for field, value in queue.ListFields() if field.name in _SETTINGS}
-        settings = pb.Queue(
-            name=self._queue, retention_millis=_RETENTION_MILLIS, keep_payload=True, **kept
-        )
-        try:
-            await self._transport.call(
-                "PutQueue", pb.PutQueueRequest(queue=settings, expected_revision=queue.revision)
-            )
-        except RevisionMismatch:
-            if tries == 1:
-                raise
-            await self._configure(tries - 1)
 
     async def _register(self) -> None:
         worker = self._worker

@@ -44,7 +44,6 @@ class LiveRun:
         self.ended: Promise[None] = Promise()
         # The fields of a Commit that completes the task.
         self.commit: Message | None = None
-        self.on_child: Callable[[Message, bool], Exception | None] | None = None
         # Whether operations have overlapped, so that a wait cannot suspend the run by itself.
         self.concurrent = False
         self.next_poll = 0.0

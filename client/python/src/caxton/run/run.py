@@ -18,6 +18,7 @@ from caxton.errors import ChildFailed, InvalidSignal, PayloadError, SignalTimeou
 from caxton.run import pending, steps, waits
 from caxton.run.context import RunContext
 from caxton.run.effects import Effect, EffectCall
+from caxton.run.held_keys import find_deadlock
 from caxton.run.pending import Local, Pending, Remote
 from caxton.run.questions import Answer, QuestionOptions, new_question, read_answer
 from caxton.run.scope import Operation, current
@@ -311,7 +312,7 @@ class Run(RunContext):
             return result
 
         task = await self._task(key, function, input)
-        deadlock = self._live.on_child(task, wait) if self._live.on_child else None
+        deadlock = find_deadlock(self._grant, task, wait)
         if deadlock and wait:
             raise deadlock
         item = pb.RunItem(child=pb.StartChild(task=task, detached=detached))

@@ -1,0 +1,1 @@
+"""Ordered messages between agents."""

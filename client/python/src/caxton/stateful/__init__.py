@@ -1,0 +1,1 @@
+"""Stateful agents, which recover their state from events and checkpoints."""
