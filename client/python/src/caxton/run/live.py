@@ -12,7 +12,7 @@ from caxton._worker.lease import AgentLease
 from caxton.errors import FinalFailure, LeaseLost
 from caxton.run.history import History
 from caxton.run.output import OutputWriter
-from caxton.run.scope import Operation, Scope, current
+from caxton.run.scope import KeySpace, Operation, Scope, current
 
 T = TypeVar("T")
 
@@ -45,6 +45,8 @@ class LiveRun:
         # The fields of a Commit that completes the task.
         self.commit: Message | None = None
         # Whether operations have overlapped, so that a wait cannot suspend the run by itself.
+        # Set by a framework that resumes in the middle of the handler, to separate its parts.
+        self.framework_keys: Callable[[], KeySpace | None] = lambda: None
         self.concurrent = False
         self.next_poll = 0.0
         # Counts finished operations, each of which may have let the handler continue.
@@ -90,11 +92,12 @@ class LiveRun:
 
     def begin(self, prefix: str, given: Any, kind: int) -> Operation:
         scope = self.scope()
-        key = f"{scope.prefix}{prefix}{given}"
+        space = scope.key_space()
+        key = f"{space.prefix}{prefix}{given}"
         recorded = self.history.entries.get(key)
         if not isinstance(given, str) or not _KEY.fullmatch(key):
             problem = "must be a string of 1 to 100 characters of [A-Za-z0-9._:/-]"
-        elif key in scope.keys:
+        elif key in space.keys:
             problem = "is used twice in one run. In a loop, use run.scope(i) or add a number"
         elif recorded and recorded.kind != kind:
             problem = (
@@ -102,7 +105,7 @@ class LiveRun:
                 f"{kind_name(kind)}. Give the changed operation a new key"
             )
         else:
-            scope.keys.add(key)
+            space.keys.add(key)
             self.history.reached.add(key)
             return Operation(scope, key)
         raise scope.fail(FinalFailure(f"key '{key}' {problem}"))

@@ -17,14 +17,21 @@ T = TypeVar("T")
 current: ContextVar[Scope | None] = ContextVar("caxton_scope", default=None)
 
 
-class Scope:
+class KeySpace:
+    """A prefix for keys, and the keys that have been used with it."""
+
+    def __init__(self, prefix: str) -> None:
+        self.prefix = prefix
+        self.keys: set[str] = set()
+
+
+class Scope(KeySpace):
     """The handler itself, or one try of a step or effect, whose key prefixes nested keys."""
 
     def __init__(self, live: LiveRun, owner: Operation | None = None) -> None:
         self.live = live
         self.owner = owner
-        self.prefix = owner.key + "/" if owner else ""
-        self.keys: set[str] = set()
+        super().__init__(owner.key + "/" if owner else "")
         self.operations: set[Operation] = set()
         # The scope's code has returned, so stray tasks must start nothing more.
         self.returned = False
@@ -37,6 +44,9 @@ class Scope:
     def check(self) -> None:
         if self.closed or self.live.has_ended():
             raise self.exit()
+
+    def key_space(self) -> KeySpace:
+        return self if self.owner else self.live.framework_keys() or self
 
     def exit(self) -> HandlerExit:
         self.incomplete = True

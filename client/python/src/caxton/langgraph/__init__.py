@@ -1,0 +1,12 @@
+"""LangGraph on Caxton: a checkpointer, and graphs that continue after a crash."""
+
+from importlib.util import find_spec
+
+if find_spec("langgraph") is None:
+    raise ImportError("caxton.langgraph needs LangGraph. Install it: pip install langgraph")
+
+from caxton.langgraph.interrupts import ask_person
+from caxton.langgraph.saver import CaxtonSaver
+from caxton.langgraph.serving import serve_graph
+
+__all__ = ["CaxtonSaver", "ask_person", "serve_graph"]

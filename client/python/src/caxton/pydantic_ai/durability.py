@@ -1,0 +1,113 @@
+"""The capability that makes a Pydantic AI agent durable."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Mapping
+from contextlib import nullcontext
+from typing import Any, Literal
+
+from pydantic_ai import (
+    AgentRunResult,
+    DeferredToolRequests,
+    DeferredToolResults,
+    RunContext,
+    ToolCallPart,
+    ToolDenied,
+)
+from pydantic_ai.agent import EventStreamHandler
+from pydantic_ai.capabilities import WrapRunHandler
+from pydantic_ai.durable_exec import (
+    JSON_CODEC,
+    BaseDurabilityCapability,
+    DurabilityEngineSpec,
+    conversation_id_from_run_id,
+)
+from pydantic_ai.models import Model
+
+from caxton._approval_text import permits_for, shortened
+from caxton.charge import Charge
+from caxton.errors import HandlerExit, PayloadError
+from caxton.pydantic_ai import _keys
+from caxton.pydantic_ai._backend import METADATA_KEY, EffectBackend, Options, checked
+from caxton.pydantic_ai._metering import Charges, Metering, Units
+from caxton.run.questions import QuestionOptions
+from caxton.run.run import Run, current_run
+
+
+class CaxtonDurability(BaseDurabilityCapability[Any]):
+    """Records an agent's model and tool calls whenever it runs inside a Caxton task.
+
+    Each try of a model call reserves `charges`, and is then charged its tokens or what a function
+    in `units` computes. `model_options` and `tool_options` are passed to `Run.effect`, and
+    `approval_options` to `Run.ask`.
+    """
+
+    engine_spec = DurabilityEngineSpec(
+        engine_name="Caxton",
+        durable_unit_noun="effect",
+        durable_container_noun="task",
+        codec=JSON_CODEC,
+        serialization_failure=lambda error: PayloadError(f"the result is not JSON: {error}"),
+        tool_config_key=METADATA_KEY,
+        control_flow_error_types=(HandlerExit,),
+        # These would run without being recorded.
+        unsupported_runtime_toolset_kinds=frozenset({"function", "mcp", "dynamic"}),
+    )
+
+    def __init__(
+        self,
+        *,
+        charges: Charges = (),
+        units: Units | None = None,
+        model_options: Options | None = None,
+        tool_options: Options | None = None,
+        approval_options: QuestionOptions | Literal[False] | None = None,
+        name: str | None = None,
+        models: Mapping[str, Model] | None = None,
+        event_stream_handler: EventStreamHandler[Any] | None = None,
+    ) -> None:
+        super().__init__(name=name, models=models, event_stream_handler=event_stream_handler)
+        metering = Metering([charges] if isinstance(charges, Charge) else charges, units or {})
+        self._backend = EffectBackend(checked(model_options), checked(tool_options), metering)
+        self._approval_options = approval_options
+
+    @property
+    def in_durable_context(self) -> bool:
+        return current_run() is not None
+
+    def get_durable_operation_backend(self) -> EffectBackend:
+        return self._backend
+
+    def get_default_run_id(self) -> str | None:
+        run = current_run()
+        return _keys.next_run_id(self.name) if run and run.id else None
+
+    def get_default_conversation_id(self, run_id: str) -> str | None:
+        return conversation_id_from_run_id(run_id) if self.in_durable_context else None
+
+    async def wrap_run(
+        self, ctx: RunContext[Any], *, handler: WrapRunHandler
+    ) -> AgentRunResult[Any]:
+        with _keys.agent_run(self.name) if self.in_durable_context else nullcontext():
+            return await super().wrap_run(ctx, handler=handler)
+
+    async def handle_deferred_tool_calls(
+        self, ctx: RunContext[Any], *, requests: DeferredToolRequests
+    ) -> DeferredToolResults | None:
+        run, calls = current_run(), requests.approvals
+        if run is None or self._approval_options is False or not calls:
+            return None
+        decisions = await asyncio.gather(*(self._ask(run, ctx.run_step, call) for call in calls))
+        ids = (call.tool_call_id for call in calls)
+        return requests.build_results(approvals=dict(zip(ids, decisions, strict=True)))
+
+    async def _ask(self, run: Run, step: int, call: ToolCallPart) -> bool | ToolDenied:
+        options = (self._approval_options or QuestionOptions()).copy()
+        options["permits"] = permits_for({"tool": call.tool_name, "args": call.args_as_dict()})
+        if options.get("timeout") is not None:
+            options.setdefault("default", "no")
+        key = _keys.next_key("approve", step, call.tool_call_id)
+        text = shortened(f"Allow {call.tool_name}({call.args_as_json_str()})?")
+        answer = await run.ask(key, text, choices=("yes", "no"), **options)
+        return answer.lower() == "yes" or ToolDenied(f"The call was denied. {answer.note}".strip())

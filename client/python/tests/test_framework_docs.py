@@ -1,0 +1,19 @@
+import re
+import runpy
+from pathlib import Path
+
+import pytest
+
+DOCS = Path(__file__).resolve().parents[3] / "docs/python"
+
+
+@pytest.mark.parametrize("page", ["langgraph", "pydantic-ai"])
+def test_examples_print_what_their_comments_say(caxton_server, tmp_path, capsys, page):
+    pytest.importorskip(page.replace("-", "_"))
+    examples = re.findall(r"```python\n(.*?)```", (DOCS / f"{page}.md").read_text(), re.S)
+    assert examples
+    for number, example in enumerate(examples):
+        script = tmp_path / f"example{number}.py"
+        script.write_text(example)
+        runpy.run_path(str(script))
+        assert capsys.readouterr().out.splitlines() == re.findall(r"print\(.*  # (.*)", example)
