@@ -177,6 +177,7 @@ async def test_a_failed_step_is_recorded(app):
     [
         (lambda run: [run.step("a", int), run.step("a", int)], "used twice"),
         (lambda run: run.step("a b", int), "1 to 100 characters"),
+        (lambda run: run.effect("a", lambda: 1), "called with .EffectCall."),
         (lambda run: run.step("a", object), "'a' cannot be encoded"),
         (lambda run: run.step("a", lambda: "1", returns=int), "expected int"),
         (lambda run: run.effect("a", lambda call: "x" * 2**20), "'a' has 1048578 bytes"),
@@ -289,3 +290,16 @@ def test_a_changed_call_needs_a_new_approval(app):
         assert handle.question_sync().permits == "2"
         handle.answer_sync("ok", "no")
         assert handle.result_sync() is False
+
+
+async def test_a_forgotten_await_does_not_approve(app):
+    @app.task
+    async def pay(run: Run):
+        assert await asyncio.gather(run.approve("first", "Pay?")) == [True]
+        return "paid" if run.approve("second", "Pay?") else "declined"
+
+    async with app.worker():
+        handle = await pay.submit()
+        await handle.answer(await handle.question(), "yes")
+        with pytest.raises(RunFailed, match="must be awaited"):
+            await handle.result()

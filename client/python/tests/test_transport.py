@@ -138,3 +138,29 @@ def test_mutual_tls(tmp_path):
         assert "certificate verify failed" in submit(Tls(other, cert, key))
         assert "TLS settings" in submit(Tls(cert))
         assert "TLS settings" in submit(None)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(600)
+async def test_a_worker_survives_an_outage_longer_than_its_lease(cluster):
+    app = App()
+    started, stopped = asyncio.Event(), asyncio.Event()
+
+    @app.task
+    async def work(run: Run) -> str:
+        if not started.is_set():
+            started.set()
+            try:
+                await asyncio.Event().wait()
+            finally:
+                stopped.set()
+        return "done"
+
+    async with app.worker(lease=5):
+        call = asyncio.create_task(work.call())
+        await started.wait()
+        for node in cluster.nodes:
+            node.kill()
+        await stopped.wait()
+        await asyncio.to_thread(cluster.start)
+        assert await call == "done"

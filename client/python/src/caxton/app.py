@@ -58,6 +58,7 @@ class App:
     @overload
     def task(
         self,
+        /,
         *,
         name: str | None = None,
         concurrency: int | None = None,
@@ -71,7 +72,7 @@ class App:
         *,
         name: str | None = None,
         concurrency: int | None = None,
-        **options: Any,
+        **options: Unpack[TaskOptions],
     ) -> Any:
         """Makes a function durable. It takes a run and at most one input."""
         if isinstance(f, str):

@@ -64,6 +64,14 @@ class Function(Generic[In, Out]):
         self._options = options
         self._template = _template(name, options)
 
+    if not TYPE_CHECKING:
+
+        def __call__(self, *args, **kwargs):
+            raise TypeError(
+                f"{self.name} is a durable function. In a handler, use "
+                f"run.call(key, {self.name}, input); elsewhere, use its call or submit method"
+            )
+
     def __repr__(self) -> str:
         return f"<durable function {self.name}>"
 

@@ -68,7 +68,8 @@ def split(hint: Any) -> tuple[Any, tuple[Any, ...]]:
         return Any, ()
     if type(hint) is type:
         return hint, ()
-    origin, args = get_origin(hint) or hint or NONE, get_args(hint)
+    origin: Any = get_origin(hint) or hint or NONE
+    args = get_args(hint)
     if origin is Annotated or getattr(origin, "_name", "") in (
         "Final",
         "Required",

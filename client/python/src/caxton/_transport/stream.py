@@ -2,6 +2,7 @@
 
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 
 from caxton._protocol import Message, Method
 from caxton._runtime import Promise, io_loop, post
@@ -23,7 +24,7 @@ class Stream:
     ) -> None:
         self._loop = io_loop()
         self._rpc = rpc
-        self._on_not_leader = lambda: on_not_leader(channel)
+        self._on_not_leader = partial(on_not_leader, channel)
         self._messages: deque[bytes] = deque()
         self._changed: Promise[None] = Promise()
         self._end: Exception | None = None

@@ -20,7 +20,7 @@ from caxton.errors import (
 )
 from caxton.run.live import Suspended, new_token
 from caxton.run.scope import Operation
-from caxton.run.tries import Tries, causes, describe, log
+from caxton.run.tries import StepOptions, Tries, causes, describe, log
 
 # A failure with this prefix is not retried.
 _FAILED_BY = "failed, says "
@@ -41,6 +41,13 @@ class EffectCall:
     def spent(self, budget: str, unit: str, amount: int) -> None:
         """Reports the amount actually used, which replaces the reservation on that budget."""
         self._spent[budget, unit] = pb.Charge(key=budget, unit=unit, amount=amount)
+
+
+class EffectOptions(StepOptions, total=False):
+    charges: Sequence[Charge]
+    look_up: Callable[[EffectCall], Any] | None
+    hold_for: str | None
+    says: bool
 
 
 @dataclass

@@ -1,7 +1,7 @@
 """Operations that a run has started, and waits for several of them."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Generator, Sequence
 from typing import Any, Generic, TypeVar
 
 from caxton._protocol import Message, pb
@@ -22,6 +22,9 @@ class Pending(ABC, Generic[T]):
         self._live: LiveRun = operation.live
         # Set for a child that cannot start before this run has ended.
         self._deadlock: Exception | None = None
+
+    def __await__(self) -> Generator[Any, None, T]:
+        return self.result().__await__()
 
     @abstractmethod
     async def result(self) -> T:

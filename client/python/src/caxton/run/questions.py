@@ -1,12 +1,13 @@
 """Questions to people, and their answers."""
 
-from collections.abc import Sequence
+from collections.abc import Coroutine, Generator, Sequence
 from dataclasses import dataclass
 from typing import Any, TypedDict
 
 from caxton import _codec
 from caxton._protocol import Message, pb
 from caxton._time import Duration, millis
+from caxton.errors import FinalFailure
 
 
 class QuestionOptions(TypedDict, total=False):
@@ -69,3 +70,26 @@ async def read_answer(entry: Message) -> Answer:
     answer.by, answer.note = question.answered_by, question.note
     answer.expired = question.state == pb.QUESTION_STATE_EXPIRED
     return answer
+
+
+class Approval(Coroutine[Any, Any, bool]):
+    """A coroutine without a truth value, because a forgotten `await` would otherwise approve."""
+
+    def __init__(self, work: Coroutine[Any, Any, bool]) -> None:
+        self._work = work
+
+    def __bool__(self) -> bool:
+        self._work.close()
+        raise FinalFailure("run.approve(...) must be awaited")
+
+    def __await__(self) -> Generator[Any, None, bool]:
+        return self._work.__await__()
+
+    def send(self, value: Any, /) -> Any:
+        return self._work.send(value)
+
+    def throw(self, *error: Any) -> Any:
+        return self._work.throw(*error)
+
+    def close(self) -> None:
+        self._work.close()

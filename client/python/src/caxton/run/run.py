@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from datetime import datetime
 from random import Random
-from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, overload
 from uuid import UUID, uuid4
 
 from caxton import _codec
@@ -17,12 +17,12 @@ from caxton.charge import Charge, _messages
 from caxton.errors import ChildFailed, InvalidSignal, PayloadError, SignalTimeout
 from caxton.run import pending, steps, waits
 from caxton.run.context import RunContext
-from caxton.run.effects import Effect, EffectCall
+from caxton.run.effects import Effect, EffectCall, EffectOptions
 from caxton.run.held_keys import find_deadlock
 from caxton.run.pending import Local, Pending, Remote
-from caxton.run.questions import Answer, QuestionOptions, new_question, read_answer
+from caxton.run.questions import Answer, Approval, QuestionOptions, new_question, read_answer
 from caxton.run.scope import Operation, current
-from caxton.run.tries import Tries
+from caxton.run.tries import StepOptions, Tries
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -32,7 +32,6 @@ if TYPE_CHECKING:
 
 In = TypeVar("In")
 T = TypeVar("T")
-Body: TypeAlias = Callable[..., Awaitable[T] | T]
 
 
 class Run(RunContext):
@@ -49,45 +48,80 @@ class Run(RunContext):
 
         return SyncRun(self._live, self._grant, self._prefix)
 
+    @overload
     async def step(
         self,
         key: str,
-        function: Body[T],
+        function: Callable[..., Awaitable[T]],
+        *args: Any,
+        **options: Unpack[StepOptions],
+    ) -> T: ...
+    @overload
+    async def step(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[StepOptions]
+    ) -> T: ...
+    async def step(
+        self,
+        key: str,
+        function: Callable[..., Any],
         *args: Any,
         returns: Any = ...,
         tries: int = 5,
         backoff: Duration = 0.5,
         timeout: Duration | None = None,
-    ) -> T:
+    ) -> Any:
         """Calls `function(*args)`, which must be safe to repeat, and records its result.
 
         The result is decoded as `returns`, which defaults to the function's return annotation.
         Raises `StepFailed` when the tries are used up.
         """
         body = Tries(function, args, returns, tries, backoff, timeout)
-        result: T = await steps.step(self._begin(key, pb.ENTRY_KIND_STEP), body)
-        return result
+        return await steps.step(self._begin(key, pb.ENTRY_KIND_STEP), body)
 
+    @overload
     async def start_step(
         self,
         key: str,
-        function: Body[T],
+        function: Callable[..., Awaitable[T]],
+        *args: Any,
+        **options: Unpack[StepOptions],
+    ) -> Pending[T]: ...
+    @overload
+    async def start_step(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[StepOptions]
+    ) -> Pending[T]: ...
+    async def start_step(
+        self,
+        key: str,
+        function: Callable[..., Any],
         *args: Any,
         returns: Any = ...,
         tries: int = 5,
         backoff: Duration = 0.5,
         timeout: Duration | None = None,
-    ) -> Pending[T]:
+    ) -> Pending[Any]:
         """Starts a step without waiting for it."""
         body = Tries(function, args, returns, tries, backoff, timeout)
         operation, stop = self._begin(key, pb.ENTRY_KIND_STEP), Promise[None]()
         self._live.concurrent = True
         return Local(operation, operation.spawn(steps.step(operation, body, stop)), stop)
 
+    @overload
     async def effect(
         self,
         key: str,
-        function: Body[T],
+        function: Callable[..., Awaitable[T]],
+        *args: Any,
+        **options: Unpack[EffectOptions],
+    ) -> T: ...
+    @overload
+    async def effect(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[EffectOptions]
+    ) -> T: ...
+    async def effect(
+        self,
+        key: str,
+        function: Callable[..., Any],
         *args: Any,
         returns: Any = ...,
         tries: int = 1,
@@ -97,7 +131,7 @@ class Run(RunContext):
         look_up: Callable[[EffectCall], Any] | None = None,
         hold_for: str | None = None,
         says: bool = False,
-    ) -> T:
+    ) -> Any:
         """Calls `function(call, *args)` to change another system, recording the intent first.
 
         A call with an unknown outcome is repeated with the same `call.idempotency_key`, unless
@@ -109,13 +143,24 @@ class Run(RunContext):
         operation = self._begin(key, pb.ENTRY_KIND_EFFECT)
         work = Effect(operation, body, charges, look_up, hold_for, says).run()
         # In its own task, the effect survives a TaskGroup that cancels its caller.
-        result: T = await (work if is_blocking() else operation.spawn(work))
-        return result
+        return await (work if is_blocking() else operation.spawn(work))
 
+    @overload
     async def start_effect(
         self,
         key: str,
-        function: Body[T],
+        function: Callable[..., Awaitable[T]],
+        *args: Any,
+        **options: Unpack[EffectOptions],
+    ) -> Pending[T]: ...
+    @overload
+    async def start_effect(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[EffectOptions]
+    ) -> Pending[T]: ...
+    async def start_effect(
+        self,
+        key: str,
+        function: Callable[..., Any],
         *args: Any,
         returns: Any = ...,
         tries: int = 1,
@@ -125,7 +170,7 @@ class Run(RunContext):
         look_up: Callable[[EffectCall], Any] | None = None,
         hold_for: str | None = None,
         says: bool = False,
-    ) -> Pending[T]:
+    ) -> Pending[Any]:
         """Starts an effect. The run does not end or suspend before it finishes."""
         body = Tries(function, args, returns, tries, backoff, timeout)
         operation = self._begin(key, pb.ENTRY_KIND_EFFECT)
@@ -184,11 +229,17 @@ class Run(RunContext):
             await self._remote(key, pb.ENTRY_KIND_QUESTION, item, True, read_answer)
         ).result()
 
-    async def approve(self, key: str, text: str, **options: Unpack[QuestionOptions]) -> bool:
+    def approve(
+        self, key: str, text: str, **options: Unpack[QuestionOptions]
+    ) -> Coroutine[Any, Any, bool]:
         """Waits for "yes" or "no". If the value of `permits` changes, the run asks again."""
         if options.get("timeout") is not None:
             options.setdefault("default", "no")
-        return (await self.ask(key, text, choices=("yes", "no"), **options)).lower() == "yes"
+
+        async def approved() -> bool:
+            return (await self.ask(key, text, choices=("yes", "no"), **options)).lower() == "yes"
+
+        return Approval(approved())
 
     async def start_question(
         self,

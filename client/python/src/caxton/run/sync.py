@@ -1,13 +1,20 @@
 """The API that a blocking handler uses."""
 
+from __future__ import annotations
+
 import functools
 from collections.abc import Awaitable, Callable
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
 
 from caxton._runtime import run_sync
 from caxton.run.context import RunContext
+from caxton.run.effects import EffectOptions
 from caxton.run.pending import Pending, SyncPending
 from caxton.run.run import Run
+from caxton.run.tries import StepOptions
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -15,8 +22,8 @@ T = TypeVar("T")
 
 def _blocking(
     method: Callable[Concatenate[Run, P], Awaitable[T]],
-) -> Callable[Concatenate["SyncRun", P], T]:
-    def call(self: "SyncRun", /, *args: P.args, **kwargs: P.kwargs) -> T:
+) -> Callable[Concatenate[SyncRun, P], T]:
+    def call(self: SyncRun, /, *args: P.args, **kwargs: P.kwargs) -> T:
         return run_sync(method(self.aio, *args, **kwargs))
 
     return functools.update_wrapper(call, method)
@@ -24,8 +31,8 @@ def _blocking(
 
 def _starting(
     method: Callable[Concatenate[Run, P], Awaitable[Pending[T]]],
-) -> Callable[Concatenate["SyncRun", P], SyncPending[T]]:
-    def call(self: "SyncRun", /, *args: P.args, **kwargs: P.kwargs) -> SyncPending[T]:
+) -> Callable[Concatenate[SyncRun, P], SyncPending[T]]:
+    def call(self: SyncRun, /, *args: P.args, **kwargs: P.kwargs) -> SyncPending[T]:
         return SyncPending(run_sync(method(self.aio, *args, **kwargs)))
 
     return functools.update_wrapper(call, method)
@@ -43,8 +50,6 @@ class SyncRun(RunContext):
         """The same run for async code."""
         return Run(self._live, self._grant, self._prefix)
 
-    step = _blocking(Run.step)
-    effect = _blocking(Run.effect)
     sleep = _blocking(Run.sleep)
     sleep_until = _blocking(Run.sleep_until)
     signal = _blocking(Run.signal)
@@ -57,12 +62,31 @@ class SyncRun(RunContext):
     version = _blocking(Run.version)
     spent = _blocking(Run.spent)
     start = _starting(Run.start)
-    start_step = _starting(Run.start_step)
-    start_effect = _starting(Run.start_effect)
+
     start_sleep = _starting(Run.start_sleep)
     start_signal = _starting(Run.start_signal)
     start_question = _starting(Run.start_question)
     on_cancel = _starting(Run.on_cancel)
+
+    def effect(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[EffectOptions]
+    ) -> T:
+        return run_sync(self.aio.effect(key, function, *args, **options))
+
+    def step(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[StepOptions]
+    ) -> T:
+        return run_sync(self.aio.step(key, function, *args, **options))
+
+    def start_effect(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[EffectOptions]
+    ) -> SyncPending[T]:
+        return SyncPending(run_sync(self.aio.start_effect(key, function, *args, **options)))
+
+    def start_step(
+        self, key: str, function: Callable[..., T], *args: Any, **options: Unpack[StepOptions]
+    ) -> SyncPending[T]:
+        return SyncPending(run_sync(self.aio.start_step(key, function, *args, **options)))
 
     def any(self, key: str, *members: SyncPending[Any]) -> SyncPending[Any]:
         """Records and returns the member that finished first, even if it failed."""

@@ -1,15 +1,16 @@
 """What steps and effects have in common: running one try of user code."""
 
+import inspect
 import logging
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, is_dataclass
 from functools import cache
-from typing import Any
+from typing import Any, TypedDict
 
 from caxton import _codec
 from caxton._runtime import Promise, invoke, spawn
 from caxton._time import Duration, limit, seconds
-from caxton.errors import HandlerExit, RetryAfter
+from caxton.errors import FinalFailure, HandlerExit, RetryAfter
 from caxton.run.scope import Operation, Scope, current
 
 log = logging.getLogger("caxton")
@@ -50,6 +51,13 @@ def _warn_untyped(name: str) -> None:
         name,
         name,
     )
+
+
+class StepOptions(TypedDict, total=False):
+    returns: Any
+    tries: int
+    backoff: Duration
+    timeout: Duration | None
 
 
 @dataclass
@@ -105,6 +113,12 @@ class Tries:
             if not await job.wait_or(stop or operation.ended, seconds=self._limit):
                 raise TimeoutError(f"no result within {self._limit} s")
             return job.result()
+        except TypeError as error:
+            if _accepts(function, args):
+                raise
+            given = ", ".join(type(arg).__name__ for arg in args)
+            problem = f"the function of '{operation.key}' is called with ({given}), but {error}"
+            raise scope.fail(FinalFailure(problem)) from None
         except RetryAfter as later:
             raise scope.fail(later) from None
         finally:
@@ -114,6 +128,15 @@ class Tries:
                 job.cancel()
             if incomplete:
                 raise operation.scope.exit()
+
+
+def _accepts(function: Callable[..., Any], args: tuple[Any, ...]) -> bool:
+    try:
+        inspect.signature(function, follow_wrapped=False).bind(*args)
+    except (TypeError, ValueError) as error:
+        # ValueError means that the function has no signature to inspect.
+        return isinstance(error, ValueError)
+    return True
 
 
 async def _inside(scope: Scope, function: Callable[..., Any], args: tuple[Any, ...]) -> Any:
