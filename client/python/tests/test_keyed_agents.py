@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 import pytest
 from waiting import until
 
-from caxton import App, FinalFailure, KeyedAgent, RunFailed
+from caxton import App, FinalFailure, KeyedAgent, RunFailed, State
 
 
 @dataclass
@@ -102,6 +102,18 @@ def test_a_call_does_not_undo_a_deletion():
 
 def test_dicts_keep_their_order():
     assert [remember.call_sync("a", name) for name in "zam"][-1] == list("zam")
+
+
+def test_the_annotation_gives_the_state_type():
+    shelves = KeyedAgent(other := App(app.client), "shelves", {})
+
+    @shelves.method
+    def fill(run, state: State[dict[int, Notes]]):
+        state.value[1] = Notes([2])
+
+    with other.worker():
+        fill.call_sync("a")
+    assert shelves.state_sync("a") == {1: Notes([2])}
 
 
 def test_plain_tasks_address_an_instance():

@@ -87,7 +87,7 @@ class DocumentBatch:
         return self.if_revision(key, 0)
 
     def _write(self, key: str) -> Message:
-        return self._writes.setdefault(key, pb.DocumentWrite(key=key, check_only=True))
+        return self._writes.setdefault(key, pb.DocumentWrite(key=_checked(key), check_only=True))
 
     async def _add_to(self, writes: Any, client: Client) -> None:
         """Copies the batch into a request, and moves its large values to the object store."""
@@ -137,7 +137,7 @@ class Documents:
         while True:
             request = pb.PurgeDocumentsRequest(prefix=prefix)
             response = await self._client._transport.call("PurgeDocuments", request)
-            deleted += response.deleted
+            deleted += int(response.deleted)
             if not response.more:
                 return deleted
 
@@ -149,7 +149,7 @@ class Documents:
         """Reads the documents that exist. Up to 1,000 keys and about 1 MiB are one snapshot."""
         if isinstance(keys, str):
             raise TypeError("get_many takes a list of keys. Use get for one key")
-        unread = list(dict.fromkeys(keys))
+        unread = list(dict.fromkeys(map(_checked, keys)))
         found = {}
         while unread:
             request = pb.GetDocumentsRequest(keys=unread[:_KEYS_PER_CALL])
@@ -230,3 +230,9 @@ class Documents:
             updated=from_wall(stored.updated_wall_millis),
             expires=from_optional_wall(stored.expires_wall_millis),
         )
+
+
+def _checked(key: str) -> str:
+    if not isinstance(key, str):
+        raise TypeError(f"a document's key must be a str, not {type(key).__name__}")
+    return key

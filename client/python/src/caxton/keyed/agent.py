@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, get_args, get_origin, overload
 
+from caxton._codec import hints
 from caxton._protocol import Message
 from caxton._runtime import blocking, blocking_iter
 from caxton._state_codec import StateCodec
@@ -31,7 +32,8 @@ class KeyedAgent(Generic[S]):
     """An agent with one instance per key, each of which handles one call at a time.
 
     Calls are tasks in the queue `name`, and a state is the document agents/NAME/KEY. Each key
-    starts with a copy of `initial`. Give `state_type` for a generic type such as list[Item].
+    starts with a copy of `initial`. `state_type` defaults to the methods' State[...] annotation,
+    or else to the class of `initial`.
     """
 
     def __init__(
@@ -45,6 +47,8 @@ class KeyedAgent(Generic[S]):
     ) -> None:
         self.name = _checked_name(name)
         self._app = app
+        self._initial = initial
+        self._state_type = state_type
         self._codec = StateCodec(initial, state_type, f"the state of keyed agent {name!r}")
         self._concurrency = concurrency
         self._prefix = f"agents/{name}/"
@@ -62,7 +66,7 @@ class KeyedAgent(Generic[S]):
     def method(self, f: Callable[[SyncRun, State[S]], Out], /) -> KeyedMethod[None, Out]: ...
     @overload
     def method(
-        self, *, name: str | None = None, **options: Unpack[TaskOptions]
+        self, /, *, name: str | None = None, **options: Unpack[TaskOptions]
     ) -> Callable[[Callable[..., Any]], KeyedMethod[Any, Any]]: ...
 
     def method(self, f: Any = None, /, *, name: str | None = None, **options: Any) -> Any:
@@ -75,6 +79,7 @@ class KeyedAgent(Generic[S]):
             )
             if method.name in self._methods:
                 raise ValueError(f"keyed agent {self.name!r} already has a method {method.name!r}")
+            self._adopt_state_type(f)
             if not self._methods:
                 self._app._serve(
                     self.name, self._handle, blocking=self._blocks, concurrency=self._concurrency
@@ -108,6 +113,12 @@ class KeyedAgent(Generic[S]):
     state_sync = blocking(state)
     states_sync = blocking_iter(states)
     delete_state_sync = blocking(delete_state)
+
+    def _adopt_state_type(self, f: Callable[..., Any]) -> None:
+        for hint in hints(f).values():
+            if self._state_type is None and get_origin(hint) is State and get_args(hint) != (Any,):
+                (self._state_type,) = get_args(hint)
+                self._codec = StateCodec(self._initial, self._state_type, self._codec.what)
 
     def _blocks(self, grant: Message) -> bool:
         name = next((label.value for label in grant.labels if label.key == "method"), "")

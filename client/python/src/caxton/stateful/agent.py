@@ -74,7 +74,7 @@ class StatefulAgent(Generic[S]):
     def task(self, f: Callable[[SyncRun, Turn[S]], Out], /) -> Function[None, Out]: ...
     @overload
     def task(
-        self, *, name: str | None = None, **options: Unpack[TaskOptions]
+        self, /, *, name: str | None = None, **options: Unpack[TaskOptions]
     ) -> Callable[[Callable[..., Any]], Function[Any, Any]]: ...
 
     def task(self, f: Any = None, /, *, name: str | None = None, **options: Any) -> Any:
