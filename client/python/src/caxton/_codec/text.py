@@ -35,11 +35,13 @@ def _normalize(text: str) -> str:
     return re.sub(r"\.\d+", lambda fraction: fraction[0].ljust(7, "0")[:7], text)
 
 
+def _write_datetime(value: datetime) -> str:
+    # Java writes whole milliseconds with three digits, and equal values must have equal bytes.
+    return re.sub(r"(\.\d{3})000", r"\1", value.isoformat()).replace("+00:00", "Z")
+
+
 FORMATS: dict[type, tuple[Callable[[Any], str], Callable[[str], Any]]] = {
-    datetime: (
-        lambda value: value.isoformat().replace("+00:00", "Z"),
-        lambda text: datetime.fromisoformat(_normalize(text)),
-    ),
+    datetime: (_write_datetime, lambda text: datetime.fromisoformat(_normalize(text))),
     date: (date.isoformat, date.fromisoformat),
     time: (time.isoformat, lambda text: time.fromisoformat(_normalize(text))),
     timedelta: (_write_duration, _read_duration),
