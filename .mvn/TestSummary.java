@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
@@ -45,11 +46,9 @@ class TestSummary {
   }
 
   private void read(Path report) throws Exception {
-    Element suite =
-        DocumentBuilderFactory.newInstance()
-            .newDocumentBuilder()
-            .parse(report.toFile())
-            .getDocumentElement();
+    Document xml = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(report.toFile());
+    // The suite is the root of Surefire's reports, but not of pytest's.
+    Element suite = (Element) xml.getElementsByTagName("testsuite").item(0);
     String name = suite.getAttribute("name").replace("io.caxton.", "");
     timings.add(new Timing(name, Double.parseDouble(suite.getAttribute("time").replace(",", ""))));
     for (Element test : children(suite, "testcase")) {

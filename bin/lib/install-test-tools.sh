@@ -46,10 +46,11 @@ install_test_tools() {
       has_jdk || apt_get install "$package" || true
     done
     install_packages mvn:maven gcc:gcc flock:util-linux xz:xz-utils openssl:openssl shellcheck:shellcheck npm:npm
+    python3 -c 'import ensurepip' 2> /dev/null || apt_get install python3-venv || say "could not install python3-venv"
     unpack_programs prometheus prometheus promtool
     if [[ $1 == long ]]; then
       install_packages ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs losetup:mount \
-        systemctl:systemd chromium:chromium curl:curl jq:jq zsh:zsh fish:fish
+        systemctl:systemd chromium:chromium curl:curl jq:jq zsh:zsh fish:fish git:git
       unpack_programs etcd-server etcd
     fi
   else

@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# Checks and builds the Python SDK in client/python. bin/test and bin/package call this script.
+#
+#   bin/lib/python.sh                 Runs lint and the short tests.
+#   bin/lib/python.sh lint            Runs ruff and mypy.
+#   bin/lib/python.sh format          Formats the sources.
+#   bin/lib/python.sh test [ARGS]     Runs the short tests. ARGS go to pytest, in client/python.
+#   bin/lib/python.sh long [ARGS]     Runs every test.
+#   bin/lib/python.sh wheel FOLDER    Builds the wheel.
+#
+# PYTHON names the interpreter (default: python3). The exit code is 77 if it is missing or too old.
+set -euo pipefail
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+project=$root/client/python venv=$root/target/python/venv python=${PYTHON:-python3}
+export PIP_DISABLE_PIP_VERSION_CHECK=1
+# mypy would hide the errors of modules that it finds through PYTHONPATH.
+unset PYTHONPATH
+
+say() { printf 'bin/lib/python.sh: %s\n' "$*" >&2; }
+
+# Exits unless Python 3.$1 or newer is installed.
+need_python() {
+  # Debian ships ensurepip separately, and cannot create a virtualenv without it.
+  if ! "$python" -c "import sys, ensurepip; sys.exit(sys.version_info < (3, $1))" 2> /dev/null; then
+    say "this command needs Python 3.$1 or newer with venv (on Debian: apt-get install python3-venv)"
+    exit 77
+  fi
+}
+
+# Enters the project. The virtualenv is recreated if its path, its interpreter or the pins changed.
+prepare() {
+  local wanted
+  # The pinned agent frameworks need a newer Python than the SDK does.
+  need_python 11
+  wanted=$(echo "$venv" && "$python" -VV && cat "$project/requirements-dev.txt")
+  if [[ ! -x $venv/bin/python || $(cat "$venv/installed" 2> /dev/null) != "$wanted" ]]; then
+    say "installing the test tools in target/python/venv ..."
+    "$python" -m venv --clear "$venv"
+    "$venv/bin/python" -m pip install --quiet --no-compile -r "$project/requirements-dev.txt"
+    echo "$wanted" > "$venv/installed"
+  fi
+  cd "$project"
+}
+
+lint() {
+  "$venv/bin/ruff" check --no-cache
+  "$venv/bin/ruff" format --no-cache --check
+  "$venv/bin/mypy" --strict --cache-dir "$root/target/python/mypy" src examples
+}
+
+run_tests() {
+  # Build the server now if necessary, so that the build does not count towards a test's timeout.
+  "${CAXTON_COMMAND:-$root/bin/caxton}" --version > /dev/null
+  # bin/test includes this report in its summary.
+  PYTHONPATH=$project/src "$venv/bin/python" -m pytest -ra -o junit_suite_name=python \
+    --junit-xml=target/surefire-reports/TEST-python.xml "$@"
+}
+
+build_wheel() {
+  local builder=$root/target/python/builder
+  need_python 10
+  "$python" -m venv --clear "$builder"
+  "$builder/bin/python" -m pip wheel --quiet --no-deps --wheel-dir "$1" "$project"
+}
+
+case ${1:-}:$# in
+  :0) prepare; lint; run_tests ;;
+  lint:1) prepare; lint ;;
+  format:1) prepare; "$venv/bin/ruff" format --no-cache ;;
+  test:*) prepare; run_tests "${@:2}" ;;
+  long:*) prepare; run_tests -m '' "${@:2}" ;;
+  wheel:2) build_wheel "$2" ;;
+  *) sed -n '2,11s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2; exit 2 ;;
+esac
