@@ -1,0 +1,97 @@
+import { Client } from "./client.js";
+import { checkSchema, type Schema } from "./codec.js";
+import { DurableFunction, invoke, type TaskOptions } from "./function.js";
+import { handled } from "./latch.js";
+import type { Run } from "./run/run.js";
+import { checkConcurrency, Worker, type WorkerOptions } from "./worker.js";
+import type { QueueHandler } from "./worker/attempt.js";
+import type { Served } from "./worker/intake.js";
+
+export type Handler<In, Out> = (run: Run, input: In) => Out | Promise<Out>;
+
+export interface RemoteOptions<Out> extends TaskOptions {
+  /** Validates the result when a caller reads it. */
+  returns?: Schema<Out>;
+}
+
+export interface HandlerOptions<In, Out, Given = In> extends RemoteOptions<Out> {
+  /** Validates the input before the handler runs. A mismatch fails the run without a retry. */
+  input?: Schema<In, Given>;
+  concurrency?: number;
+}
+
+/** Defines durable functions and serves them. Creating an app does not contact the cluster. */
+export class App {
+  readonly #queues = new Map<string, Served>();
+
+  constructor(public client: Client = new Client()) {
+    if (!(client instanceof Client))
+      throw new TypeError("use new App() or new App(new Client({ addresses, fleet }))");
+  }
+
+  /** Defines a durable function. Its handler takes a run and at most one input. */
+  task<In = void, Out = void>(name: string, handler: Handler<In, Out>): DurableFunction<In, Out>;
+  task<In = void, Out = void, Given = In>(
+    name: string,
+    options: HandlerOptions<In, Out, Given>,
+    handler: Handler<In, Out>,
+  ): DurableFunction<Given, Out>;
+  task<In, Out>(
+    name: string,
+    ...rest: [Handler<In, Out>] | [HandlerOptions<In, Out>, Handler<In, Out>]
+  ): DurableFunction<In, Out> {
+    const [settings, handler] = rest.length === 1 ? [{}, rest[0]] : rest;
+    if (typeof handler !== "function" || handler.length > 2) {
+      throw new TypeError(
+        "use app.task(name, (run, input) => ...) or app.task(name, options, (run, input) => ...)",
+      );
+    }
+    const { input, concurrency, ...options }: HandlerOptions<In, Out> = settings;
+    checkSchema("input", input);
+    const defined = this.remote<In, Out>(name, options);
+    this.register(name, (run) => invoke(run, input, (value) => handler(run, value)), concurrency);
+    return defined;
+  }
+
+  /** Refers to a function that another program serves, in any language. */
+  remote<In = unknown, Out = unknown>(
+    name: string,
+    { returns, ...options }: RemoteOptions<Out> = {},
+  ): DurableFunction<In, Out> {
+    return new DurableFunction(this, name, options, returns);
+  }
+
+  /** Starts a worker in the background for the functions that are defined so far. */
+  async start(options: WorkerOptions = {}): Promise<Worker> {
+    if (!this.#queues.size)
+      throw new Error("the app has no handlers; define one with app.task first");
+    return new Worker().start(this.client, [...this.#queues.values()], options);
+  }
+
+  /** Runs a worker until SIGTERM or SIGINT, then drains it. A second signal ends the process. */
+  async serve(options: WorkerOptions = {}): Promise<void> {
+    const starting = this.start(options);
+    const restore = () => process.off("SIGTERM", drain).off("SIGINT", drain);
+    const drain = (): void => {
+      restore();
+      void handled(starting.then((worker) => worker.stop()));
+    };
+    process.on("SIGTERM", drain).on("SIGINT", drain);
+    try {
+      await (await starting).wait();
+    } finally {
+      restore();
+    }
+  }
+
+  /** @internal */
+  register(queue: string, handler: QueueHandler, concurrency?: number): void {
+    if (this.#queues.has(queue))
+      throw new Error(`the app already has a handler for '${queue}'; choose another name`);
+    this.#queues.set(queue, {
+      queue,
+      handler,
+      concurrency: concurrency === undefined ? 0 : checkConcurrency(concurrency),
+    });
+  }
+}

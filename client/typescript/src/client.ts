@@ -1,0 +1,71 @@
+import { checkOptions } from "./options.js";
+import { type Duration, millis } from "./time.js";
+import { secureContext, type Tls } from "./tls.js";
+import { Transport } from "./transport/transport.js";
+
+export interface ClientOptions {
+  /** The gRPC addresses of any nodes. The default is CAXTON_ADDRESSES, or 127.0.0.1:7001. */
+  addresses?: string | readonly string[];
+  /** The namespace. The default is CAXTON_FLEET, or "default". */
+  fleet?: string;
+  tls?: Tls;
+  /** Limits a call with all its retries. The default is 30 seconds. */
+  timeout?: Duration;
+}
+
+/** Connects on first use. An idle client does not keep the process alive. */
+export class Client {
+  readonly #tls?: Tls;
+  readonly #timeout: number;
+  #addresses?: string[];
+  #fleet?: string;
+  #transport?: Transport;
+
+  constructor(options: ClientOptions = {}) {
+    checkOptions(options, ["addresses", "fleet", "tls", "timeout"]);
+    if (options.tls) secureContext(options.tls);
+    if (options.addresses !== undefined)
+      this.#addresses = parseAddresses(String(options.addresses));
+    this.#fleet = options.fleet;
+    this.#tls = options.tls;
+    this.#timeout = millis(options.timeout ?? "30s");
+  }
+
+  get addresses(): string[] {
+    return this.#addresses ?? parseAddresses(process.env.CAXTON_ADDRESSES || "127.0.0.1:7001");
+  }
+
+  get fleet(): string {
+    return this.#fleet || process.env.CAXTON_FLEET || "default";
+  }
+
+  /** @internal */
+  get transport(): Transport {
+    if (!this.#transport) {
+      this.#addresses = this.addresses;
+      this.#fleet = this.fleet;
+      this.#transport = new Transport({
+        addresses: this.#addresses,
+        fleet: this.#fleet,
+        tls: this.#tls,
+        timeout: this.#timeout,
+      });
+    }
+    return this.#transport;
+  }
+
+  /** Closes the connections. Stop the client's workers first. */
+  close(): Promise<void> {
+    return this.transport.close();
+  }
+}
+
+function parseAddresses(text: string): string[] {
+  const addresses = text.split(",").map((address) => {
+    const [, host, port = "7001"] = /^([\w.-]+|\[[\w:.]+\])(?::(\d+))?$/.exec(address.trim()) ?? [];
+    if (!host || Number(port) > 65_535)
+      throw new TypeError(`the address is '${address}', but must have the form host:port`);
+    return `${host}:${port}`;
+  });
+  return [...new Set(addresses)];
+}

@@ -1,0 +1,16 @@
+import { inspect } from "node:util";
+
+export function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(inspect(thrown), { cause: thrown });
+}
+
+/** Returns the text that is recorded for a failure, within the cluster's limit of 1 KiB. */
+export function describe(thrown: unknown, prefix = ""): string {
+  const { name, message } = asError(thrown);
+  const bytes = Buffer.from(`${prefix}${name}: ${message}`).subarray(0, 1024);
+  return new TextDecoder().decode(bytes, { stream: true });
+}
+
+export function warn(...parts: unknown[]): void {
+  console.warn("caxton:", ...parts);
+}

@@ -1,0 +1,146 @@
+import type { App } from "./app.js";
+import { type Charge, chargeMessage } from "./charge.js";
+import { checkSchema, decode, encode, type Schema } from "./codec.js";
+import { Handle } from "./handle.js";
+import { checkInteger, checkOptions } from "./options.js";
+import { type Init, pb } from "./protocol/index.js";
+import { checkDirectCall } from "./run/held-keys.js";
+import type { Run } from "./run/run.js";
+import { type Duration, limit, millis, now } from "./time.js";
+
+// A waiting write makes the session retain all later responses, so a longer wait uses a read.
+const EXECUTE_MILLIS = 500;
+
+/** The options that a caller sends with each run. */
+export interface TaskOptions {
+  attempts?: number;
+  backoff?: Duration;
+  attemptTimeout?: Duration;
+  totalTimeout?: Duration;
+  startTimeout?: Duration;
+  delay?: Duration;
+  priority?: number;
+  orderingKey?: string;
+  labels?: Readonly<Record<string, string>>;
+  charges?: readonly Charge[];
+}
+
+const OPTIONS: (keyof TaskOptions)[] = [
+  "attempts",
+  "backoff",
+  "attemptTimeout",
+  "totalTimeout",
+  "startTimeout",
+  "delay",
+  "priority",
+  "orderingKey",
+  "labels",
+  "charges",
+];
+
+/** A durable function. Each run is a task in the queue that has the function's name. */
+export class DurableFunction<In, Out> {
+  readonly name: string;
+  /** @internal */
+  readonly returns?: Schema<Out>;
+  readonly #app: App;
+  readonly #options: TaskOptions;
+  readonly #template: Init<pb.NewTask>;
+
+  /** @internal */
+  constructor(app: App, name: string, options: TaskOptions, returns?: Schema<Out>) {
+    if (typeof name !== "string" || !/^[\w.:/-]{1,128}$/.test(name)) {
+      throw new TypeError(
+        `the name is '${name}', but must have 1 to 128 characters of [A-Za-z0-9._:/-]`,
+      );
+    }
+    checkSchema("returns", returns);
+    this.name = name;
+    this.returns = returns;
+    this.#app = app;
+    this.#options = options;
+    this.#template = template(name, options);
+  }
+
+  /** Returns a copy with other options. Labels are added to the existing ones. */
+  options(options: TaskOptions): DurableFunction<In, Out> {
+    const labels = { ...this.#options.labels, ...options.labels };
+    return new DurableFunction(
+      this.#app,
+      this.name,
+      { ...this.#options, ...options, labels },
+      this.returns,
+    );
+  }
+
+  /** Returns a handle to an existing run, without contacting the cluster. */
+  handle(id: string): Handle<Out> {
+    return new Handle(this.#app.client, id, this.returns);
+  }
+
+  /** Starts a run. Submitting the same id and input again returns the existing run. */
+  async submit(input: In, options: { id?: string } = {}): Promise<Handle<Out>> {
+    checkOptions(options, ["id"]);
+    const { submitted } = await this.#app.client.transport.submissions.add(
+      this.newTask(input, options.id),
+    );
+    return this.handle(options.id || submitted.taskId);
+  }
+
+  /** Starts a run and waits for its result. Inside a handler, use `Run.call` instead. */
+  async call(input: In, options: { id?: string; timeout?: Duration } = {}): Promise<Out> {
+    checkOptions(options, ["id", "timeout"]);
+    const { client } = this.#app;
+    const timeout = limit(options.timeout);
+    const deadline = now() + timeout;
+    const waitMillis = Math.max(1, Math.min(timeout, EXECUTE_MILLIS));
+    const task = this.newTask(input, options.id);
+    // A call with an id may refer to a run that has already ended.
+    if (!options.id) checkDirectCall(client.fleet, task);
+    const response = await client.transport.call("ExecuteTask", { task, waitMillis }, waitMillis);
+    const handle = this.handle(response.taskId);
+    if (response.task.state === pb.TaskState.COMPLETED) return handle.outcome(response.task);
+    return handle.result({ timeout: Math.max(0, deadline - now()) });
+  }
+
+  /** @internal */
+  newTask(input: In, id?: string): Init<pb.NewTask> {
+    return { id, payload: encode(input, `the input of '${this.name}'`), ...this.#template };
+  }
+}
+
+function template(queue: string, options: TaskOptions): Init<pb.NewTask> {
+  checkOptions(options, OPTIONS);
+  const { attempts, backoff, labels = {} } = options;
+  const retry = {
+    attemptsMax: attempts === undefined ? 0 : checkInteger("attempts", attempts, 1),
+    // The cluster reads a backoff of 0 as its default.
+    backoffInitialMillis:
+      backoff === undefined ? 0 : checkInteger("backoff", millis(backoff) || 1, 1),
+  };
+  const task: Init<pb.NewTask> = {
+    queue,
+    retry: retry.attemptsMax || retry.backoffInitialMillis ? retry : undefined,
+    attemptTimeoutMillis: checkInteger("attemptTimeout", millis(options.attemptTimeout), 0),
+    totalTimeoutMillis: millis(options.totalTimeout),
+    startTimeoutMillis: millis(options.startTimeout),
+    delayMillis: millis(options.delay),
+    priority: checkInteger("priority", options.priority ?? 0, 0),
+    orderingKey: options.orderingKey,
+    labels: Object.keys(labels)
+      .sort()
+      .map((key) => ({ key, value: labels[key] })),
+    charges: options.charges?.map(chargeMessage),
+  };
+  return Object.fromEntries(Object.entries(task).filter(([, value]) => value));
+}
+
+/** @internal Decodes a run's input, calls the handler and encodes its result. */
+export async function invoke<In>(
+  run: Run,
+  schema: Schema<In> | undefined,
+  handler: (input: In) => unknown,
+): Promise<Buffer> {
+  const input = await decode(run.grant.payload, schema, `the input of '${run.queue}'`);
+  return encode(await handler(input), `the result of '${run.queue}'`, false);
+}

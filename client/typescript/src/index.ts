@@ -1,0 +1,17 @@
+export { App, type Handler, type HandlerOptions, type RemoteOptions } from "./app.js";
+export type { Charge } from "./charge.js";
+export { Client, type ClientOptions } from "./client.js";
+export type { Schema } from "./codec.js";
+export * from "./errors.js";
+export type { DurableFunction, TaskOptions } from "./function.js";
+export { Handle, type HistoryEntry } from "./handle.js";
+export type { EffectCall, EffectOptions } from "./run/effects.js";
+export type { Output } from "./run/output.js";
+export type { Pending } from "./run/pending.js";
+export type { SignalOptions } from "./run/plans.js";
+export type { Answer, Question, QuestionOptions } from "./run/questions.js";
+export type { Run } from "./run/run.js";
+export type { StepCall, StepOptions } from "./run/tries.js";
+export type { Duration } from "./time.js";
+export type { Tls } from "./tls.js";
+export type { Worker, WorkerOptions } from "./worker.js";

@@ -1,0 +1,3 @@
+/** Test durable functions against a real, disposable server whose clock can be advanced. */
+
+export { TestServer, testServer, type AdvanceOptions } from "./server.js";

@@ -1,0 +1,79 @@
+import { MessageChannel, type MessagePort, type Worker as Thread } from "node:worker_threads";
+import type { Client } from "../client.js";
+import type { pb } from "../protocol/index.js";
+import { now } from "../time.js";
+import { errorFor, isTransient } from "../transport/status.js";
+import { AgentCalls } from "./agent-calls.js";
+import {
+  type Agent,
+  GRANT,
+  type Hold,
+  type Notice,
+  type Registration,
+  type Update,
+} from "./messages.js";
+
+const DROP_MILLIS = 20;
+
+/** The main thread's view of a registration whose leases the lease thread keeps. */
+export class AgentLease extends AgentCalls {
+  onLost?: (key: string, why: string) => void;
+  onMissing?: (grant: pb.Grant) => void;
+  readonly #expires = new BigInt64Array(new SharedArrayBuffer(8));
+  readonly #port: MessagePort;
+  readonly #dropped: string[] = [];
+  #dropTimer?: NodeJS.Timeout;
+
+  constructor(
+    readonly client: Client,
+    agent: Agent,
+    millis: number,
+    thread: Thread,
+  ) {
+    super(client.transport, agent);
+    const { port1, port2 } = new MessageChannel();
+    this.#expires[0] = BigInt(now() + millis);
+    thread.postMessage(
+      { agent, millis, expires: this.#expires, port: port2 } satisfies Registration,
+      [port2],
+    );
+    this.#port = port1.on("message", (notice: Notice) => {
+      if (notice.kind === "lost") this.onLost?.(notice.key, notice.why);
+      else if (notice.kind === "missing") this.onMissing?.(GRANT.decode(Buffer.from(notice.grant)));
+      else this.ended.set(errorFor(notice.reason, notice.why));
+    });
+    this.ended.onDone(() => {
+      port1.postMessage("close" satisfies Update);
+    });
+  }
+
+  get expired(): boolean {
+    return this.ended.done || now() >= Atomics.load(this.#expires, 0);
+  }
+
+  /** Must be called before the handlers start, because they may block. */
+  hold(grants: pb.Grant[]): void {
+    if (!grants.length && !this.#dropped.length) return;
+    const hold = grants.map((grant): Hold => [grant.taskId, grant.fence, grant.leaseMillis]);
+    this.#port.postMessage({ at: now(), hold, drop: this.#dropped.splice(0) } satisfies Update);
+  }
+
+  drop(key: string): void {
+    this.#dropped.push(key);
+    if (this.#dropTimer) return;
+    this.#dropTimer = setTimeout(() => {
+      this.#dropTimer = undefined;
+      this.hold([]);
+    }, DROP_MILLIS);
+  }
+
+  /** Releases the agent's tasks without using an attempt. */
+  async deregister(): Promise<void> {
+    this.ended.set(undefined);
+    try {
+      await this.transport.call("DeregisterAgent", this.agent);
+    } catch (error) {
+      if (isTransient(error)) throw error;
+    }
+  }
+}

@@ -1,0 +1,68 @@
+import { randomUUID } from "node:crypto";
+import { hostname } from "node:os";
+import type { Worker as Thread } from "node:worker_threads";
+import type { Client } from "../client.js";
+import { warn } from "../failures.js";
+import { handled, Latch } from "../latch.js";
+import { hasReason, isTransient } from "../transport/status.js";
+import { Intake, type Served } from "./intake.js";
+import { AgentLease } from "./lease.js";
+
+const CLOSE_MILLIS = 3000;
+
+/** Serves one queue as its own agent, so that a backlog in one function cannot starve another. */
+export class QueueAgent {
+  readonly #id: string;
+  #lease!: AgentLease;
+  #intake!: Intake;
+
+  constructor(
+    private readonly client: Client,
+    private readonly served: Served,
+    private readonly leaseMillis: number,
+    private readonly thread: Thread,
+    private readonly stopping: Latch<unknown>,
+  ) {
+    this.#id = `${served.queue.slice(0, 64).replace(/[:/]/g, "-")}-${randomUUID().slice(-12)}`;
+  }
+
+  async register(): Promise<void> {
+    const { client, leaseMillis } = this;
+    const agentId = this.#id;
+    const { agent } = await client.transport.call("RegisterAgent", {
+      agentId,
+      leaseMillis,
+      instance: `${hostname()} pid ${process.pid}`,
+    });
+    if (this.stopping.done)
+      throw new Error("the worker stopped while it was registering", {
+        cause: this.stopping.value,
+      });
+    this.#lease = new AgentLease(client, { agentId, epoch: agent.epoch }, leaseMillis, this.thread);
+    this.#intake = new Intake(this.#lease, this.served);
+  }
+
+  /** Registers again whenever the lease is lost. Throws if the worker cannot continue. */
+  async supervise(): Promise<void> {
+    while (!(await this.stopping.wait(Infinity, this.#lease.ended))) {
+      const error = this.#lease.ended.value;
+      if (!error) return;
+      if (!hasReason(error, "AGENT_LOST", "NOT_FOUND")) throw error;
+      warn(`the worker of ${this.served.queue} is registering again: ${error.message}`);
+      try {
+        // After an outage the old epoch may still hold tasks. This saves them an attempt.
+        await this.#lease.deregister();
+        await this.register();
+      } catch (failure) {
+        if (!isTransient(failure)) throw failure;
+        await this.stopping.wait(1000);
+      }
+    }
+  }
+
+  async stop(grace: number): Promise<void> {
+    void handled(this.#lease.call("DrainAgent", {}));
+    await this.#intake.drain(grace);
+    await Latch.of(this.#lease.deregister()).wait(CLOSE_MILLIS);
+  }
+}
