@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { connect, createServer } from "node:net";
+import { test } from "node:test";
+import { App, Client } from "caxton-sdk";
+import { testServer } from "caxton-sdk/testing";
+import { listen } from "./listen.js";
+
+test("64 callers run each step once although connections break before responses", async (t) => {
+  const server = await testServer(t);
+  const { hostname, port } = new URL(`http://${server.address}`);
+  let steps = 0;
+  let cuts = 0;
+  const proxy = createServer({ noDelay: true }, (near) => {
+    const far = connect({ host: hostname, port: Number(port), noDelay: true });
+    const cut = () => [near.destroy(), far.destroy()];
+    for (const socket of [near, far]) socket.on("error", cut).on("close", cut);
+    near.pipe(far).on("data", (data: Buffer) => {
+      if (steps <= cuts * 100) near.write(data);
+      else {
+        cuts++;
+        cut();
+      }
+    });
+  });
+  const app = new App(new Client({ addresses: await listen(proxy), fleet: server.fleet }));
+  const f = app.task("f", async (run, n: number) => {
+    for (const key of "abc") await run.step(key, () => steps++);
+    return n;
+  });
+  const worker = await app.start();
+  t.after(async () => {
+    await worker.stop();
+    await app.client.close();
+    proxy.close();
+  });
+  await Promise.all(
+    Array.from({ length: 64 }, async (_, n) => {
+      for (let i = 0; i < 4; i++) assert.equal(await f.call(n), n);
+    }),
+  );
+  assert.equal(steps, 64 * 4 * 3);
+  assert(cuts > 3);
+});
+
+test("a malformed item fails only its own caller", async (t) => {
+  const f = new App((await testServer(t)).client()).remote("f");
+  const ids = ["a", "not valid", 7 as unknown as string, "b"];
+  const outcomes = ids.map((id) =>
+    f.submit(null, { id }).then(
+      (handle) => handle.id,
+      (error: Error) => error.name,
+    ),
+  );
+  assert.deepEqual(await Promise.all(outcomes), ["a", "InvalidArgument", "InvalidArgument", "b"]);
+  assert.throws(() => f.options({ retries: 1 } as object), /unknown option 'retries'/);
+});
+
+test("without a server, the error says how to start one", async (t) => {
+  const other = createServer((socket) => socket.destroy());
+  t.after(() => other.close());
+  const f = new App(new Client({ addresses: await listen(other) })).remote("f");
+  await assert.rejects(f.call(null), {
+    name: "Unavailable",
+    message: /caxton dev/,
+    mayHaveTakenEffect: false,
+  });
+});
