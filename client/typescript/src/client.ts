@@ -1,4 +1,6 @@
+import { Documents } from "./documents.js";
 import { checkOptions } from "./options.js";
+import { Schedules } from "./schedules.js";
 import { type Duration, millis } from "./time.js";
 import { secureContext, type Tls } from "./tls.js";
 import { Transport } from "./transport/transport.js";
@@ -15,6 +17,8 @@ export interface ClientOptions {
 
 /** Connects on first use. An idle client does not keep the process alive. */
 export class Client {
+  readonly documents: Documents = new Documents(this);
+  readonly schedules: Schedules = new Schedules(this);
   readonly #tls?: Tls;
   readonly #timeout: number;
   #addresses?: string[];

@@ -1,0 +1,75 @@
+import { isDeepStrictEqual } from "node:util";
+
+import { decode, encode, parse, type Schema } from "../codec.js";
+import { PayloadError } from "../errors.js";
+
+/** Converts a keyed agent's state to and from JSON, and rejects conversions that lose data. */
+export class StateCodec<S> {
+  readonly initialData: Buffer;
+  readonly #initial: S;
+
+  constructor(
+    initial: S,
+    private readonly schema: Schema<S> | undefined,
+    private readonly what: string,
+  ) {
+    this.initialData = this.encode(initial);
+    this.#initial = structuredClone(initial);
+  }
+
+  initial(): S {
+    return structuredClone(this.#initial);
+  }
+
+  /** Keeps the order of fields, which a handler can observe. */
+  encode(state: S): Buffer {
+    return encode(state, this.what, false);
+  }
+
+  /** Rejects fields that the schema strips, because writing the state back would delete them. */
+  async decode(data: Buffer): Promise<S> {
+    const state = await decode(data, this.schema, this.what);
+    const path =
+      this.schema && findLoss(parse(data, this.what), state, (_, read) => read !== undefined);
+    if (path) throw new PayloadError(`${this.what} has the field ${path}, which its schema lacks`);
+    return state;
+  }
+
+  /** Throws PayloadError if the encoded state would be read back as something else. */
+  async verify(state: S, data: Buffer): Promise<void> {
+    const path = findLoss(
+      state,
+      await this.decode(data),
+      (a, b) => a === b || isDeepStrictEqual(a, b),
+    );
+    if (path) {
+      throw new PayloadError(
+        `${this.what} would be read back with a different value at ${path}. Use plain JSON values,` +
+          " or give the agent a schema that restores this one",
+      );
+    }
+  }
+}
+
+/** Returns the path of the first value in `written` that `read` has not kept. */
+function findLoss(
+  written: unknown,
+  read: unknown,
+  kept: (written: unknown, read: unknown) => boolean,
+  path = "$",
+): string | undefined {
+  if (written === undefined) return undefined;
+  if (!isContainer(written) || !isContainer(read)) return kept(written, read) ? undefined : path;
+  for (const [name, value] of Object.entries(written)) {
+    const loss = findLoss(value, read[name], kept, `${path}.${name}`);
+    if (loss) return loss;
+  }
+  return undefined;
+}
+
+function isContainer(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== "object" || value === null) return false;
+  // Jest runs code in another realm, which has its own Object.prototype.
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+}

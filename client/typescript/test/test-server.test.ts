@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { App } from "caxton-sdk";
+import { TestServer, testServer } from "caxton-sdk/testing";
+
+const app = new App();
+const trial = app.task("trial", async (run, user: string) => {
+  await run.sleep("trial-period", "30d");
+  return `The trial of ${user} has ended.`;
+});
+
+test("a trial ends after 30 days", async (t) => {
+  const server = await testServer(t);
+  await server.serve(app);
+  const handle = await trial.submit("user-1");
+
+  await server.advance("29d");
+  assert.equal(await handle.done(), false);
+  await server.advance("1d");
+  assert.equal(await handle.result(), "The trial of user-1 has ended.");
+});
+
+test("test fleets are separate, and closing one restores the app's client", async (t) => {
+  const [first, second] = [await testServer(t), await testServer(t)];
+  const original = app.client;
+  await first.serve(app);
+  await app.client.documents.put("key", 1);
+  assert.equal(await second.client().documents.get("key"), undefined);
+  await first.close();
+  assert.equal(app.client, original);
+});
+
+test("a missing command and a wrong address are explained", async (t) => {
+  await assert.rejects(TestServer.start("./missing-caxton"), /CAXTON_COMMAND/);
+  await assert.rejects(TestServer.attach((await testServer(t)).address), /console's URL/);
+});
