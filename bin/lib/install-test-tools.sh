@@ -60,6 +60,11 @@ install_test_tools() {
     install_conda javac 'openjdk=25'
     export JAVA_HOME=$PWD/target/test-tools/javac/lib/jvm
   fi
+  # Debian 12 has Node.js 18, which is too old for the TypeScript SDK.
+  if ! has npm || [[ $(node --version) == v1?.* ]]; then
+    install_conda node 'nodejs=22'
+    PATH=$PWD/target/test-tools/node/bin:$PATH
+  fi
   has actionlint || install_conda actionlint actionlint
   if [[ $1 == long ]]; then
     # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.

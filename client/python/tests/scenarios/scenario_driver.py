@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from waiting import until
 
 HERE = Path(__file__).parent
@@ -22,11 +23,21 @@ def java_command(build_folder):
     return [f"{jdk}/bin/java", *options, "-cp", path, source.stem]
 
 
+def typescript_command(_):
+    root = HERE.parents[3]
+    build = subprocess.run([root / "bin/lib/typescript.sh", "build"], check=False)
+    if build.returncode == 77:
+        pytest.skip("The TypeScript SDK needs npm and Node.js 20.")
+    build.check_returncode()
+    return ["node", root / "client/typescript/build/scenario-program.js"]
+
+
 # Each entry builds its program in a given folder if necessary, and returns the command.
 SDKS = {
     "java": java_command,
     "python_async": lambda _: [sys.executable, HERE / "async_program.py"],
     "python_blocking": lambda _: [sys.executable, HERE / "blocking_program.py"],
+    "typescript": typescript_command,
 }
 
 
