@@ -8,7 +8,8 @@ import { setTimeout } from "node:timers/promises";
 import { App, SignalTimeout, StepFailed, type Run, type Schema } from "caxton-sdk";
 import { z } from "zod";
 
-import { parse } from "../dist/codec.js";
+// Unlike the built-in JSON functions, these preserve 64-bit integers.
+import { readJson, writeJson } from "../dist/json.js";
 
 interface Request {
   op: "submit" | "result" | "signal" | "cancel";
@@ -139,19 +140,13 @@ async function execute({ op, id, input, ...request }: Request): Promise<unknown>
   }
 }
 
-/** Writes bigints as numbers. Unlike the SDK's encoder, it has no size limit. */
-function stringify(response: object): string {
-  const mark = (_: string, value: unknown) => (typeof value === "bigint" ? `${value}n` : value);
-  return JSON.stringify(response, mark).replace(/"(\d+)n"/g, "$1");
-}
-
 if (served.length > 0) await app.start({ lease: Number(lease) * 1000 });
 console.log(JSON.stringify({ value: "ready" }));
 for await (const line of createInterface({ input: process.stdin })) {
-  const response = await execute(parse(Buffer.from(line), "the request") as Request).then(
+  const response = await execute(readJson(line) as Request).then(
     (value) => ({ value }),
     (error: Error) => ({ error: ERRORS[error.name] ?? "unexpected", message: error.message }),
   );
-  console.log(stringify(response));
+  console.log(writeJson(response, false));
 }
 process.exit();
