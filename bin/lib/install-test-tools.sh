@@ -46,10 +46,11 @@ install_test_tools() {
       has_jdk || apt_get install "$package" || true
     done
     install_packages mvn:maven gcc:gcc flock:util-linux xz:xz-utils openssl:openssl shellcheck:shellcheck npm:npm
+    python3 -c 'import ensurepip' 2> /dev/null || apt_get install python3-venv || say "could not install python3-venv"
     unpack_programs prometheus prometheus promtool
     if [[ $1 == long ]]; then
       install_packages ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs losetup:mount \
-        systemctl:systemd chromium:chromium curl:curl jq:jq zsh:zsh fish:fish
+        systemctl:systemd chromium:chromium curl:curl jq:jq zsh:zsh fish:fish git:git
       unpack_programs etcd-server etcd
     fi
   else
@@ -58,6 +59,11 @@ install_test_tools() {
   if ! has_jdk; then
     install_conda javac 'openjdk=25'
     export JAVA_HOME=$PWD/target/test-tools/javac/lib/jvm
+  fi
+  # Debian 12 has Node.js 18, which is too old for the TypeScript SDK.
+  if ! has npm || [[ $(node --version) == v1?.* ]]; then
+    install_conda node 'nodejs=22'
+    PATH=$PWD/target/test-tools/node/bin:$PATH
   fi
   has actionlint || install_conda actionlint actionlint
   if [[ $1 == long ]]; then

@@ -1,0 +1,110 @@
+"""Durable functions and agents on Caxton."""
+
+from caxton.app import App
+from caxton.budgets import Budget
+from caxton.charge import Charge
+from caxton.client import Client
+from caxton.documents import Document, DocumentBatch
+from caxton.errors import (
+    AlreadyExists,
+    CaxtonError,
+    ChildFailed,
+    EffectFailed,
+    EffectUnknown,
+    FinalFailure,
+    HandlerExit,
+    InvalidArgument,
+    InvalidSignal,
+    LeaseLost,
+    LimitReached,
+    NotFound,
+    OperationFailed,
+    OutcomeUnknown,
+    PayloadError,
+    PermissionDenied,
+    RetryAfter,
+    RevisionMismatch,
+    RunCancelled,
+    RunFailed,
+    SignalTimeout,
+    StepFailed,
+    TaskFinished,
+    Unavailable,
+    WaitCancelled,
+)
+from caxton.function import Function
+from caxton.handle import Handle, HistoryEntry
+from caxton.keyed.agent import KeyedAgent
+from caxton.keyed.method import KeyedMethod
+from caxton.keyed.state import State
+from caxton.messages.mailbox import Mailbox
+from caxton.messages.message import Message
+from caxton.run.effects import EffectCall
+from caxton.run.output import Output
+from caxton.run.pending import Pending, SyncPending
+from caxton.run.questions import Answer, Question
+from caxton.run.run import Run, current_run
+from caxton.run.sync import SyncRun
+from caxton.schedules import Schedule
+from caxton.stateful.agent import StatefulAgent
+from caxton.stateful.replica import ApplyFailed
+from caxton.stateful.turn import Turn
+from caxton.tls import Tls
+from caxton.worker import Worker
+
+__all__ = [
+    "AlreadyExists",
+    "Answer",
+    "App",
+    "ApplyFailed",
+    "Budget",
+    "CaxtonError",
+    "Charge",
+    "ChildFailed",
+    "Client",
+    "Document",
+    "DocumentBatch",
+    "EffectCall",
+    "EffectFailed",
+    "EffectUnknown",
+    "FinalFailure",
+    "Function",
+    "Handle",
+    "HandlerExit",
+    "HistoryEntry",
+    "InvalidArgument",
+    "InvalidSignal",
+    "KeyedAgent",
+    "KeyedMethod",
+    "LeaseLost",
+    "LimitReached",
+    "Mailbox",
+    "Message",
+    "NotFound",
+    "OperationFailed",
+    "OutcomeUnknown",
+    "Output",
+    "PayloadError",
+    "Pending",
+    "PermissionDenied",
+    "Question",
+    "RetryAfter",
+    "RevisionMismatch",
+    "Run",
+    "RunCancelled",
+    "RunFailed",
+    "Schedule",
+    "SignalTimeout",
+    "State",
+    "StatefulAgent",
+    "StepFailed",
+    "SyncPending",
+    "SyncRun",
+    "TaskFinished",
+    "Tls",
+    "Turn",
+    "Unavailable",
+    "WaitCancelled",
+    "Worker",
+    "current_run",
+]
