@@ -44,9 +44,9 @@ class LiveRun:
         self.ended: Promise[None] = Promise()
         # The fields of a Commit that completes the task.
         self.commit: Message | None = None
-        # Whether operations have overlapped, so that a wait cannot suspend the run by itself.
         # Set by a framework that resumes in the middle of the handler, to separate its parts.
         self.framework_keys: Callable[[], KeySpace | None] = lambda: None
+        # Whether operations have overlapped, so that a wait cannot suspend the run by itself.
         self.concurrent = False
         self.next_poll = 0.0
         # Counts finished operations, each of which may have let the handler continue.
