@@ -12,8 +12,8 @@ final class GroupCommit {
   /** Below this weight, waiting saves less time than it takes. */
   private static final int WEIGHT_MIN = 8;
 
-  /** Above this weight, the fixed cost of a record no longer matters. */
-  private static final int WEIGHT_MAX = 128;
+  /** Above this weight, records are large anyway, and waiting would only delay claims. */
+  private static final int WEIGHT_MAX = 256;
 
   /** Waiting for all callers would leave the CPUs idle while the slowest one responds. */
   private static final int EXPECTED_PERCENT = 55;
@@ -34,9 +34,9 @@ final class GroupCommit {
     untilNanos = nowNanos + averageRecordNanos;
     loneRecords = commands >= COMMANDS_MIN ? 0 : Math.min(LONE_RECORDS_MAX, loneRecords + 1);
     expectedWeight =
-        loneRecords == LONE_RECORDS_MAX || weight < WEIGHT_MIN
+        loneRecords == LONE_RECORDS_MAX || weight < WEIGHT_MIN || weight > WEIGHT_MAX
             ? 0
-            : Math.min(WEIGHT_MAX, weight * EXPECTED_PERCENT / 100);
+            : weight * EXPECTED_PERCENT / 100;
   }
 
   void proposed(long nowNanos) {

@@ -197,6 +197,13 @@ class ProposerTest {
     assertThat(consensus.log).hasSize(2);
   }
 
+  @Test
+  void shouldNotWaitWhenRecordsAreAlreadyLarge() {
+    serveTogether(300);
+    proposer.propose(NO_OP, Priority.ORDINARY);
+    assertThat(consensus.log).hasSize(2);
+  }
+
   private void serveTogether(int callers) {
     proposer.together(
         () ->
