@@ -80,6 +80,7 @@ class ReferenceTest {
       }
     }
     anywhere.remove(ONLY_WITH_TLS);
+    anywhere.remove("caxton_server"); // This is the pytest fixture.
 
     // when
     Set<String> exported = exported();
