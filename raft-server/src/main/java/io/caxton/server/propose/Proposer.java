@@ -172,6 +172,18 @@ public final class Proposer {
     }
   }
 
+  /**
+   * Like {@link #together}, but only if no command is waiting for its timestamp, and without
+   * letting another command in between.
+   */
+  public synchronized boolean firstInLine(Supplier<?> proposing) {
+    if (!waiting.isEmpty()) {
+      return false;
+    }
+    together(proposing);
+    return true;
+  }
+
   /** Ends what took too long; call it regularly. */
   public void expire() {
     long now = nanoTime.getAsLong();

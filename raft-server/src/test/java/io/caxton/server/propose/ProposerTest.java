@@ -71,6 +71,21 @@ class ProposerTest {
   }
 
   @Test
+  void shouldGoFirstInLineOnlyWhenNoCommandAwaitsItsTimestamp() {
+    for (int i = 0; i < 3; i++) {
+      proposer.propose(NO_OP, Priority.ORDINARY);
+    }
+    assertThat(proposer.firstInLine(() -> proposer.propose(submit(1), Priority.ORDINARY)))
+        .isFalse();
+    apply(0);
+    assertThat(proposer.firstInLine(() -> proposer.propose(submit(2), Priority.ORDINARY))).isTrue();
+    apply(1);
+
+    assertThat(record(2).getCommandsList()).containsExactly(NO_OP);
+    assertThat(record(3).getCommandsList()).containsExactly(submit(2));
+  }
+
+  @Test
   void shouldGatherWhatWaitsWhileRecordsAreInFlight() {
     for (int i = 0; i < 12; i++) {
       proposer.propose(NO_OP, Priority.ORDINARY);

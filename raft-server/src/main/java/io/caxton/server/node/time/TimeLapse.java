@@ -191,20 +191,26 @@ public final class TimeLapse {
     }
 
     private void jump(long millis) {
-      moveWall.accept(millis);
-      clock.moveOn(millis);
-      leftMillis -= millis;
+
       // Even a lease that has not ended is renewed, because its holder does not know of the jump.
       List<Command> renewals = new ArrayList<>(attendance.keepAlive(expireLeases));
       if (!expireLeases) {
-        renewals.addAll(attendance.extendGrants(leftMillis == 0 ? 0 : HELD_LEASE_MILLIS));
+        renewals.addAll(attendance.extendGrants(leftMillis == millis ? 0 : HELD_LEASE_MILLIS));
       }
-      proposer.together(
-          () ->
-              renewals.stream()
-                  .map(renewal -> proposer.propose(renewal, Priority.FINISHING))
-                  .toList());
-      doDue();
+      // A sweep that was stamped with the new time ahead of the renewals would expire the leases.
+      boolean moved =
+          proposer.firstInLine(
+              () -> {
+                moveWall.accept(millis);
+                clock.moveOn(millis);
+                return renewals.stream()
+                    .map(renewal -> proposer.propose(renewal, Priority.FINISHING))
+                    .toList();
+              });
+      if (moved) {
+        leftMillis -= millis;
+        doDue();
+      }
     }
   }
 }
