@@ -20,6 +20,7 @@ final class Linger {
 
   private static final long BURST_NANOS_PER_ITEM = 60_000;
   private static final int BURST_ITEMS_MIN = 8;
+  static final int SLOW_FACTOR = 4;
 
   /** A burst is no longer expected after this pause. */
   static final long IDLE_NANOS = 500_000_000;
@@ -65,7 +66,10 @@ final class Linger {
     }
     long start = burstStartNanos.orElse(now);
     burstStartNanos = OptionalLong.of(start);
-    return Math.max(
-        nanos, start + Math.min(BURST_NANOS_MAX, before.burstItems * BURST_NANOS_PER_ITEM) - now);
+    long usual = Math.min(BURST_NANOS_MAX, before.burstItems * BURST_NANOS_PER_ITEM);
+    // Where calls are slow, as in a cold JVM, the callers also take longer to come back.
+    long burstNanos =
+        Math.clamp((start - before.leftNanos) / SLOW_FACTOR, usual, usual * SLOW_FACTOR);
+    return Math.max(nanos, start + burstNanos - now);
   }
 }

@@ -12,11 +12,21 @@ class LingerTest {
   @Test
   void shouldWaitBrieflyForTheRestOfABurstAfterASlowCall() {
     company.left(40);
-    nanos.addAndGet(3 * Linger.WAIT_NANOS);
+    nanos.addAndGet(Linger.WAIT_NANOS);
     assertThat(company.waitNanos(1)).isEqualTo(Linger.BURST_NANOS_MAX);
     assertThat(company.waitNanos(40)).isZero();
     nanos.addAndGet(Linger.BURST_NANOS_MAX);
     assertThat(company.waitNanos(39)).isZero();
+  }
+
+  @Test
+  void shouldWaitLongerForABurstWhereCallsAreSlow() {
+    company.left(40);
+    nanos.addAndGet(12_000_000);
+    assertThat(company.waitNanos(1)).isEqualTo(3_000_000);
+    company.left(40);
+    nanos.addAndGet(Linger.IDLE_NANOS);
+    assertThat(company.waitNanos(1)).isEqualTo(Linger.SLOW_FACTOR * Linger.BURST_NANOS_MAX);
   }
 
   @Test

@@ -21,7 +21,8 @@ final class GroupCommit {
   /** Waiting stops after this many records in a row without concurrent callers. */
   private static final int LONE_RECORDS_MAX = 8;
 
-  static final long WAIT_NANOS_MAX = 8_000_000;
+  /** A wait lasts about as long as a record takes, so only a cold or slow node reaches this. */
+  static final long WAIT_NANOS_MAX = 30_000_000;
 
   private long expectedWeight;
   private long averageRecordNanos;
