@@ -190,3 +190,15 @@ test("payloads arrive exactly or fail with their cause", async (t) => {
     /UnreadableReference: the input of 'echo'.*object store/,
   );
 });
+
+test("an approval that is not awaited fails the run before the effect", async (t) => {
+  const app = new App();
+  let paid = 0;
+  const f = app.task("f", async (run) => {
+    const approved: unknown = run.approve("check", "Pay?");
+    if (approved) await run.effect("pay", () => ++paid);
+  });
+  await (await testServer(t)).serve(app);
+  await assert.rejects(f.call(), /approval 'check' was not awaited/);
+  assert.equal(paid, 0);
+});

@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { type Charge, chargeMessage } from "../charge.js";
 import type { Client } from "../client.js";
+import { FinalFailure } from "../errors.js";
 import type { DurableFunction } from "../function.js";
 import { handled, Latch } from "../latch.js";
 import { checkInteger, checkOptions } from "../options.js";
@@ -10,6 +11,7 @@ import { Effect, type EffectCall, type EffectOptions } from "./effects.js";
 import type { Entry } from "./history.js";
 import { type LiveRun, newToken } from "./live.js";
 import { checkMembers, join, Local, type Pending, race, Remote } from "./pending.js";
+import { mustBeAwaited } from "./awaited.js";
 import * as plans from "./plans.js";
 import type { Answer, QuestionOptions } from "./questions.js";
 import { Operation } from "./scope.js";
@@ -186,7 +188,19 @@ export class Run {
     text: string,
     options: Omit<QuestionOptions, "choices"> = {},
   ): Promise<boolean> {
-    return this.#await(key, () => plans.approval(text, options));
+    const scope = this.live.scope();
+    // A promise is truthy, so a forgotten `await` would approve everything.
+    return mustBeAwaited(
+      this.#await(key, () => plans.approval(text, options)),
+      () =>
+        scope.close(
+          scope.fail(
+            new FinalFailure(
+              `approval '${key}' was not awaited. Write "await run.approve(...)", or use startQuestion to do other work first`,
+            ),
+          ),
+        ),
+    );
   }
 
   startQuestion(
