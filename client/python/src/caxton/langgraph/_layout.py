@@ -41,7 +41,7 @@ def head_key(key: str) -> str:
 
 
 class Head(NamedTuple):
-    """A checkpoint without its values. Maintenance needs no field that the serializer wrote."""
+    """A checkpoint without large values. Maintenance reads no serialized field."""
 
     thread: str
     namespace: str
@@ -52,6 +52,8 @@ class Head(NamedTuple):
     delta_channels: list[str]
     checkpoint: Any
     metadata: Any
+    # Copies of small values, and None for empty channels. They can save a reader a second request.
+    inline: dict[str, Record | None]
 
     @property
     def key(self) -> str:

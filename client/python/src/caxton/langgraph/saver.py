@@ -36,6 +36,8 @@ from caxton.langgraph._layout import (
 )
 from caxton.langgraph._records import Record, Records
 
+_INLINE_BYTES = 4096
+
 
 class CaxtonSaver(BaseCheckpointSaver[str]):
     """Saves checkpoints for sync and async graphs, on any thread or event loop.
@@ -80,10 +82,18 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
             delta_channels=[*(metadata.get("counters_since_delta_snapshot") or ())],
             checkpoint=dump({**checkpoint, "channel_values": {}, "channel_versions": {}}),
             metadata=dump(metadata),
+            inline={},
         )
         values = checkpoint["channel_values"]
         changed = head.value_keys(channel for channel in new_versions if channel in values)
         records: dict[str, Record] = {key: [*dump(values[c])] for key, c in changed.items()}
+        room = _INLINE_BYTES
+        for key, channel in head.value_keys().items():
+            if channel not in values:
+                head.inline[channel] = None
+            elif key in records and len(records[key][1]) <= room:
+                head.inline[channel] = records[key]
+                room -= len(records[key][1])
         await self._records.put(records | head.records())
         return _config(head, head.id)
 
@@ -213,11 +223,12 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
             yield found
 
     async def _tuple(self, head: Head, writes: Sequence[Write]) -> CheckpointTuple:
-        channels = head.value_keys()
-        values = await self._records.get(channels)
+        values = {channel: value for channel, value in head.inline.items() if value}
+        if channels := head.value_keys(head.versions.keys() - head.inline.keys()):
+            values |= {channels[k]: v for k, v in (await self._records.get(channels)).items()}
         checkpoint = self._load(head.checkpoint)
         checkpoint["channel_versions"] = head.versions
-        checkpoint["channel_values"] = {channels[k]: self._load(v) for k, v in values.items()}
+        checkpoint["channel_values"] = {c: self._load(v) for c, v in values.items()}
         return CheckpointTuple(
             config=_config(head, head.id),
             checkpoint=checkpoint,

@@ -31,6 +31,8 @@ public final class CallThreads implements ServerCallExecutorSupplier {
               TasksGrpc.getReleaseTasksMethod(),
               CommitsGrpc.getCommitMethod(),
               DocumentsGrpc.getWriteDocumentsMethod(),
+              DocumentsGrpc.getGetDocumentsMethod(),
+              DocumentsGrpc.getListDocumentsMethod(),
               MultiplexerGrpc.getStreamCallsMethod(),
               JournalsGrpc.getAppendEventsMethod(),
               RunsGrpc.getAdvanceRunsMethod(),

@@ -48,6 +48,7 @@ public final class MultiplexerService implements BindableService {
               CommitsGrpc.getCommitMethod(),
               DocumentsGrpc.getWriteDocumentsMethod(),
               DocumentsGrpc.getGetDocumentsMethod(),
+              DocumentsGrpc.getListDocumentsMethod(),
               ConversationsGrpc.getSendMessagesMethod(),
               ConversationsGrpc.getAckMessagesMethod())
           .map(MethodDescriptor::getFullMethodName)
