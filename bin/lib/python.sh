@@ -12,6 +12,7 @@
 set -euo pipefail
 root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 project=$root/client/python venv=$root/target/python/venv python=${PYTHON:-python3}
+bench=$root/jepsen-tests/tools/src/main/resources/io/caxton/jepsen/bench/workflow
 export PIP_DISABLE_PIP_VERSION_CHECK=1
 # mypy would hide the errors of modules that it finds through PYTHONPATH.
 unset PYTHONPATH
@@ -43,9 +44,9 @@ prepare() {
 }
 
 lint() {
-  "$venv/bin/ruff" check --no-cache
-  "$venv/bin/ruff" format --no-cache --check
-  "$venv/bin/mypy" --strict --cache-dir "$root/target/python/mypy" src examples
+  "$venv/bin/ruff" check --no-cache --config pyproject.toml . "$bench"
+  "$venv/bin/ruff" format --no-cache --config pyproject.toml --check . "$bench"
+  "$venv/bin/mypy" --strict --cache-dir "$root/target/python/mypy" src examples benchmarks "$bench"/*.py
 }
 
 run_tests() {
@@ -66,7 +67,7 @@ build_wheel() {
 case ${1:-}:$# in
   :0) prepare; lint; run_tests ;;
   lint:1) prepare; lint ;;
-  format:1) prepare; "$venv/bin/ruff" format --no-cache ;;
+  format:1) prepare; "$venv/bin/ruff" format --no-cache --config pyproject.toml . "$bench" ;;
   test:*) prepare; run_tests "${@:2}" ;;
   long:*) prepare; run_tests -m '' "${@:2}" ;;
   wheel:2) build_wheel "$2" ;;

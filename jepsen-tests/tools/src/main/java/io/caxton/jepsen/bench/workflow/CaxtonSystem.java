@@ -15,16 +15,26 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Caxton with a worker JVM that has no tuning flags. The callers share one client. */
+/** Caxton with a worker process that has no tuning flags. The callers share one client. */
 final class CaxtonSystem implements WorkflowSystem {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final BenchHome home;
   private final LoggedProcess worker;
+  private final WorkerSdk sdk;
   private int caseNumber;
 
-  CaxtonSystem(BenchHome home) throws IOException {
+  CaxtonSystem(BenchHome home, WorkerSdk sdk, RivalPrograms programs)
+      throws IOException, InterruptedException {
     this.home = home;
+    this.sdk = sdk;
+    worker =
+        sdk.isJava()
+            ? startJava(home)
+            : sdk.start(programs, home.own(), "caxton", home.cluster().addresses());
+  }
+
+  private static LoggedProcess startJava(BenchHome home) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -33,7 +43,7 @@ final class CaxtonSystem implements WorkflowSystem {
                 System.getProperty("java.class.path"),
                 CaxtonWorkerProcess.class.getName()));
     command.addAll(home.cluster().addresses());
-    worker = LoggedProcess.start(home.own(), "caxton-worker", new ProcessBuilder(command));
+    return LoggedProcess.start(home.own(), "caxton-worker", new ProcessBuilder(command));
   }
 
   @Override
@@ -45,6 +55,8 @@ final class CaxtonSystem implements WorkflowSystem {
     worker.process().outputWriter().append(line).append('\n').flush();
     worker.awaitOutput("ready " + line);
     return Json.object(
+        "sdk",
+        sdk.language(),
         "api",
         work.api().name().toLowerCase(Locale.ROOT),
         "worker_connections",
@@ -58,10 +70,9 @@ final class CaxtonSystem implements WorkflowSystem {
   @Override
   public Connection connect(WorkflowCase work, int caller) {
     Workflow<String, String> workflow = CaxtonWorkerProcess.workflow(queue());
-    return switch (work.api()) {
-      case STEP -> input -> workflow.submit(home.client(), input).result(TIMEOUT);
-      case EFFECT -> this::submitThenAwait;
-    };
+    return sdk.isJava() && work.api() == WorkflowCase.Api.EFFECT
+        ? this::submitThenAwait
+        : input -> workflow.submit(home.client(), input).result(TIMEOUT);
   }
 
   private String submitThenAwait(String input) {

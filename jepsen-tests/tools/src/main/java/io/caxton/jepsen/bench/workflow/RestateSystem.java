@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Restate nodes on loopback that sync their log on a majority, and a service in Node.js. */
+/**
+ * Restate nodes on loopback that sync their log on a majority, and a service in Node.js or Python.
+ */
 final class RestateSystem implements WorkflowSystem {
   /** Keep the version equal to the one in .ci/lint/package.json. */
   private static final String SDK = "@restatedev/restate-sdk@1.17.2";
@@ -51,7 +53,8 @@ final class RestateSystem implements WorkflowSystem {
   private final List<NodePorts> leaders = new ArrayList<>();
   private final LoggedProcess worker;
 
-  RestateSystem(RivalPrograms programs, TemporaryCluster place, int nodeCount, int partitions)
+  RestateSystem(
+      RivalPrograms programs, WorkerSdk sdk, TemporaryCluster place, int nodeCount, int partitions)
       throws IOException, InterruptedException {
     this.partitions = partitions;
     FreePorts free = new FreePorts();
@@ -70,7 +73,10 @@ final class RestateSystem implements WorkflowSystem {
                   place, List.of(server.toString(), "--config-file", config.toString()))));
     }
     int workerPort = free.next();
-    worker = programs.startWorker(place, SDK, "restate.mjs", workerPort);
+    worker =
+        sdk.isPython()
+            ? sdk.start(programs, place, "restate", List.of("" + workerPort))
+            : programs.startWorker(place, SDK, "restate.mjs", workerPort);
     awaitPost(0, nodes.getFirst().admin, "/deployments", Json.of(Map.of("uri", url(workerPort))));
     for (int i = 0; i < nodeCount; i++) {
       awaitPost(i, nodes.get(i).ingress, HANDLER, "\"1:1:probe\"");

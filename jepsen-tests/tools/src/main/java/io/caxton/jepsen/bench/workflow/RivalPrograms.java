@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Finds Node.js and PostgreSQL, and installs the other systems from npm. */
+/** Finds Node.js and PostgreSQL, and installs the other systems from npm and PyPI. */
 final class RivalPrograms {
   private static final int NODE_MAJOR_MIN = 22;
 
@@ -40,7 +40,11 @@ final class RivalPrograms {
 
   /** Returns the directory of a package given as NAME@VERSION, after installing it if necessary. */
   Path install(String npmPackage) throws IOException {
-    Path dir = cache.toAbsolutePath().resolve(npmPackage.substring(npmPackage.indexOf('/') + 1));
+    return install(npmPackage, npmPackage.substring(npmPackage.indexOf('/') + 1));
+  }
+
+  Path install(String npmPackage, String name) throws IOException {
+    Path dir = cache.toAbsolutePath().resolve(name);
     Path marker = dir.resolve("installed");
     if (!Files.exists(marker)) {
       System.err.println("installing " + npmPackage + " in " + dir);
@@ -64,6 +68,20 @@ final class RivalPrograms {
       }
       Files.writeString(marker, npmPackage);
     }
+    return dir;
+  }
+
+  /** Returns a virtual environment that has the wheel and the other packages. */
+  Path installPython(String name, String wheel, List<String> others) {
+    Path dir = cache.toAbsolutePath().resolve(name);
+    if (!Files.exists(dir.resolve("bin/pip"))) {
+      System.err.println("installing " + wheel + " in " + dir);
+      Shell.run("python3", "-m", "venv", dir.toString());
+    }
+    List<String> command =
+        new ArrayList<>(List.of(dir + "/bin/pip", "install", "--disable-pip-version-check", wheel));
+    command.addAll(others);
+    Shell.run(command.toArray(String[]::new));
     return dir;
   }
 
@@ -103,14 +121,30 @@ final class RivalPrograms {
   /** Starts one of the bundled scripts and waits until it listens on the first port. */
   LoggedProcess startWorker(TemporaryCluster place, String sdk, String script, int... ports)
       throws IOException, InterruptedException {
-    Path dir = install(sdk);
-    for (String file : List.of(script, "steps.mjs")) {
+    return startScript(
+        place,
+        node(),
+        install(sdk),
+        List.of(script, "steps.mjs"),
+        Arrays.stream(ports).mapToObj(Integer::toString).toList());
+  }
+
+  /** Copies bundled files to the directory, starts the first one and waits until it is ready. */
+  LoggedProcess startScript(
+      TemporaryCluster place,
+      String interpreter,
+      Path dir,
+      List<String> files,
+      List<String> arguments)
+      throws IOException, InterruptedException {
+    String script = files.getFirst();
+    for (String file : files) {
       try (InputStream source = RivalPrograms.class.getResourceAsStream(file)) {
         Files.write(dir.resolve(file), source.readAllBytes());
       }
     }
-    List<String> command = new ArrayList<>(List.of(node(), dir.resolve(script).toString()));
-    Arrays.stream(ports).mapToObj(Integer::toString).forEach(command::add);
+    List<String> command = new ArrayList<>(List.of(interpreter, dir.resolve(script).toString()));
+    command.addAll(arguments);
     ProcessBuilder builder = LoggedProcess.isolated(place, command);
     builder.environment().putAll(Map.of("NODE_ENV", "production", "RESTATE_LOGGING", "WARN"));
     LoggedProcess worker = LoggedProcess.start(place, script, builder);

@@ -1,16 +1,22 @@
 package io.caxton.jepsen.bench.workflow;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.function.Supplier;
+import java.util.zip.CRC32;
 
 /**
- * The measured workflow; {@code steps.mjs} is its JavaScript twin. Each step derives pseudo-random
- * text from the previous result, so the last result depends on the input and on every step.
+ * The measured workflow; {@code steps.mjs} and {@code steps.py} are its twins. Each step derives
+ * pseudo-random text from the previous result, so the last result depends on the input and on every
+ * step.
  */
 final class StepChain {
   interface Recorder {
     String record(String key, Supplier<String> step);
   }
+
+  /** Steps select from this text, because generating it would dominate a Python worker. */
+  private static final String NOISE = noise();
 
   private StepChain() {}
 
@@ -38,12 +44,19 @@ final class StepChain {
   }
 
   private static String derive(String previous, int length) {
-    int state = previous.hashCode();
-    byte[] bytes = new byte[Math.ceilDiv(length * 3, 4)];
+    CRC32 checksum = new CRC32();
+    checksum.update(previous.getBytes(StandardCharsets.UTF_8));
+    int start = (int) (checksum.getValue() % (NOISE.length() - length));
+    return NOISE.substring(start, start + length);
+  }
+
+  private static String noise() {
+    int state = 0;
+    byte[] bytes = new byte[3 << 18];
     for (int i = 0; i < bytes.length; i++) {
       state = state * 1_664_525 + 1_013_904_223;
       bytes[i] = (byte) (state >>> 24);
     }
-    return Base64.getUrlEncoder().encodeToString(bytes).substring(0, length);
+    return Base64.getUrlEncoder().encodeToString(bytes);
   }
 }

@@ -58,6 +58,7 @@ public final class WorkflowsBench extends Bench {
   @Mixin private WorkflowMatrix matrix;
   @Mixin private SequentialLoad load;
   @Mixin private RivalPrograms programs;
+  @Mixin private WorkerSdk sdk;
 
   private final SystemComparison comparison = new SystemComparison();
 
@@ -66,6 +67,7 @@ public final class WorkflowsBench extends Bench {
     options.checkOwnCluster();
     matrix.check();
     load.check();
+    sdk.install(programs);
     if (systems.contains(SystemName.DBOS)) {
       DbosSystem.install(programs);
     }
@@ -86,7 +88,11 @@ public final class WorkflowsBench extends Bench {
 
   private void onCaxton(int nodes) throws IOException, InterruptedException {
     try (BenchHome home = BenchHome.open(options, nodes)) {
-      measure(SystemComparison.CAXTON, nodes, new CaxtonSystem(home), matrix.caxtonCases(nodes));
+      measure(
+          SystemComparison.CAXTON,
+          nodes,
+          new CaxtonSystem(home, sdk, programs),
+          matrix.caxtonCases(nodes));
     }
   }
 
@@ -96,7 +102,7 @@ public final class WorkflowsBench extends Bench {
         measure(
             "restate",
             options.nodes,
-            new RestateSystem(programs, place, options.nodes, partitions),
+            new RestateSystem(programs, sdk, place, options.nodes, partitions),
             matrix.rivalCases());
       }
     }
