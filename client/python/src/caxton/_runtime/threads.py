@@ -22,6 +22,17 @@ class _Mailbox:
     def __init__(self) -> None:
         self.calls: deque[tuple[Callable[..., object], tuple[Any, ...]]] = deque()
         self.scheduled = False
+        self.deferred_by: AbstractEventLoop | None = None
+
+    def wake(self, loop: AbstractEventLoop) -> None:
+        self.deferred_by = None
+        if self.calls and not self.scheduled:
+            self.scheduled = True
+            own = asyncio._get_running_loop() is loop
+            with contextlib.suppress(RuntimeError):
+                (loop.call_soon if own else loop.call_soon_threadsafe)(
+                    self.drain, context=Context()
+                )
 
     def drain(self) -> None:
         self.scheduled = False
@@ -75,16 +86,25 @@ def handler_loop() -> AbstractEventLoop:
     return _loop("caxton-handlers")
 
 
-def post(loop: AbstractEventLoop, function: Callable[..., object], *args: Any) -> None:
-    """Calls a function on a loop, from any thread. A closed loop drops the call."""
-    mailboxes = _generations[-1].mailboxes
-    mailbox = mailboxes.get(loop) or mailboxes.setdefault(loop, _Mailbox())
+def post(
+    loop: AbstractEventLoop, function: Callable[..., object], *args: Any, defer: bool = False
+) -> None:
+    """Calls a function on a loop, from any thread. A closed loop drops the call.
+
+    The I/O loop, and another loop with `defer`, first finishes its iteration. Otherwise both
+    threads would pass the interpreter lock back and forth for each call.
+    """
+    threads = _generations[-1]
+    mailbox = threads.mailboxes.get(loop) or threads.mailboxes.setdefault(loop, _Mailbox())
     mailbox.calls.append((function, args))
-    if not mailbox.scheduled:
-        mailbox.scheduled = True
-        own = asyncio._get_running_loop() is loop
-        with contextlib.suppress(RuntimeError):
-            (loop.call_soon if own else loop.call_soon_threadsafe)(mailbox.drain, context=Context())
+    if mailbox.scheduled:
+        return
+    own = asyncio._get_running_loop()
+    if own is None or own is loop or not (defer or own is threads.loops.get("caxton-io")):
+        mailbox.wake(loop)
+    elif mailbox.deferred_by is not own:
+        mailbox.deferred_by = own
+        own.call_soon(mailbox.wake, loop)
 
 
 def start_thread(work: Callable[[], object]) -> None:

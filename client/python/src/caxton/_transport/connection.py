@@ -165,7 +165,7 @@ class Connection(asyncio.Protocol):
                 self._handle(event)
         except H2Error as error:
             self.close(f"the response is not valid gRPC ({error!r})")
-        self.flush_soon()
+        self._flush()
 
     def _handle(self, event: Any) -> None:
         if isinstance(event, events.DataReceived):

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator, Sequence
 from typing import Any
 
 from caxton._protocol import Message, Method, method, pb
-from caxton._runtime import Promise, io_loop, on_io, post, start_io
+from caxton._runtime import Promise, io_loop, is_blocking, on_io, post, start_io
 from caxton._transport.batcher import Batcher
 from caxton._transport.leader import LeaderFinder
 from caxton._transport.sessions import Sessions
@@ -66,7 +66,7 @@ class Transport:
     def item(self, name: str, field: str, item: Message, **header: Any) -> Promise[Message]:
         """Sends one item of a batch call, and returns its result or raises its refusal."""
         result: Promise[Message] = Promise()
-        post(self._loop, self._add, name, field, header, item, result)
+        post(self._loop, self._add, name, field, header, item, result, defer=not is_blocking())
         return result
 
     async def pages(self, name: str, request: Message) -> AsyncIterator[Message]:

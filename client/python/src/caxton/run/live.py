@@ -1,6 +1,7 @@
 """The state of one invocation of a handler."""
 
 import os
+import random
 import re
 import time
 from collections.abc import Awaitable, Callable
@@ -18,14 +19,18 @@ T = TypeVar("T")
 
 _KEY = re.compile(r"[A-Za-z0-9._:/-]{1,100}")
 
+# Programs seed the random module's own generator, which would repeat tokens after a restart.
+_tokens = random.Random()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_tokens.seed)
+
 
 class Suspended(Exception):
     """The run waits, so its task or message must be released."""
 
 
 def new_token() -> int:
-    # Programs seed the random module, which would repeat tokens after a restart.
-    return int.from_bytes(os.urandom(8), "big") | 1
+    return _tokens.getrandbits(64) | 1
 
 
 def kind_name(kind: int) -> str:

@@ -142,4 +142,6 @@ class Operation:
         finally:
             self.live.progress += 1
             self.scope.operations.discard(self)
+            # Without this cycle, the operation needs no garbage collection.
+            self.inner = None
             self.ended.set(None)
