@@ -13,6 +13,11 @@
   <artifactId>state-machine</artifactId>
   <name>Caxton: the replicated core</name>
 
+  <properties>
+    <!-- These tests use one thread each and no ports, so two JVMs can share them. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.caxton</groupId>
