@@ -104,7 +104,7 @@ public final class Compactor {
     try {
       do {
         // Only between steps, because a step may still read a file whose rows were all deleted.
-        store.openFiles().closeDeleted(isDiskScarce() ? LOW_DISK_GRACE : GRACE);
+        store.openFiles().closeDeleted(System.nanoTime(), isDiskScarce() ? LOW_DISK_GRACE : GRACE);
       } while (System.nanoTime() - retryAtNanos >= 0 && step());
     } catch (IOException | UncheckedIOException e) {
       retryAtNanos = System.nanoTime() + RETRY_NANOS;

@@ -86,10 +86,10 @@ class CompactorTest {
     assertThat(compactAndListFiles()).hasSize(1);
 
     try (Pin open = engine.keepFilesOpen()) {
-      store.openFiles().closeDeleted(Duration.ZERO);
+      store.openFiles().closeDeleted(0, Duration.ZERO);
       assertThat(task(old, "t1")).isNotNull();
     }
-    store.openFiles().closeDeleted(Duration.ZERO);
+    store.openFiles().closeDeleted(0, Duration.ZERO);
 
     assertThatThrownBy(() -> task(old, "t2")).isInstanceOf(UncheckedIOException.class);
     assertThat(engine.inDoubt()).isFalse();

@@ -56,6 +56,10 @@ public final class OpenFiles {
   // Weak references let the garbage collector close the handles of a discarded state.
   private final Map<Path, List<WeakReference<Handle>>> open = new HashMap<>();
   private final Deque<Deleted> deleted = new ArrayDeque<>();
+
+  /** Their grace period starts at the next {@link #closeDeleted}, which knows the time. */
+  private final List<WeakReference<Handle>> justDeleted = new ArrayList<>();
+
   private final AtomicInteger longReads = new AtomicInteger();
 
   synchronized Handle open(Path path) throws IOException {
@@ -67,8 +71,7 @@ public final class OpenFiles {
   }
 
   public synchronized void deleted(Path path) {
-    open.getOrDefault(path, List.of())
-        .forEach(handle -> deleted.add(new Deleted(System.nanoTime(), handle)));
+    justDeleted.addAll(open.getOrDefault(path, List.of()));
     open.remove(path);
   }
 
@@ -78,10 +81,12 @@ public final class OpenFiles {
     return longReads::decrementAndGet;
   }
 
-  public synchronized void closeDeleted(Duration grace) throws IOException {
+  public synchronized void closeDeleted(long nowNanos, Duration grace) throws IOException {
+    justDeleted.forEach(handle -> deleted.add(new Deleted(nowNanos, handle)));
+    justDeleted.clear();
     while (longReads.get() == 0
         && !deleted.isEmpty()
-        && System.nanoTime() - deleted.getFirst().atNanos() >= grace.toNanos()) {
+        && nowNanos - deleted.getFirst().atNanos() >= grace.toNanos()) {
       Handle handle = deleted.removeFirst().handle().get();
       if (handle != null) {
         handle.close();
