@@ -1,7 +1,7 @@
 """Compares CaxtonSaver with LangGraph's PostgreSQL saver, on one temporary node each.
 
-Both servers listen on loopback, use default settings and sync each write to the same disk. They run
-one after the other, under the same async load from this process. PostgreSQL gets two connections
+Both servers listen on loopback, use default settings and sync writes to the same disk. They take
+turns of one second under the same async load from this process. PostgreSQL gets two connections
 per caller, because LangGraph saves a checkpoint and a node's writes concurrently.
 
 Needs PostgreSQL, and: pip install langgraph langgraph-checkpoint-postgres "psycopg[binary]"
@@ -17,11 +17,12 @@ import secrets
 import shlex
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 import uuid
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import AsyncExitStack, asynccontextmanager, contextmanager
 from importlib.metadata import version
 from pathlib import Path
 from typing import Any, TypedDict
@@ -130,7 +131,7 @@ async def caxton(folder: Path, args: argparse.Namespace) -> AsyncIterator[Saver]
 @asynccontextmanager
 async def postgres(folder: Path, args: argparse.Namespace) -> AsyncIterator[Saver]:
     # Without a password, any local user could run commands through the database.
-    password, port = secrets.token_hex(), args.port
+    password, port = secrets.token_hex(), args.port + 1
     (folder / "password").write_text(password)
     options: dict[str, Any] = {"cwd": folder, "env": {"PATH": os.defpath}}
     if os.geteuid() == 0:  # PostgreSQL does not run as root.
@@ -139,12 +140,12 @@ async def postgres(folder: Path, args: argparse.Namespace) -> AsyncIterator[Save
             os.chown(path, NOBODY, NOBODY)
     initdb = "-D data --username=bench --auth=scram-sha-256 --pwfile=password --encoding=UTF8"
     command = [f"{args.postgres_bin}/initdb", *initdb.split()]
-    await asyncio.to_thread(subprocess.check_output, command, **options)
+    await asyncio.to_thread(lambda: subprocess.check_output(command, **options))
     size = 2 * max(args.callers)
     command = [f"{args.postgres_bin}/postgres", "-D", "data", "--listen_addresses=127.0.0.1"]
     command += [f"--port={port}", "--unix_socket_directories=", f"--max_connections={size + 100}"]
     with server(command, "ready to accept connections", folder / "log", **options):
-        async with AsyncConnectionPool(
+        async with AsyncConnectionPool[Any](
             f"hostaddr=127.0.0.1 port={port} dbname=postgres user=bench password={password}",
             min_size=size,
             open=False,
@@ -157,44 +158,76 @@ async def postgres(folder: Path, args: argparse.Namespace) -> AsyncIterator[Save
             yield saver
 
 
-async def measure(operations: list[Operation], seconds: float) -> dict[str, float]:
-    latencies = []
-    began, cpu = time.perf_counter(), time.process_time()
+class Measurement:
+    def __init__(self, operations: list[Operation]) -> None:
+        self.operations = operations
+        self.latencies: list[float] = []
+        self.seconds = self.cpu_seconds = 0.0
 
-    async def caller(operation: Operation) -> None:
-        while (start := time.perf_counter()) < began + seconds or not latencies:
-            await operation()
-            latencies.append(time.perf_counter() - start)
+    async def run(self, seconds: float) -> None:
+        began, cpu = time.perf_counter(), time.process_time()
 
-    await asyncio.gather(*map(caller, operations))
-    elapsed, count = time.perf_counter() - began, len(latencies)
-    latencies.sort()
-    return {
-        "per_second": round(count / elapsed, 1),
-        "p50_ms": round(1000 * latencies[count // 2], 2),
-        "p99_ms": round(1000 * latencies[count * 99 // 100], 2),
-        "client_cpu_ms": round(1000 * (time.process_time() - cpu) / count, 3),
-    }
+        async def caller(operation: Operation) -> None:
+            while (start := time.perf_counter()) < began + seconds:
+                await operation()
+                self.latencies.append(time.perf_counter() - start)
+
+        await asyncio.gather(*map(caller, self.operations))
+        self.seconds += time.perf_counter() - began
+        self.cpu_seconds += time.process_time() - cpu
+
+    @property
+    def rate(self) -> float:
+        return len(self.latencies) / self.seconds
+
+    def figures(self, baseline: Measurement) -> dict[str, float]:
+        latencies, count = sorted(self.latencies), len(self.latencies)
+        return {
+            "per_second": round(self.rate, 1),
+            "ratio": round(self.rate / baseline.rate, 2),
+            "p50_ms": round(1000 * latencies[count // 2], 2),
+            "p99_ms": round(1000 * latencies[count * 99 // 100], 2),
+            "client_cpu_ms": round(1000 * self.cpu_seconds / count, 3),
+        }
 
 
 SYSTEMS = {"caxton": caxton, "postgres": postgres}
 CASES = {"put": put_case, "get": get_case, "graph": graph_case}
 
 
-async def measure_system(system: str, args: argparse.Namespace) -> list[dict[str, object]]:
+async def warmed_up(saver: Saver, case: str, callers: int, args: argparse.Namespace) -> Measurement:
+    operations = [await CASES[case](saver, args.bytes) for _ in range(callers)]
+    await Measurement(operations).run(args.warm_up)
+    if isinstance(saver, AsyncPostgresSaver) and isinstance(saver.conn, AsyncConnectionPool):
+        # Autovacuum has not yet given the planner statistics for the new tables.
+        async with saver.conn.connection() as connection:
+            await connection.execute("ANALYZE")
+    return Measurement(operations)
+
+
+async def compare(args: argparse.Namespace) -> list[dict[str, object]]:
+    """Each ratio divides a rate by the rate of the last system."""
     rows: list[dict[str, object]] = []
-    with tempfile.TemporaryDirectory(prefix="caxton-bench-", dir=args.dir) as folder:
-        async with SYSTEMS[system](Path(folder), args) as saver:
-            for case in args.cases:
-                for callers in args.callers:
-                    operations = [await CASES[case](saver, args.bytes) for _ in range(callers)]
-                    await measure(operations, args.warm_up)
-                    if isinstance(saver, AsyncPostgresSaver):
-                        # Autovacuum has not yet given the planner statistics for the new tables.
-                        async with saver.conn.connection() as connection:
-                            await connection.execute("ANALYZE")
-                    figures = await measure(operations, args.seconds)
-                    rows.append({"system": system, "case": case, "callers": callers, **figures})
+    async with AsyncExitStack() as stack:
+        savers = []
+        for system in args.systems:
+            folder = stack.enter_context(tempfile.TemporaryDirectory("-caxton-bench", dir=args.dir))
+            savers.append(await stack.enter_async_context(SYSTEMS[system](Path(folder), args)))
+        for case in args.cases:
+            for callers in args.callers:
+                print(f"measuring {case}, callers: {callers}", file=sys.stderr)
+                turns = [await warmed_up(saver, case, callers, args) for saver in savers]
+                for turn in turns * args.seconds:
+                    await turn.run(1)
+                for system, turn in zip(args.systems, turns, strict=True):
+                    rows.append(
+                        {
+                            "system": system,
+                            "case": case,
+                            "callers": callers,
+                            **turn.figures(turns[-1]),
+                        }
+                    )
     return rows
 
 
@@ -206,15 +239,17 @@ def main() -> None:
     add("--systems", nargs="+", choices=SYSTEMS, default=[*SYSTEMS])
     add("--cases", nargs="+", choices=CASES, default=[*CASES])
     add("--callers", nargs="+", type=int, default=[16, 1], help="concurrent callers (16 1)")
-    add("--seconds", type=float, default=10, help="measured time of each case (10)")
+    add("--seconds", type=int, default=10, help="measured time of each case (10)")
     add("--warm-up", type=float, default=10, help="seconds before each measurement (10)")
     add("--bytes", type=int, default=1024, help="size of the state (1024)")
     add("--caxton", default=os.environ.get("CAXTON_COMMAND", "caxton"), help="the caxton command")
     add("--postgres-bin", help="the folder of postgres and initdb (pg_config --bindir)")
-    add("--port", type=int, default=17001, help="the servers' port (17001)")
+    add("--port", type=int, default=17001, help="the first server's port (17001)")
     add("--dir", help="where the servers' temporary data is stored; use a real disk")
     add("--json", action="store_true", help="print one JSON object")
     args = parser.parse_args()
+    if min(args.seconds, args.bytes, *args.callers) < 1:
+        parser.error("--seconds, --bytes and --callers must be at least 1")
     versions = {name: version(name) for name in ("langgraph", "langgraph-checkpoint-postgres")}
     if "postgres" in args.systems:
         try:
@@ -224,7 +259,7 @@ def main() -> None:
             parser.error("PostgreSQL was not found. Install it or give --postgres-bin")
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # Stops the servers too.
     with tracing_context(enabled=False):
-        rows = [row for system in args.systems for row in asyncio.run(measure_system(system, args))]
+        rows = asyncio.run(compare(args))
     if args.json:
         settings = {name: getattr(args, name) for name in ("seconds", "warm_up", "bytes")}
         print(json.dumps({**settings, "cpus": os.cpu_count(), "versions": versions, "rows": rows}))

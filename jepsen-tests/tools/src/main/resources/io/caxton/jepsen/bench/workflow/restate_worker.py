@@ -14,7 +14,7 @@ chain = restate.Service("chain")
 
 @chain.handler()
 async def run(context: restate.Context, text: str) -> str:
-    return await run_steps(text, context.run_typed)
+    return await run_steps(text, lambda key, step: context.run_typed(key, step))
 
 
 async def main() -> None:

@@ -2,9 +2,9 @@
 
 import base64
 import zlib
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Coroutine
 
-Step = Callable[[], Awaitable[str]]
+Step = Callable[[], Coroutine[None, None, str]]
 
 
 def noise() -> str:
