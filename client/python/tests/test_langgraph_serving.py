@@ -13,7 +13,7 @@ from langgraph.checkpoint.base import empty_checkpoint
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.func import entrypoint, task
 from langgraph.graph import START, StateGraph
-from langgraph.types import RetryPolicy, interrupt
+from langgraph.types import Command, RetryPolicy, interrupt
 
 from caxton import App, current_run
 from caxton.errors import LeaseLost, RunFailed, TaskFinished
@@ -219,6 +219,15 @@ def test_a_looping_graph_is_not_retried(app):
     with app.worker(), pytest.raises(RunFailed, match="GraphRecursionError"):
         served.call_sync({"items": []})
     assert len(visits) == 3
+
+
+@pytest.mark.parametrize("command", [Command(resume=True), Command(update={"items": [1]})])
+def test_a_command_is_not_taken_for_new_input(app, command):
+    visits = []
+    served = serve_graph(app, parallel(a=lambda _: visits.append(1)).compile(), name="g")
+    with app.worker(), pytest.raises(RunFailed, match="does not take a Command"):
+        served.call_sync(command)
+    assert not visits
 
 
 def test_graphs_that_cannot_be_served(app):

@@ -28,7 +28,7 @@ export interface EffectCall extends StepCall {
   /** The number of the try, from 1. */
   readonly number: number;
   /** Reports the amount actually used, which replaces the reservation on that budget. */
-  readonly spent: (budget: string, unit: string, amount: number) => void;
+  readonly spent: (...charge: [Charge] | [budget: string, unit: string, amount: number]) => void;
 }
 
 export interface EffectOptions<T = unknown> extends StepOptions<T> {
@@ -168,8 +168,16 @@ export class Effect<T> {
 
   #call(body: (call: EffectCall) => unknown, number: number): Promise<unknown> {
     const charges = this.#spent;
-    const spent = (budget: string, unit: string, amount: number) => {
-      charges.set(`${budget} ${unit}`, chargeMessage({ budget, unit, amount }));
+    const spent: EffectCall["spent"] = (...given) => {
+      const charge =
+        given.length === 1 ? given[0] : { budget: given[0], unit: given[1], amount: given[2] };
+      const { budget, unit } = charge;
+      charges.set(`${budget} ${unit}`, chargeMessage(charge));
+      // Throwing would lose the result of a call that has been paid for.
+      if (!this.options.charges?.some((each) => each.budget === budget && each.unit === unit))
+        warn(
+          `effect '${this.#key}' reserved no '${unit}' of budget '${budget}', so its report is not charged`,
+        );
     };
     return this.#tries.once(this.operation, (call) =>
       body(Object.assign(call, { idempotencyKey: this.#idempotencyKey, number, spent })),

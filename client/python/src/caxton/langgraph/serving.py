@@ -27,6 +27,8 @@ InterruptHandler = Callable[[Run, Interrupt[Any]], Awaitable[Any]]
 
 # The metadata field that tells a task whether the thread already has its input.
 _INVOCATION = "caxton_invocation"
+# A submitted Command arrives as JSON, which LangGraph would take for new input.
+_COMMAND_FIELDS = {"update", "resume", "goto"}
 
 
 def serve_graph(
@@ -59,6 +61,11 @@ def serve_graph(
             )
 
     async def invoke(run: Run, graph_input: Any) -> Any:
+        if isinstance(graph_input, dict) and graph_input.keys() >= _COMMAND_FIELDS:
+            raise FinalFailure(
+                "a served graph does not take a Command. Resume it by answering its question, "
+                "and edit its state with update_state"
+            )
         fenced = saver._fenced(run.client, run)
         # These are recorded, because a redriven task has a new id.
         ids: dict[str, str] = await run.step("thread", _new_ids, run)

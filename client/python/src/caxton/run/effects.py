@@ -36,11 +36,17 @@ class EffectCall:
 
     idempotency_key: str
     number: int
+    _reserved: Sequence[Charge] = field(default=(), repr=False)
     _spent: dict[tuple[str, str], Message] = field(default_factory=dict, repr=False)
 
     def spent(self, budget: str, unit: str, amount: int) -> None:
         """Reports the amount actually used, which replaces the reservation on that budget."""
         self._spent[budget, unit] = pb.Charge(key=budget, unit=unit, amount=amount)
+        # Raising would lose the result of a call that has been paid for.
+        if all((each.budget, each.unit) != (budget, unit) for each in self._reserved):
+            log.warning(
+                "an effect reserved no '%s' of budget '%s', so none are charged", unit, budget
+            )
 
 
 class EffectOptions(StepOptions, total=False):
@@ -235,7 +241,7 @@ class Effect:
         return (await self._live.send(pb.RunItem(key=self._key, end=end))).effect
 
     def _call(self, number: int) -> EffectCall:
-        return EffectCall(f"{self._live.history.run_id}/{self._key}", number)
+        return EffectCall(f"{self._live.history.run_id}/{self._key}", number, self.charges)
 
 
 def _lost_response(error: BaseException) -> bool:
