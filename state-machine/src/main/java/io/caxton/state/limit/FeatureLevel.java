@@ -42,8 +42,11 @@ public final class FeatureLevel {
   /** Runs have steps, sleeps, signals, children, cleanups and forks, and record times. */
   public static final int HISTORY = 10;
 
+  /** Identities, tokens, the audit log, fleet quotas and fair scheduling exist. */
+  public static final int TENANTS = 11;
+
   /** The highest that this build knows. */
-  public static final int NEWEST = HISTORY;
+  public static final int NEWEST = TENANTS;
 
   private FeatureLevel() {}
 
