@@ -1,7 +1,9 @@
 package io.caxton.state;
 
+import io.caxton.state.access.AccessRoom;
 import io.caxton.state.agent.AgentRoom;
 import io.caxton.state.apart.ApartRoom;
+import io.caxton.state.audit.AuditLog;
 import io.caxton.state.budget.BudgetRoom;
 import io.caxton.state.checkpoint.CheckpointRoom;
 import io.caxton.state.commit.CommitRoom;
@@ -113,6 +115,7 @@ final class Rooms {
                       stores.questions,
                       stores.groups,
                       stores.runs)),
+          new Noun<>(AccessRoom.COMMANDS, stores -> new AccessRoom(stores.replica, stores.access)),
           new Noun<>(IncidentRoom.COMMANDS, stores -> new IncidentRoom(stores.replica)),
           new Noun<>(CommitRoom.COMMANDS, Rooms::commits),
           new Noun<>(
@@ -127,6 +130,7 @@ final class Rooms {
               DocumentRoom.COMMANDS, stores -> new DocumentRoom(stores.replica, stores.documents)));
 
   private final Replica replica;
+  private final AuditLog audit;
   private final List<Room> rooms = new ArrayList<>();
   // By the number of the command's field; null for a command that this version does not know.
   private final Handler<Command>[] handlers = newHandlers();
@@ -144,6 +148,7 @@ final class Rooms {
 
   Rooms(Stores stores) {
     replica = stores.replica;
+    audit = stores.audit;
     for (Noun<?> noun : NOUNS) {
       rooms.add(noun.open(stores, handlers));
     }
@@ -198,6 +203,7 @@ final class Rooms {
     }
     Reply reply = handler.apply(command);
     replica.drawConsequences();
+    audit.record(command, reply);
     return reply;
   }
 }

@@ -1,5 +1,6 @@
 package io.caxton.state;
 
+import io.caxton.state.access.AccessView;
 import io.caxton.state.body.BodyReader;
 import io.caxton.state.body.BodyRun;
 import io.caxton.state.body.FrozenBodies;
@@ -96,7 +97,7 @@ public final class StateMachine {
     Progress progress = stores.replica.progress();
     progress.beginRecord(record);
     for (int i = 0; i < record.getCommandsCount(); i++) {
-      progress.beginCommand();
+      progress.beginCommand(record.getCommands(i).getIdentity());
       stores.replica.output().begin();
       stores.replica.feed().begin(progress.position());
       results.accept(i, apply(record.getCommands(i)));
@@ -308,6 +309,11 @@ public final class StateMachine {
   public Optional<Task> task(String fleet, String taskId) {
     return Optional.ofNullable(stores.replica.fleets().get(fleet))
         .map(known -> known.tasks().get(taskId));
+  }
+
+  /** Immutable. It stays the same instance until access control, an identity or a token changes. */
+  public AccessView access() {
+    return stores.access.view();
   }
 
   /** The number of commands applied. */

@@ -1,6 +1,8 @@
 package io.caxton.state;
 
+import io.caxton.state.access.AccessStore;
 import io.caxton.state.agent.AgentStore;
+import io.caxton.state.audit.AuditLog;
 import io.caxton.state.budget.BudgetStore;
 import io.caxton.state.checkpoint.UploadStore;
 import io.caxton.state.conflict.ConflictStore;
@@ -50,6 +52,8 @@ final class Stores {
   final ConflictStore conflicts;
   final ValueStore values;
   final DocumentStore documents;
+  final AccessStore access;
+  final AuditLog audit;
 
   Stores(Limits limits) {
     replica = new Replica(limits);
@@ -75,6 +79,8 @@ final class Stores {
     conflicts = new ConflictStore(replica);
     values = new ValueStore(replica, conflicts);
     documents = new DocumentStore(replica);
+    access = new AccessStore(replica);
+    audit = new AuditLog(replica);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
     questions.onEnded(runs::questionEnded);
     inboxes.onDeliveryEnded(runs::deliveryEnded);

@@ -54,7 +54,7 @@ class FingerprintTest {
         changes++;
       }
     }
-    assertThat(kinds()).hasSize(64);
+    assertThat(kinds()).hasSize(70);
     assertThat(changes).isGreaterThan(200);
   }
 

@@ -51,6 +51,7 @@ public final class Reasons {
           CONVERSATION_CLOSED,
           INBOX_FULL,
           QUESTION_CLOSED,
+          OPERATOR_REQUIRED,
           NO_PROVIDER ->
           true;
       default -> false;

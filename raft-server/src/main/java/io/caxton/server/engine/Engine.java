@@ -6,6 +6,7 @@ import io.caxton.server.consensus.Replicated;
 import io.caxton.server.consensus.Replicated.SnapshotFile;
 import io.caxton.server.propose.Batch;
 import io.caxton.state.StateMachine;
+import io.caxton.state.access.AccessView;
 import io.caxton.state.body.BodyReader;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.limit.FeatureLevel;
@@ -16,7 +17,9 @@ import io.caxton.state.snapshot.Pin;
 import io.caxton.state.view.State;
 import io.caxton.v1.Record;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -53,6 +56,9 @@ public final class Engine implements Replicated {
   private volatile long position;
   private volatile Feed feed;
   private volatile BodyReader bodies;
+  private volatile AccessView access = AccessView.EMPTY;
+
+  private final List<Runnable> accessListeners = new CopyOnWriteArrayList<>();
 
   /**
    * @param stateLock held by whoever touches the state machine; the snapshots' too
@@ -83,6 +89,16 @@ public final class Engine implements Replicated {
 
   public LiveState live() {
     return live;
+  }
+
+  /** Identities and tokens, as this node has applied them. Takes no lock. */
+  public AccessView access() {
+    return access;
+  }
+
+  /** The listener runs under the state lock, so it must hand any work to another thread. */
+  public void onAccessChanged(Runnable listener) {
+    accessListeners.add(listener);
   }
 
   public Feed feed() {
@@ -334,6 +350,10 @@ public final class Engine implements Replicated {
   private void showTime() {
     position = machine.position();
     featureLevel = machine.featureLevel();
+    if (access != machine.access()) {
+      access = machine.access();
+      accessListeners.forEach(Runnable::run);
+    }
     try {
       live.applied(machine);
     } catch (UncheckedIOException damaged) {

@@ -190,6 +190,7 @@ public final class Api implements AutoCloseable {
             new IncidentsService(reads),
             new RunsService(reads, bodies),
             new QuestionsService(reads),
+            new AccessService(reads),
             new GroupsService(reads),
             new BudgetsService(writes, reads),
             new DocumentsService(reads, node.blocking()),

@@ -300,6 +300,9 @@ public final class Proposer {
   }
 
   private static boolean startsTimer(Command command) {
+    if (command.hasCreateToken()) {
+      return true;
+    }
     for (RunItem item : command.getAdvanceRuns().getItemsList()) {
       if (item.hasSleep() || item.getReceive().hasTimeoutMillis()) {
         return true;

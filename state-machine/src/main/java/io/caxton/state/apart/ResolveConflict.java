@@ -144,7 +144,7 @@ final class ResolveConflict {
     return Stamp.together(replica.progress(), "", 0);
   }
 
-  private static String by(ResolveConflictRequest request) {
-    return request.getBy().isEmpty() ? "a caller" : request.getBy();
+  private String by(ResolveConflictRequest request) {
+    return replica.progress().callerOr(request.getBy().isEmpty() ? "a caller" : request.getBy());
   }
 }

@@ -4,6 +4,8 @@ package io.caxton.state.check;
 public enum Characters {
   /** Of fleets, capabilities and nodes. */
   PLAIN("[A-Za-z0-9._-]", "._-"),
+  /** Of identities. Only callers that the server defines itself have a colon in their name. */
+  IDENTITY("[A-Za-z0-9._@+-]", "._@+-"),
   /** Of label keys. */
   LABEL("[A-Za-z0-9._/-]", "._/-"),
   /** Of agents, queues, routes and tasks. */

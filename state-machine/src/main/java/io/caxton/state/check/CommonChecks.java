@@ -55,6 +55,10 @@ public final class CommonChecks {
     agent(checks, Path.ROOT, agentId);
   }
 
+  public static void identity(Checks checks, Path path, String field, String name) {
+    checks.name(path, field, name, Characters.IDENTITY, 128);
+  }
+
   public static void fleet(Checks checks, String fleet) {
     fleet(checks, Path.ROOT, fleet);
   }

@@ -2,6 +2,7 @@ package io.caxton.state.conversation;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
@@ -11,6 +12,7 @@ import io.caxton.v1.ConversationState;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Message;
 import io.caxton.v1.Performative;
+import io.caxton.v1.Question;
 import io.caxton.v1.Refusal;
 import java.util.Optional;
 
@@ -40,6 +42,18 @@ public final class OutcomeMail {
    * agent.
    */
   public String send(Fleet fleet, String agentId, Performative how, String about, ByteString body) {
+    // A task or group that is named after a restricted question must not pass for its answer.
+    Question namesake = agentId.isEmpty() ? null : fleet.table(FleetTable.QUESTIONS).get(about);
+    boolean ambiguous =
+        namesake != null
+            && namesake.getAsked().getApproversCount() > 0
+            && namesake.getAnswerTo().equals(agentId);
+    return sendAnswer(fleet, agentId, how, ambiguous ? "outcome of " + about : about, body);
+  }
+
+  /** The same for the outcome of a question. */
+  public String sendAnswer(
+      Fleet fleet, String agentId, Performative how, String about, ByteString body) {
     if (!fleet.agents().contains(agentId)) {
       return "";
     }

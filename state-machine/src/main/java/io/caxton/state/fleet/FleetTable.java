@@ -3,6 +3,7 @@ package io.caxton.state.fleet;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.caxton.state.index.AuditKeys;
 import io.caxton.state.index.ConversationKeys;
 import io.caxton.state.index.DocumentKeys;
 import io.caxton.state.index.HistoryKeys;
@@ -20,9 +21,11 @@ import io.caxton.state.table.TableContext;
 import io.caxton.state.table.TableSchema;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentCheckpoints;
+import io.caxton.v1.AuditEntry;
 import io.caxton.v1.Budget;
 import io.caxton.v1.Conflict;
 import io.caxton.v1.Conversation;
+import io.caxton.v1.Identity;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Journal;
 import io.caxton.v1.Obligation;
@@ -39,6 +42,7 @@ import io.caxton.v1.StoredDocument;
 import io.caxton.v1.StoredDocumentValue;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredSignal;
+import io.caxton.v1.StoredToken;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.StoredWriter;
 import io.caxton.v1.Task;
@@ -128,6 +132,15 @@ public final class FleetTable<V extends Message> {
   public static final FleetTable<StoredDocumentValue> DOCUMENT_VALUES =
       new FleetTable<>("document_values", StoredDocumentValue.parser(), 100)
           .onDisk(row -> List.of());
+
+  /** This table and the next two have rows only in {@link Fleets#CLUSTER}. */
+  public static final FleetTable<Identity> IDENTITIES =
+      new FleetTable<>("identities", Identity.parser(), 600);
+
+  public static final FleetTable<StoredToken> TOKENS =
+      new FleetTable<>("tokens", StoredToken.parser(), 400);
+  public static final FleetTable<AuditEntry> AUDIT =
+      new FleetTable<>("audit", AuditEntry.parser(), 600).onDisk(AuditKeys::of);
 
   public static final FleetTable<StoredSignal> SIGNALS =
       new FleetTable<>("signals", StoredSignal.parser(), 300).onDisk(HistoryKeys::of);

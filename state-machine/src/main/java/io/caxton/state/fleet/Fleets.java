@@ -19,6 +19,9 @@ public final class Fleets {
   /** What the empty name means. */
   static final String DEFAULT_NAME = "default";
 
+  /** Holds the tables of the whole cluster. No client can name it, and lists of fleets omit it. */
+  public static final String CLUSTER = "$cluster";
+
   private final TableContext tables;
   // Sorted, so that whoever goes through them does it in the same order everywhere.
   private final Map<String, Fleet> fleets = new TreeMap<>();
@@ -68,7 +71,7 @@ public final class Fleets {
   public int size() {
     int size = 0;
     for (Fleet fleet : fleets.values()) {
-      size += fleet.isEmpty() ? 0 : 1;
+      size += (fleet.isEmpty() || fleet.name().equals(CLUSTER)) ? 0 : 1;
     }
     return size;
   }

@@ -57,6 +57,10 @@ public final class QuestionChecks {
     question
         .getChoicesList()
         .forEach(choice -> text(checks, path, "choices", choice, WORD_BYTES_MAX));
+    checks.countMax(path, "approvers", question.getApproversCount(), CHOICES_MAX);
+    question
+        .getApproversList()
+        .forEach(name -> CommonChecks.identity(checks, path, "approvers", name));
     checks.countMax(path, "form", question.getFormCount(), CHOICES_MAX);
     for (int i = 0; i < question.getFormCount() && !checks.failed(); i++) {
       checks.name(

@@ -10,6 +10,7 @@ import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Room;
 import io.caxton.state.label.Labels;
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.AnswerQuestionRequest;
@@ -76,7 +77,12 @@ public final class QuestionRoom implements Room {
           Refusals.notFound(
               "question", Fleets.nameOf(request.getFleet()), request.getQuestionId()));
     }
-    if (isRepeat(question, request)) {
+    Progress now = replica.progress();
+    String by = now.callerOr(request.getBy());
+    if (!Approvers.mayAnswer(question, now.accessEnabled() ? now.caller() : by)) {
+      return Refusals.reply(Approvers.denied(question, by));
+    }
+    if (isRepeat(question, request, by)) {
       return answered();
     }
     Optional<Refusal> refusal =
@@ -91,17 +97,24 @@ public final class QuestionRoom implements Room {
                 QuestionChecks.choice(question.getAsked(), request.getAnswer()).orElseThrow())
             .addAllValues(Labels.sorted(request.getValuesList()))
             .setNote(request.getNote())
-            .setAnsweredBy(request.getBy()),
+            .setAnsweredBy(by)
+            .setAuthenticated(!now.caller().isEmpty())
+            .setClaimedBy(claimedBy(request, by)),
         QuestionState.QUESTION_STATE_ANSWERED);
     return answered();
   }
 
+  private static String claimedBy(AnswerQuestionRequest request, String by) {
+    return request.getBy().equals(by) ? "" : request.getBy();
+  }
+
   /** Anonymous answers are never repeats, because they may come from two people. */
-  private boolean isRepeat(Question question, AnswerQuestionRequest request) {
+  private boolean isRepeat(Question question, AnswerQuestionRequest request, String by) {
     return replica.progress().featureLevel() >= FeatureLevel.TIMING
         && question.getState() == QuestionState.QUESTION_STATE_ANSWERED
-        && !request.getBy().isEmpty()
-        && question.getAnsweredBy().equals(request.getBy())
+        && !by.isEmpty()
+        && question.getAnsweredBy().equals(by)
+        && question.getClaimedBy().equals(claimedBy(request, by))
         && QuestionChecks.fit(question, request).isEmpty()
         && QuestionChecks.choice(question.getAsked(), request.getAnswer())
             .equals(Optional.of(question.getAnswer()))

@@ -97,9 +97,21 @@ public final class QuestionStore {
         .setDebtor(question.getAsked().getTo())
         .setPermitsSha256(sha256(question.getAsked()))
         .setAskedWallMillis(now.wallMillis())
+        .setAskedBy(now.caller())
         .setOrder(now.nextOrder());
     notice(fleet, question, "asked");
     return putOpen(fleet, question);
+  }
+
+  /** Replaces the run's closed question with this id, if there is one. */
+  public Question askInRun(Fleet fleet, StoredRunOrBuilder run, String id, NewQuestion asked) {
+    return ask(
+        fleet,
+        Question.newBuilder()
+            .setId(id)
+            .setAsked(asked)
+            .setRunId(run.getId())
+            .setSubject(run.getSubject()));
   }
 
   private Question putOpen(Fleet fleet, Question.Builder question) {
@@ -128,7 +140,7 @@ public final class QuestionStore {
             .build());
     waits.wake(fleet, "question " + question.getId());
     onEnded.accept(fleet, question.build());
-    mail.send(
+    mail.sendAnswer(
         fleet,
         question.getAnswerTo(),
         how == QuestionState.QUESTION_STATE_ANSWERED

@@ -36,6 +36,8 @@ public final class Progress {
   private int featureLevel = FeatureLevel.FIRST;
   private long upkeepSinceTick;
   private long forgottenEpoch;
+  private boolean accessEnabled;
+  private String caller = "";
   private IncidentLog incidents = IncidentLog.getDefaultInstance();
   private Degradation degradation = Degradation.getDefaultInstance();
   private VersionVector merged = VersionVector.getDefaultInstance();
@@ -57,6 +59,7 @@ public final class Progress {
     incidents = header.getIncidentLog();
     degradation = header.getDegradation();
     merged = header.getMerged();
+    accessEnabled = header.getAccessEnabled();
   }
 
   public StateHeader header() {
@@ -82,6 +85,7 @@ public final class Progress {
         .setLastOrder(lastOrder)
         .setUpkeepSinceTick(upkeepSinceTick)
         .setForgottenEpoch(forgottenEpoch)
+        .setAccessEnabled(accessEnabled)
         .build();
   }
 
@@ -108,8 +112,27 @@ public final class Progress {
     return millis == 0 ? wallMillis : wallMillis + wallLagMillis + millis;
   }
 
-  public void beginCommand() {
+  public void beginCommand(String identity) {
     position++;
+    caller = featureLevel >= FeatureLevel.TENANTS ? identity : "";
+  }
+
+  /** The authenticated identity that sent the running command; empty if there is none. */
+  public String caller() {
+    return caller;
+  }
+
+  /** The name to record for a decision. A claimed name counts only for an anonymous caller. */
+  public String callerOr(String claimed) {
+    return caller.isEmpty() ? claimed : caller;
+  }
+
+  public boolean accessEnabled() {
+    return accessEnabled;
+  }
+
+  public void accessEnabled(boolean enabled) {
+    accessEnabled = enabled;
   }
 
   /** Of the running command; between commands that of the last one. */

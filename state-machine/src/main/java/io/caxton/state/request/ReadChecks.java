@@ -1,6 +1,8 @@
 package io.caxton.state.request;
 
 import com.google.protobuf.Message;
+import io.caxton.state.access.AccessChecks;
+import io.caxton.state.audit.AuditReads;
 import io.caxton.state.check.Characters;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
@@ -27,12 +29,15 @@ import io.caxton.v1.GetSagaRequest;
 import io.caxton.v1.GetScheduleRequest;
 import io.caxton.v1.GetTaskRequest;
 import io.caxton.v1.ListAgentsRequest;
+import io.caxton.v1.ListAuditEntriesRequest;
 import io.caxton.v1.ListDocumentsRequest;
+import io.caxton.v1.ListIdentitiesRequest;
 import io.caxton.v1.ListQueuesRequest;
 import io.caxton.v1.ListRoutesRequest;
 import io.caxton.v1.ListSagasRequest;
 import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListTasksRequest;
+import io.caxton.v1.ListTokensRequest;
 import io.caxton.v1.PreviewForkRequest;
 import io.caxton.v1.ReadTasksRequest;
 import io.caxton.v1.Refusal;
@@ -129,6 +134,12 @@ public final class ReadChecks {
       case ListSchedulesRequest list -> ScheduleChecks.checkRead(checks, list);
       case GetDocumentsRequest get -> DocumentChecks.checkRead(checks, get);
       case ListDocumentsRequest list -> DocumentChecks.checkRead(checks, list);
+      case ListIdentitiesRequest list ->
+          AccessChecks.checkList(checks, "name", list.getName(), list.getPage(), list.getRead());
+      case ListTokensRequest list ->
+          AccessChecks.checkList(
+              checks, "identity", list.getIdentity(), list.getPage(), list.getRead());
+      case ListAuditEntriesRequest list -> AuditReads.check(checks, list);
       case GetRunRequest get -> HistoryChecks.checkRead(checks, get);
       case PreviewForkRequest preview -> HistoryChecks.checkRead(checks, preview);
       default -> AgentReadChecks.check(checks, request);

@@ -5,6 +5,7 @@ import io.caxton.state.epoch.AgentGuard;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.question.Approvers;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
@@ -180,17 +181,13 @@ final class AdvanceRuns {
         return RunStore.full();
       }
       run.setChildren(run.getChildren() + 1);
-      question =
-          questions.ask(
-              fleet,
-              Question.newBuilder()
-                  .setId(id)
-                  .setAsked(item.getAsk())
-                  .setRunId(run.getId())
-                  .setSubject(run.getSubject()));
+
     } else if (!question.getPermitsSha256().equals(hash)
         || !question.getRunId().equals(run.getId())) {
       return Entries.rejected(Refusals.taken("question", id));
+    }
+    if (question == null || Approvers.mustAskAgain(question, item.getAsk())) {
+      question = questions.askInRun(fleet, run, id, item.getAsk());
     }
     return QuestionStore.isOpen(question)
         ? waitFor(fleet, run, "question ", id)

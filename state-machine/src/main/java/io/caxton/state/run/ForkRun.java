@@ -4,6 +4,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.question.Approvers;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.QueueState;
@@ -12,6 +13,7 @@ import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.SubmitTasks;
+import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ForkRunRequest;
@@ -47,7 +49,10 @@ record ForkRun(
     ForkPlan plan =
         new ForkPlan(original, RunHistory.of(fleet, original.getRunId()), request.getFromKey());
     Optional<Refusal> refusal =
-        plan.check().or(() -> checkPayload(plan, request)).or(() -> SubmitTasks.checkRoom(queue));
+        plan.check()
+            .or(() -> checkApprovals(plan))
+            .or(() -> checkPayload(plan, request))
+            .or(() -> SubmitTasks.checkRoom(queue));
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
     }
@@ -64,6 +69,24 @@ record ForkRun(
     runs.rows.put(fleet, run.build());
     tasks.insert(queue, fork.setRunId(run.getId()).build());
     return reply(fork.getId(), true);
+  }
+
+  /** Reusing an answer approves the call a second time, so it takes one of the approvers. */
+  private Optional<Refusal> checkApprovals(ForkPlan plan) {
+    if (!replica.progress().accessEnabled()) {
+      return Optional.empty();
+    }
+    return plan.reused()
+        .filter(entry -> entry.getState() == EffectState.EFFECT_STATE_DONE)
+        .filter(entry -> !Approvers.mayAnswer(entry.getQuestion(), replica.progress().caller()))
+        .findFirst()
+        .map(
+            entry ->
+                Refusals.of(
+                    ErrorReason.PERMISSION_DENIED,
+                    "only a named approver can reuse the answer to '"
+                        + entry.getKey()
+                        + "'; fork from that key to ask again"));
   }
 
   private static Optional<Refusal> checkPayload(ForkPlan plan, ForkRunRequest request) {

@@ -52,7 +52,8 @@ record SettleEffect(Replica replica, QuestionStore questions, RunStore runs) {
 
   private void settle(Fleet fleet, RecordedEffect effect, SettleEffectRequest request) {
     StoredRun.Builder run = runs.rows.get(fleet, effect.getRunId()).toBuilder();
-    String by = request.getBy().isEmpty() ? "an operator" : request.getBy();
+    String by =
+        replica.progress().callerOr(request.getBy().isEmpty() ? "an operator" : request.getBy());
     // A failure without a message is not counted, so the handler makes the call again.
     runs.effects.put(
         fleet,

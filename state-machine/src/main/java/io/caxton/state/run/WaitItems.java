@@ -2,6 +2,7 @@ package io.caxton.state.run;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.question.Approvers;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
@@ -77,7 +78,8 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
     return item.hasJoin()
         ? Entries.isWaiting(entry) && !entry.getMembersList().equals(item.getJoin().getKeysList())
         : item.hasQuestion()
-            && !entry.getQuestion().getAsked().getPermits().equals(item.getQuestion().getPermits());
+            && (!entry.getQuestion().getAsked().getPermits().equals(item.getQuestion().getPermits())
+                || Approvers.mustAskAgain(entry.getQuestion(), item.getQuestion()));
   }
 
   private Optional<Refusal> start(
@@ -123,17 +125,12 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
     if (question == null
         || (question.getState() == QuestionState.QUESTION_STATE_WITHDRAWN
             && question.getRunId().equals(run.getId()))) {
-      question =
-          questions.ask(
-              fleet,
-              Question.newBuilder()
-                  .setId(id)
-                  .setAsked(asked)
-                  .setRunId(run.getId())
-                  .setSubject(run.getSubject()));
+      question = questions.askInRun(fleet, run, id, asked);
     } else if (!question.getAsked().getPermits().equals(asked.getPermits())
         || !question.getRunId().equals(run.getId())) {
       return Optional.of(Refusals.taken("question", id));
+    } else if (Approvers.mustAskAgain(question, asked)) {
+      question = questions.askInRun(fleet, run, id, asked);
     }
     if (entry.hasQuestion() && Entries.isWaiting(entry)) {
       questions.withdraw(fleet, questions.get(fleet, entry.getChildId()));

@@ -16,7 +16,7 @@ final class CloseSession {
   }
 
   Reply apply(CloseSessionRequest request) {
-    SessionState session = sessions.get(request.getSessionId());
+    SessionState session = sessions.acquireForUpkeep(request.getSessionId());
     if (session != null) {
       sessions.close(session);
     }

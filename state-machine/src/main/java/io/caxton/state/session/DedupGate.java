@@ -48,7 +48,7 @@ public final class DedupGate {
         && replica.progress().featureLevel() >= FeatureLevel.HISTORY) {
       return checkKeyed(call);
     }
-    SessionState session = sessions.get(call.getSessionId());
+    SessionState session = sessions.acquire(call.getSessionId());
     if (session == null) {
       return new Refuse(sessionExpired(call.getSessionId()));
     }
@@ -78,7 +78,14 @@ public final class DedupGate {
   }
 
   private Verdict checkKeyed(Call call) {
-    OutcomeKey key = new OutcomeKey(call.getSessionId(), call.getSequence());
+    OutcomeKey anonymous = new OutcomeKey(call.getSessionId(), call.getSequence());
+    OutcomeKey key = anonymous.ownedBy(replica.progress().caller());
+    if (!key.equals(anonymous) && !sessions.outcomes().contains(key) && repeats(call, anonymous)) {
+      if (replica.progress().accessEnabled()) {
+        return new Refuse(usedAnonymously());
+      }
+      key = anonymous;
+    }
     long tick = replica.progress().tick();
     Outcome outcome = sessions.keyed().use(key, tick);
     if (outcome != null) {
@@ -103,6 +110,19 @@ public final class DedupGate {
                 "the cluster holds its limit of "
                     + IdempotencyKeys.OUTCOMES_MAX
                     + " recent idempotency keys: retry later, and put more items in each request"));
+  }
+
+  private boolean repeats(Call call, OutcomeKey key) {
+    Outcome outcome = sessions.outcomes().get(key);
+    return outcome != null && outcome.getFingerprint() == call.getKeyedFingerprint();
+  }
+
+  /** The first sender is unknown, so the request can be neither replayed nor executed again. */
+  private static Refusal usedAnonymously() {
+    return Refusals.of(
+        ErrorReason.PERMISSION_DENIED,
+        "this request was already processed with the same Idempotency-Key before access control was"
+            + " enabled; read the resource to see its outcome");
   }
 
   /** Keeps the reply to a request with an idempotency key. */

@@ -18,7 +18,7 @@ final class KeepSession {
   }
 
   Reply apply(KeepSessionRequest request) {
-    SessionState session = sessions.get(request.getSessionId());
+    SessionState session = sessions.acquireForUpkeep(request.getSessionId());
     if (session == null) {
       return Refusals.reply(DedupGate.sessionExpired(request.getSessionId()));
     }

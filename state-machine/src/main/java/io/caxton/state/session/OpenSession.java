@@ -34,6 +34,7 @@ final class OpenSession {
     sessions.open(
         Session.newBuilder()
             .setId(id)
+            .setOwner(replica.progress().caller())
             .setClientName(request.getClientName())
             .setTimeoutMillis(timeoutMillis)
             .setFirstOpen(1)

@@ -17,6 +17,9 @@ public final class SessionState extends Timer {
   private long firstOpen;
   private long usedTick;
 
+  /** Empty for an anonymous session. */
+  String owner;
+
   /** Null if the session has none. */
   IdempotencyRecord idempotency;
 
@@ -27,6 +30,7 @@ public final class SessionState extends Timer {
 
   SessionState(Session stored) {
     id = stored.getId();
+    owner = stored.getOwner();
     clientName = stored.getClientName();
     timeoutMillis = stored.getTimeoutMillis();
     firstOpen = stored.getFirstOpen();
@@ -48,7 +52,8 @@ public final class SessionState extends Timer {
   }
 
   OutcomeKey key() {
-    return OutcomeKey.ofIdempotencyKey(clientName.substring(IdempotencyKeys.PREFIX.length()));
+    return OutcomeKey.ofIdempotencyKey(clientName.substring(IdempotencyKeys.PREFIX.length()))
+        .ownedBy(owner);
   }
 
   int outcomes() {
@@ -85,6 +90,7 @@ public final class SessionState extends Timer {
     }
     return session
         .setId(id)
+        .setOwner(owner)
         .setClientName(clientName)
         .setTimeoutMillis(timeoutMillis)
         .setFirstOpen(firstOpen)

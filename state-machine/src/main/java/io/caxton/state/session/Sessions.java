@@ -2,6 +2,7 @@ package io.caxton.state.session;
 
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.IdempotencyKeys;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.table.Table;
 import io.caxton.state.time.TimerHeap;
@@ -16,6 +17,9 @@ import java.util.Map;
 
 /** The sessions and the outcomes that their clients may still ask for. */
 public final class Sessions {
+  /** The identity of a node, which may keep or close any session. */
+  public static final String NODE = "system:node";
+
   // What one takes of the heap beside its content, as it was measured.
   private static final int SESSION_BYTES = 320;
   private static final int OUTCOME_BYTES = 400;
@@ -31,6 +35,7 @@ public final class Sessions {
   /** The number of sessions that each idempotency key has. */
   private final Map<OutcomeKey, Integer> keySessions = new HashMap<>();
 
+  private final Progress progress;
   private final KeyedOutcomes keyed;
 
   private final Table<Long, Session> rows = new Table<>();
@@ -42,6 +47,7 @@ public final class Sessions {
   private final TimerHeap<SessionState> expiries;
 
   public Sessions(Replica replica) {
+    progress = replica.progress();
     expiries = replica.deadlines().upkeep();
     keyed = new KeyedOutcomes(replica, outcomes);
   }
@@ -88,6 +94,34 @@ public final class Sessions {
   /** Null if it is unknown. */
   SessionState get(long id) {
     return states.get(id);
+  }
+
+  /**
+   * The session if the running command's caller may use it, or else null. While access control is
+   * off, an authenticated caller becomes the owner, so that its session survives when access
+   * control is turned on.
+   */
+  SessionState acquire(long id) {
+    SessionState session = get(id);
+    String caller = progress.caller();
+    if (session == null || session.owner.equals(caller)) {
+      return session;
+    }
+    if (progress.accessEnabled()) {
+      return null;
+    }
+    if (!caller.isEmpty()) {
+      countKey(session, -1);
+      session.owner = caller;
+      countKey(session, 1);
+      touch(session);
+    }
+    return session;
+  }
+
+  /** The same for keeping or closing a session, which the cluster itself may also do. */
+  SessionState acquireForUpkeep(long id) {
+    return progress.caller().isEmpty() || progress.caller().equals(NODE) ? get(id) : acquire(id);
   }
 
   void open(Session session, long tick) {

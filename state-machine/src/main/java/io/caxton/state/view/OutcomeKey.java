@@ -23,6 +23,18 @@ public record OutcomeKey(long sessionId, long sequence) {
     }
   }
 
+  /**
+   * Where an identity's use of this idempotency key is stored. No call can have the negative
+   * sequence.
+   */
+  public OutcomeKey ownedBy(String identity) {
+    if (identity.isEmpty()) {
+      return this;
+    }
+    OutcomeKey hash = ofIdempotencyKey(identity + ' ' + sessionId + ' ' + sequence);
+    return new OutcomeKey(hash.sessionId, -hash.sequence);
+  }
+
   /** The call under which a request with this idempotency key is applied once. */
   public Call keyedCall(long fingerprint) {
     return Call.newBuilder()

@@ -71,6 +71,14 @@ public final class State {
     return outcomes.containsKey(new OutcomeKey(call.getSessionId(), call.getSequence()));
   }
 
+  /** The same for an identity's call, whose idempotency key is separate from those of others. */
+  public boolean hasOutcome(Call call, String identity) {
+    return call.getSessionId() < 0
+        ? outcomes.containsKey(
+            new OutcomeKey(call.getSessionId(), call.getSequence()).ownedBy(identity))
+        : hasOutcome(call);
+  }
+
   public long tick() {
     return header.getTick();
   }
@@ -81,6 +89,13 @@ public final class State {
 
   /** The names of the fleets that hold anything, sorted. */
   public List<String> fleets() {
+    List<String> names = storedFleets();
+    names.remove(Fleets.CLUSTER);
+    return names;
+  }
+
+  /** The same, including {@link Fleets#CLUSTER}. */
+  List<String> storedFleets() {
     List<String> names = new ArrayList<>(fleets.keySet());
     Collections.sort(names);
     return names;

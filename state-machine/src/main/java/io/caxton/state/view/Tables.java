@@ -49,7 +49,7 @@ public final class Tables {
                 .thenComparing(OutcomeKey::sequence, Long::compareUnsigned),
             Keys::of));
     List<String> fleets =
-        changes.map(all -> List.copyOf(all.fleets().keySet())).orElseGet(state::fleets);
+        changes.map(all -> List.copyOf(all.fleets().keySet())).orElseGet(state::storedFleets);
     for (String fleet : fleets) {
       Optional<List<ChangedKeys<String>>> changed = changes.map(all -> all.fleets().get(fleet));
       byte[] prefix = Keys.prefix(fleet);

@@ -1,0 +1,117 @@
+package io.caxton.server.grpc;
+
+import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.read.AnswerBudget;
+import io.caxton.state.audit.AuditReads;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.Fleets;
+import io.caxton.state.view.State;
+import io.caxton.v1.AccessGrpc;
+import io.caxton.v1.GetAccessRequest;
+import io.caxton.v1.GetAccessResponse;
+import io.caxton.v1.Identity;
+import io.caxton.v1.ListAuditEntriesRequest;
+import io.caxton.v1.ListAuditEntriesResponse;
+import io.caxton.v1.ListIdentitiesRequest;
+import io.caxton.v1.ListIdentitiesResponse;
+import io.caxton.v1.ListTokensRequest;
+import io.caxton.v1.ListTokensResponse;
+import io.caxton.v1.StoredToken;
+import io.caxton.v1.Token;
+import io.grpc.stub.StreamObserver;
+import java.util.Collection;
+import java.util.Comparator;
+
+/** Serves the reads of access control and the audit log. {@link CommandCalls} serves the writes. */
+final class AccessService extends AccessGrpc.AccessImplBase {
+  private final Reads reads;
+
+  AccessService(Reads reads) {
+    this.reads = reads;
+  }
+
+  @Override
+  public void getAccess(GetAccessRequest request, StreamObserver<GetAccessResponse> call) {
+    reads.answer(
+        call,
+        request,
+        request.getRead(),
+        (state, info) ->
+            GetAccessResponse.newBuilder()
+                .setInfo(info)
+                .setEnabled(state.header().getAccessEnabled())
+                .setIdentities(identities(state).size())
+                .setTokens(tokens(state).size())
+                .build());
+  }
+
+  @Override
+  public void listIdentities(
+      ListIdentitiesRequest request, StreamObserver<ListIdentitiesResponse> call) {
+    reads.answerPage(
+        call,
+        request,
+        request.toBuilder().clearPage().clearRead().build(),
+        request.getPage(),
+        request.getRead(),
+        state ->
+            identities(state).stream()
+                .filter(identity -> matches(request.getName(), identity.getName()))
+                .sorted(Comparator.comparing(Identity::getName))
+                .toList(),
+        slice ->
+            ListIdentitiesResponse.newBuilder()
+                .setInfo(slice.info())
+                .addAllIdentities(slice.items())
+                .setNextPageToken(slice.nextToken())
+                .build());
+  }
+
+  @Override
+  public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> call) {
+    reads.answerPage(
+        call,
+        request,
+        request.toBuilder().clearPage().clearRead().build(),
+        request.getPage(),
+        request.getRead(),
+        state ->
+            tokens(state).stream()
+                .map(StoredToken::getToken)
+                .filter(token -> matches(request.getIdentity(), token.getIdentity()))
+                .sorted(
+                    Comparator.comparing(Token::getIdentity)
+                        .thenComparingLong(Token::getCreatedWallMillis)
+                        .thenComparing(Token::getId))
+                .toList(),
+        slice ->
+            ListTokensResponse.newBuilder()
+                .setInfo(slice.info())
+                .addAllTokens(slice.items())
+                .setNextPageToken(slice.nextToken())
+                .build());
+  }
+
+  @Override
+  public void listAuditEntries(
+      ListAuditEntriesRequest request, StreamObserver<ListAuditEntriesResponse> call) {
+    reads.answerScan(
+        call,
+        request,
+        request.getRead(),
+        (state, info) ->
+            AuditReads.list(state, request, new AnswerBudget()::takes).setInfo(info).build());
+  }
+
+  private static boolean matches(String filter, String name) {
+    return filter.isEmpty() || filter.equals(name);
+  }
+
+  private static Collection<Identity> identities(State state) {
+    return state.fleet(Fleets.CLUSTER).rows(FleetTable.IDENTITIES).values();
+  }
+
+  private static Collection<StoredToken> tokens(State state) {
+    return state.fleet(Fleets.CLUSTER).rows(FleetTable.TOKENS).values();
+  }
+}
