@@ -83,12 +83,23 @@ final class Rules {
       throw new ConfigException(
           "admin-tls needs a certificate: also set tls-certificate, tls-key and tls-ca");
     }
-    if (!address.isLoopback() && !secure && !config.get(Settings.INSECURE)) {
+    List<String> origins = config.get(Settings.ADMIN_PUBLIC_ORIGINS);
+    for (String origin : origins) {
+      if (!origin.matches("(?i)https?://([\\w.-]+|\\[[0-9a-f:]+])(:\\d+)?/?")) {
+        throw new ConfigException(
+            "admin-public-origins contains \""
+                + origin
+                + "\", but an origin is a scheme, a host and an optional port, such as"
+                + " https://caxton.example.com");
+      }
+    }
+    if (!address.isLoopback() && !secure && origins.isEmpty() && !config.get(Settings.INSECURE)) {
       throw new ConfigException(
           "admin-address = "
               + address
               + " is reachable from other machines without TLS: use a loopback address, set "
-              + "admin-tls, or pass --insecure to serve only /metrics");
+              + "admin-tls, or pass --insecure to serve only /metrics. Behind a reverse proxy, set "
+              + "admin-public-origins");
     }
   }
 

@@ -78,7 +78,8 @@ public final class Settings {
           "127.0.0.1:0",
           "The host:port on which this node serves the web console, the HTTP API and "
               + "Prometheus metrics (/metrics). Port 0 picks a free port and logs it. A "
-              + "non-loopback address requires admin-tls, or --insecure to serve only /metrics.");
+              + "non-loopback address requires admin-tls, admin-public-origins, or "
+              + "--insecure to serve only /metrics and /health.");
 
   public static final Setting<Boolean> ADMIN_TLS =
       Setting.flag(
@@ -94,6 +95,15 @@ public final class Settings {
           "A file containing a secret token of at least 16 characters, which authenticates "
               + "clients of admin-address that have no certificate. The file is read once, at "
               + "start-up.");
+
+  public static final Setting<List<String>> ADMIN_PUBLIC_ORIGINS =
+      Setting.list(
+          "admin-public-origins",
+          "Comma-separated origins, such as https://caxton.example.com, at which a reverse "
+              + "proxy or a published container port exposes admin-address. With this setting, a "
+              + "non-loopback admin-address serves the console and the HTTP API without admin-tls"
+              + " to clients that have a token, or to all clients of a cluster that runs with "
+              + "--insecure and without TLS.");
 
   public static final Setting<Boolean> INSECURE =
       Setting.flag(

@@ -19,13 +19,30 @@ import javax.net.ssl.SSLSession;
  * @param tls callers see a certificate, and may show one
  * @param token a secret; empty if there is none
  */
-public record Access(boolean loopback, boolean certified, boolean tls, Optional<String> token) {
+public record Access(
+    boolean loopback,
+    boolean certified,
+    boolean tls,
+    Optional<String> token,
+    PublicOrigins origins,
+    boolean insecure) {
+  Access(boolean loopback, boolean certified, boolean tls, Optional<String> token) {
+    this(loopback, certified, tls, token, PublicOrigins.NONE, false);
+  }
+
+  private boolean isProxiedWithToken() {
+    return !origins.isEmpty() && token.isPresent();
+  }
+
   /** Why nobody can get in at all; empty if somebody can. */
   Optional<String> closed() {
-    if (tls) {
+    if (tls || isProxiedWithToken()) {
       return Optional.empty();
     }
-    if (!loopback) {
+    if (!loopback && !origins.isEmpty() && !insecure) {
+      return Optional.of("behind a reverse proxy the API needs a token, but none is configured");
+    }
+    if (!loopback && origins.isEmpty()) {
       return Optional.of("without TLS only /metrics is served to other machines");
     }
     return certified && token.isEmpty()
@@ -41,6 +58,8 @@ public record Access(boolean loopback, boolean certified, boolean tls, Optional<
    */
   boolean isOurs(String hostName) {
     return tls
+        || isProxiedWithToken()
+        || origins.containsHost(hostName)
         || hostName.equals("localhost")
         || hostName.equals("[::1]")
         || hostName.equals("127.0.0.1")
@@ -55,12 +74,9 @@ public record Access(boolean loopback, boolean certified, boolean tls, Optional<
         || (token.isPresent() && shown(exchange).filter(t -> same(t, token.get())).isPresent());
   }
 
-  /**
-   * For what is served beside the {@link Site}: with TLS, only to who may use that too. Without it
-   * the settings allow everybody.
-   */
+  /** The metrics need credentials wherever those are encrypted on their way. */
   public boolean admitsToMetrics(HttpExchange exchange) {
-    if (!tls || admits(exchange)) {
+    if ((!tls && !isProxiedWithToken()) || admits(exchange)) {
       return true;
     }
     askForToken(exchange);

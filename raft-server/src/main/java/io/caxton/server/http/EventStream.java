@@ -34,6 +34,8 @@ final class EventStream {
       throws IOException, InterruptedException {
     exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    // nginx would otherwise hold events back until its buffer is full.
+    exchange.getResponseHeaders().set("X-Accel-Buffering", "no");
     exchange.sendResponseHeaders(200, 0);
     new EventStream(exchange.getResponseBody(), cursor, format).write(first, answers);
   }

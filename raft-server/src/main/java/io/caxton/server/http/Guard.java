@@ -25,10 +25,15 @@ final class Guard implements HttpHandler {
 
   private final Access access;
   private final HttpHandler inner;
+  private final HttpHandler probes;
 
-  Guard(Access access, HttpHandler inner) {
+  /**
+   * @param probes serves health checks to callers that are not admitted
+   */
+  Guard(Access access, HttpHandler inner, HttpHandler probes) {
     this.access = access;
     this.inner = inner;
+    this.probes = probes;
   }
 
   private record Objection(int status, String message, String advice) {}
@@ -45,8 +50,13 @@ final class Guard implements HttpHandler {
       Optional<Objection> objection = objection(exchange);
       if (objection.isEmpty()) {
         inner.handle(exchange);
+      } else if (HealthHandler.serves(exchange)) {
+        probes.handle(exchange);
       } else {
         Objection why = objection.get();
+        if (why.status() == 401) {
+          Access.askForToken(exchange);
+        }
         Answer.refuse(
             exchange, why.status(), ErrorReason.PERMISSION_DENIED, why.message(), why.advice());
       }
@@ -61,7 +71,8 @@ final class Guard implements HttpHandler {
           new Objection(
               403,
               closed.get(),
-              "Set admin-tls, or keep admin-address on loopback and set admin-token-file."));
+              "Set admin-tls, or keep admin-address on loopback and set admin-token-file. "
+                  + "Behind a reverse proxy, set admin-public-origins and admin-token-file."));
     }
     String host = Optional.ofNullable(asked.getFirst("Host")).orElse("");
     if (!access.isOurs(name(host))) {
@@ -70,17 +81,17 @@ final class Guard implements HttpHandler {
               403,
               "the Host header \"" + host + "\" does not name this machine",
               "Use localhost or 127.0.0.1. Other host names are rejected to prevent DNS "
-                  + "rebinding."));
+                  + "rebinding, unless they are in admin-public-origins."));
     }
     if (isOfAnotherSite(asked, host)) {
       return Optional.of(
           new Objection(
               403,
               "cross-origin browser requests are not allowed",
-              "Open the console at this node's own address."));
+              "Open the console at this node's own address, or add the address of the "
+                  + "reverse proxy to admin-public-origins."));
     }
     if (!access.admits(exchange)) {
-      Access.askForToken(exchange);
       return Optional.of(
           new Objection(
               401,
@@ -91,10 +102,10 @@ final class Guard implements HttpHandler {
     return Optional.empty();
   }
 
-  private static boolean isOfAnotherSite(Headers asked, String host) {
+  private boolean isOfAnotherSite(Headers asked, String host) {
     String origin = asked.getFirst("Origin");
     if (origin != null) {
-      return !host.equalsIgnoreCase(authority(origin));
+      return !host.equalsIgnoreCase(authority(origin)) && !access.origins().contains(origin);
     }
     // A link from elsewhere is followed to the console; its page is then of this site.
     return OTHER_SITES.contains(String.valueOf(asked.getFirst("Sec-Fetch-Site")))

@@ -3,6 +3,7 @@ package io.caxton.server.http;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.caxton.server.error.RefusedException;
 import io.caxton.server.http.call.Caller;
 import io.caxton.server.http.call.Endpoint;
 import io.caxton.server.http.call.Endpoints;
@@ -12,6 +13,7 @@ import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.ServiceHealth;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /** For load balancers: 200 or 503, of the node at /health and of one service at /health/NAME. */
 final class HealthHandler implements HttpHandler {
@@ -19,36 +21,58 @@ final class HealthHandler implements HttpHandler {
 
   private final Endpoints endpoints;
   private final Router router;
+  private final BooleanSupplier started;
 
-  HealthHandler(Endpoints endpoints, Router router) {
+  /** Causes name nodes and directories, which anonymous callers must not learn. */
+  private final boolean showsCauses;
+
+  HealthHandler(Endpoints endpoints, Router router, BooleanSupplier started, boolean showsCauses) {
     this.endpoints = endpoints;
     this.router = router;
+    this.started = started;
+    this.showsCauses = showsCauses;
+  }
+
+  static boolean serves(HttpExchange exchange) {
+    return exchange.getRequestURI().getPath().startsWith(ROOT);
   }
 
   @Override
   public void handle(HttpExchange exchange) throws IOException {
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    String asked = exchange.getRequestURI().getPath().substring(ROOT.length()).replace("/", "");
+    if (asked.equals("live")) {
+      // Restarting a node that waits for its peers or replays its log would not help it.
+      Answer.json(exchange, 200, "{}\n");
+      return;
+    }
+    if (!started.getAsBoolean()) {
+      Answer.refuse(exchange, RefusedException.of(ErrorReason.NOT_READY, "this node is starting"));
+      return;
+    }
     Endpoint getNode = endpoints.find("cluster/get-node").orElseThrow();
     try {
       answer(
           exchange,
+          asked,
           (GetNodeResponse) router.ask(getNode, GetNodeRequest.getDefaultInstance(), Caller.NODE));
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static void answer(HttpExchange exchange, GetNodeResponse node) throws IOException {
-    String asked = exchange.getRequestURI().getPath().substring(ROOT.length()).replace("/", "");
+  private void answer(HttpExchange exchange, String asked, GetNodeResponse node)
+      throws IOException {
     JsonObject services = new JsonObject();
     boolean serving = node.getReady();
     for (ServiceHealth one : node.getHealthList()) {
-      services.addProperty(one.getService(), one.getServing() ? "serving" : one.getCause());
+      String cause = showsCauses ? one.getCause() : "not serving";
+      services.addProperty(one.getService(), one.getServing() ? "serving" : cause);
       if (one.getService().equals(asked)) {
         serving = one.getServing();
       }
     }
-    if (asked.isEmpty() || services.has(asked)) {
+    if (asked.isEmpty() || asked.equals("ready") || services.has(asked)) {
       Answer.json(exchange, serving ? 200 : 503, services + "\n");
     } else {
       Answer.refuse(
@@ -58,7 +82,7 @@ final class HealthHandler implements HttpHandler {
           "there is no health check named \"" + asked + "\"",
           "Request "
               + ROOT
-              + ", or add one of these names to that path: "
+              + ", or add one of these names to that path: live, ready, "
               + String.join(", ", services.keySet())
               + ".");
     }

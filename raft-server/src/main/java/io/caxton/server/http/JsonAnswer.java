@@ -103,6 +103,7 @@ final class JsonAnswer {
       case 11 -> 410;
       case 12 -> 501;
       case 14 -> 503;
+      case 16 -> 401;
       default -> 500;
     };
   }

@@ -29,7 +29,7 @@ public final class Site implements HttpHandler {
     this.started = started;
     this.endpoints = endpoints;
     api = new ApiHandler(endpoints, router, changes);
-    health = new HealthHandler(endpoints, router);
+    health = new HealthHandler(endpoints, router, started, true);
   }
 
   /**
@@ -39,7 +39,10 @@ public final class Site implements HttpHandler {
    */
   public static HttpHandler of(
       Endpoints endpoints, Router router, Changes changes, Access access, BooleanSupplier started) {
-    return new Guard(access, new Site(endpoints, router, changes, started));
+    return new Guard(
+        access,
+        new Site(endpoints, router, changes, started),
+        new HealthHandler(endpoints, router, started, false));
   }
 
   /** Made only when somebody asks for it. */
@@ -54,13 +57,14 @@ public final class Site implements HttpHandler {
   public void handle(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     try {
-      if (!started.getAsBoolean()) {
+      if (HealthHandler.serves(exchange)) {
+        health.handle(exchange);
+      } else if (!started.getAsBoolean()) {
         Answer.refuse(
             exchange, RefusedException.of(ErrorReason.NOT_READY, "this node is starting"));
       } else if (path.startsWith(ApiHandler.ROOT)) {
         api.handle(exchange);
-      } else if (path.startsWith(HealthHandler.ROOT)) {
-        health.handle(exchange);
+
       } else if (path.equals("/openapi.json")) {
         Answer.send(exchange, 200, "application/json", description());
       } else {

@@ -2,6 +2,7 @@ package io.caxton.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +21,8 @@ class GuardTest {
       throws IOException, InterruptedException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", new Guard(access, exchange -> Answer.json(exchange, 200, "{}")));
+    HttpHandler ok = exchange -> Answer.json(exchange, 200, "{}");
+    server.createContext("/", new Guard(access, ok, ok));
     server.start();
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/");
@@ -31,6 +34,22 @@ class GuardTest {
     } finally {
       server.stop(0);
     }
+  }
+
+  @Test
+  void shouldServeAProxyOnAnotherMachineOnlyWithATokenOrOnATrustedNetwork() throws Exception {
+    PublicOrigins origins = new PublicOrigins(List.of("https://caxton.example"));
+    Optional<String> none = Optional.empty();
+    assertThat(ask(new Access(false, false, false, none, origins, false)).statusCode())
+        .isEqualTo(403);
+    assertThat(ask(new Access(false, true, false, none, origins, true)).statusCode())
+        .isEqualTo(403);
+    assertThat(ask(new Access(false, false, false, none, origins, true)).statusCode())
+        .isEqualTo(200);
+    assertThat(
+            ask(new Access(false, true, false, Optional.of("0123456789abcdef"), origins, true))
+                .statusCode())
+        .isEqualTo(401);
   }
 
   @Test

@@ -5,22 +5,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.server.config.Config;
 import io.caxton.server.config.ConfigException;
+import io.caxton.server.config.HostPort;
 import io.caxton.server.node.tls.SelfSigned;
 import io.caxton.tls.LiveCredentials;
 import io.caxton.tls.PemFiles;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,6 +105,9 @@ class AdminPortTest {
                     token));
         HttpClient known = client(Optional.of(folder.resolve("node.pem")));
         HttpClient unknown = client(Optional.empty())) {
+      assertThat(status(unknown, "https://" + node.adminAddress() + "/health/live")).isEqualTo(200);
+      Awaitility.await()
+          .until(() -> status(unknown, "https://" + node.adminAddress() + "/health/ready") == 200);
       for (String path : new String[] {"/v1/cluster/get-node", "/", "/metrics"}) {
         String address = "https://" + node.adminAddress() + path;
 
@@ -109,6 +119,56 @@ class AdminPortTest {
             .isEqualTo(401);
       }
     }
+  }
+
+  /** Returns the status line and headers of the response to a request with a foreign Host. */
+  private static String head(NodeServer node, String path, String headers) throws IOException {
+    try (Socket socket = new Socket("127.0.0.1", HostPort.parse(node.adminAddress()).port())) {
+      socket
+          .getOutputStream()
+          .write(
+              ("GET " + path + " HTTP/1.0\r\nHost: upstream\r\n" + headers + "\r\n\r\n")
+                  .getBytes(StandardCharsets.UTF_8));
+      return new BufferedReader(
+              new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+          .lines()
+          .takeWhile(line -> !line.isEmpty())
+          .collect(Collectors.joining("\n"));
+    }
+  }
+
+  @Test
+  void shouldAnswerProbesFromAnyHostAndBeLiveBeforeItIsReady() throws IOException {
+    try (NodeServer node =
+        new NodeServer(config(Map.of()), new Surroundings(System::currentTimeMillis, true))) {
+      assertThat(head(node, "/health/live", "")).contains("200 OK");
+      assertThat(head(node, "/health/ready", "")).contains(" 503 ");
+      node.start();
+      Awaitility.await().until(() -> head(node, "/health/ready", "").contains("200 OK"));
+      assertThat(head(node, "/v1/cluster/get-node", "")).contains(" 403 ");
+    }
+  }
+
+  @Test
+  void shouldServeThePublicOriginOfAProxy() throws IOException {
+    String token = Files.writeString(folder.resolve("token"), TOKEN).toString();
+    String from = "Authorization: Bearer " + TOKEN + "\r\nOrigin: ";
+    try (NodeServer node =
+        start(
+            Map.of(
+                "admin-token-file",
+                token,
+                "admin-public-origins",
+                "https://Caxton.example:443/"))) {
+      assertThat(head(node, "/v1/watch", from + "https://caxton.example"))
+          .contains("200 OK")
+          .containsIgnoringCase("X-Accel-Buffering: no");
+      assertThat(head(node, "/v1/watch", from + "https://other.example")).contains(" 403 ");
+      assertThat(head(node, "/v1/watch", "")).contains(" 401 ");
+      assertThat(head(node, "/metrics", "")).contains(" 401 ");
+    }
+    assertThatThrownBy(() -> config(Map.of("admin-public-origins", "caxton.example/console")))
+        .hasMessageContaining("a scheme, a host");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.StartException;
 import io.caxton.server.http.Access;
+import io.caxton.server.http.PublicOrigins;
 import io.caxton.server.http.Site;
 import io.caxton.server.http.call.Changes;
 import io.caxton.server.http.call.Endpoints;
@@ -51,7 +52,14 @@ public final class AdminPort {
     this.config = config;
     this.tls = tls;
     this.address = config.get(Settings.ADMIN_ADDRESS);
-    this.access = new Access(address.isLoopback(), config.tls(), secure(), token());
+    this.access =
+        new Access(
+            address.isLoopback(),
+            config.tls(),
+            secure(),
+            token(),
+            new PublicOrigins(config.get(Settings.ADMIN_PUBLIC_ORIGINS)),
+            config.get(Settings.INSECURE));
   }
 
   /** What the site needs of the node. */
