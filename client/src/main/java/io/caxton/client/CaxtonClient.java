@@ -150,6 +150,10 @@ public final class CaxtonClient implements AutoCloseable {
     return cluster;
   }
 
+  public AccessControl access() {
+    return new AccessControl(calls);
+  }
+
   /** Items that were offered and not yet answered. */
   public int itemsWaiting() {
     return calls.backlog().items();

@@ -3,14 +3,18 @@ package io.caxton.client;
 import io.caxton.client.call.Calls;
 import io.caxton.client.node.ClientConfig;
 import io.caxton.client.node.SystemTimer;
+import io.caxton.client.node.TokenCredentials;
+import io.caxton.client.node.TokenSource;
 import io.caxton.client.store.ObjectStore;
 import io.caxton.client.store.References;
 import io.caxton.tls.PemFiles;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -30,6 +34,8 @@ public final class ClientBuilder {
   private boolean blockWhenFull = true;
   private References references = References.NONE;
   private Optional<TlsFiles> tls = Optional.empty();
+  private Supplier<Optional<TokenSource>> token = () -> TokenSource.from(System.getenv());
+  private boolean plaintextToken = "true".equals(System.getenv("CAXTON_TOKEN_PLAINTEXT"));
   private Optional<Executor> callbackExecutor = Optional.empty();
   private Optional<Supplier<List<String>>> discovery = Optional.empty();
 
@@ -150,6 +156,40 @@ public final class ClientBuilder {
   }
 
   /**
+   * Authenticates with an API token, which needs {@link #tls} unless the addresses are loopback
+   * addresses. The default comes from CAXTON_TOKEN or CAXTON_TOKEN_FILE.
+   */
+  public ClientBuilder token(String secret) {
+    Objects.requireNonNull(secret, "the token is null");
+    token = () -> Optional.of(TokenSource.of(secret));
+    return this;
+  }
+
+  /**
+   * Like {@link #token}, with a file that is read again every five seconds and whenever the cluster
+   * rejects the token.
+   */
+  public ClientBuilder tokenFile(Path file) {
+    token = () -> Optional.of(TokenSource.in(file));
+    return this;
+  }
+
+  /** Sends no token, even if the environment has one. */
+  public ClientBuilder withoutToken() {
+    token = Optional::empty;
+    return this;
+  }
+
+  /**
+   * Sends the token to other machines without TLS, like CAXTON_TOKEN_PLAINTEXT=true. Use it only if
+   * the network is encrypted in another way, such as by a service mesh.
+   */
+  public ClientBuilder allowPlaintextToken() {
+    plaintextToken = true;
+    return this;
+  }
+
+  /**
    * Completes futures there instead of on the network thread: one hand-over for each answer from
    * the wire, not for each item. Needed only if what depends on the futures blocks.
    */
@@ -188,6 +228,7 @@ public final class ClientBuilder {
         itemsWaitingMax,
         blockWhenFull,
         tls.map(files -> new PemFiles(files.trusted(), files.own(), files.ownKey())),
+        token.get().map(source -> new TokenCredentials(source, tls.isPresent() || plaintextToken)),
         callbackExecutor,
         discovery,
         references);

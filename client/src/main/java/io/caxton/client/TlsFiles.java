@@ -19,6 +19,11 @@ public record TlsFiles(Optional<Path> trusted, Optional<Path> own, Optional<Path
     }
   }
 
+  /** Trusts the JVM's certificate authorities and presents no client certificate. */
+  public static TlsFiles systemTrust() {
+    return new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
   /** Checks the servers by these certificates and shows none of its own. */
   public static TlsFiles trusting(Path certificates) {
     return new TlsFiles(Optional.of(certificates), Optional.empty(), Optional.empty());

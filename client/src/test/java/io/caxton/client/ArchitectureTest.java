@@ -132,7 +132,7 @@ class ArchitectureTest {
   void shouldUseStatusOnlyInErrorMappingAndTheCallStream() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*\\.(GrpcErrors|MultiplexedCalls)(\\$.*)?")
+        .haveNameNotMatching(".*\\.(GrpcErrors|MultiplexedCalls|TokenCredentials)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.grpc\\.Status.*")

@@ -23,6 +23,17 @@ public final class Ask {
     return new Ask(question.toBuilder().setTo(person));
   }
 
+  /**
+   * Lets only these identities answer. They also need the approver role. While access control is
+   * off, the name that the caller claims is compared instead.
+   */
+  public Ask approvers(String... identities) {
+    if (identities.length == 0) {
+      throw new IllegalArgumentException("approvers must name at least one identity");
+    }
+    return new Ask(question.toBuilder().clearApprovers().addAllApprovers(List.of(identities)));
+  }
+
   /** Restricts the answer, which is otherwise any text. */
   public Ask choices(String... choices) {
     return new Ask(question.toBuilder().clearChoices().addAllChoices(List.of(choices)));

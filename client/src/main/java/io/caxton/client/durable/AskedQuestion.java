@@ -36,6 +36,16 @@ public final class AskedQuestion {
     return question.getAsked().getPermits();
   }
 
+  /** The identities that may answer; empty if any approver may. */
+  public List<String> approvers() {
+    return List.copyOf(question.getAsked().getApproversList());
+  }
+
+  /** Answers as the client's authenticated identity. */
+  public void answer(String answer) {
+    answer(answer, "");
+  }
+
   /**
    * Answers with "yes" or "no" for an approval. Fails with QUESTION_CLOSED if another answer came
    * first.

@@ -6,6 +6,7 @@ import io.caxton.v1.QuestionState;
 /**
  * The answer to an {@link Ask}.
  *
+ * @param by the authenticated identity or, without access control, the name that the caller gave
  * @param expired true if no one answered in time, so that the text is the default answer
  */
 public record QuestionAnswer(String text, String by, String note, boolean expired) {

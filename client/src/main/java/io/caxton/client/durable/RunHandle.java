@@ -168,6 +168,11 @@ public final class RunHandle<O> {
     }
   }
 
+  /** Answers a question as the client's authenticated identity. */
+  public void answer(String key, String answer) {
+    answer(key, answer, "");
+  }
+
   /** Answers a question that the run has already asked. An approval takes "yes" or "no". */
   public void answer(String key, String answer, String by) {
     question(key)

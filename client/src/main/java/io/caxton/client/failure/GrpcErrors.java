@@ -8,7 +8,9 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.caxton.client.failure.CallFailure.Cause;
 import io.caxton.v1.ErrorReason;
+import io.caxton.v1.Errors;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,18 @@ public final class GrpcErrors {
   static final String DOMAIN = "caxton.v1";
 
   private GrpcErrors() {}
+
+  /** Builds an error in the form in which a server sends it. */
+  public static StatusRuntimeException of(ErrorReason reason, String message) {
+    return StatusProto.toStatusRuntimeException(
+        com.google.rpc.Status.newBuilder()
+            .setCode(
+                reason.getValueDescriptor().getOptions().getExtension(Errors.rule).getGrpcCode())
+            .setMessage(message)
+            .addDetails(
+                Any.pack(ErrorInfo.newBuilder().setDomain(DOMAIN).setReason(reason.name()).build()))
+            .build());
+  }
 
   /**
    * @param sent whether the request may have left this process; if not, the failure is definite

@@ -41,13 +41,15 @@ public final class Channels implements AutoCloseable {
   private final Class<? extends Channel> type;
   private final Optional<LiveCredentials> tls;
   private final ChannelCredentials credentials;
+  private final Optional<TokenCredentials> token;
   private final Executor blocking;
   private volatile Thread networkThread;
 
   /**
    * @param blocking for what gRPC must not do on the network thread, such as resolving names
    */
-  Channels(Optional<PemFiles> tls, Executor blocking) {
+  Channels(Optional<PemFiles> tls, Optional<TokenCredentials> token, Executor blocking) {
+    this.token = token;
     this.blocking = blocking;
     boolean epoll = Epoll.isAvailable();
     network =
@@ -85,6 +87,7 @@ public final class Channels implements AutoCloseable {
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .keepAliveWithoutCalls(true)
         .intercept(Channels::callOfNobody)
+        .intercept(token.map(bearer -> bearer.interceptorFor(address)).stream().toList())
         .idleTimeout(Long.MAX_VALUE, TimeUnit.NANOSECONDS)
         .build();
   }
@@ -105,8 +108,13 @@ public final class Channels implements AutoCloseable {
   }
 
   /** Reads files: not for the network thread. */
-  void refreshTls() {
+  void refreshCredentials() {
     tls.ifPresent(LiveCredentials::refresh);
+    token.map(TokenCredentials::source).ifPresent(TokenSource::refresh);
+  }
+
+  Optional<TokenCredentials> token() {
+    return token;
   }
 
   public boolean onNetworkThread() {

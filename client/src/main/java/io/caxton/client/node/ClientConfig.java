@@ -24,6 +24,7 @@ public record ClientConfig(
     int itemsWaitingMax,
     boolean blockWhenFull,
     Optional<PemFiles> tls,
+    Optional<TokenCredentials> token,
     Optional<Executor> callbackExecutor,
     Optional<Supplier<List<String>>> discovery,
     References references) {
@@ -49,6 +50,12 @@ public record ClientConfig(
     addresses = parse(addresses);
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("no address given: at least one host:port is needed");
+    }
+    for (String address : addresses) {
+      Optional<String> objection = token.flatMap(credentials -> credentials.objection(address));
+      if (objection.isPresent()) {
+        throw new IllegalArgumentException(objection.get());
+      }
     }
     positive("callTimeout", callTimeout);
     positive("tryTimeout", tryTimeout);

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public final class Connections implements AutoCloseable {
   private static final long TICK_MILLIS = 50;
 
-  /** How soon changed certificates are seen. */
+  /** How soon changed certificates and tokens are seen. */
   private static final long TLS_SECONDS = 5;
 
   private final ClientTimer timer;
@@ -32,12 +32,13 @@ public final class Connections implements AutoCloseable {
 
   public Connections(ClientConfig config, ClientTimer timer) {
     this.timer = timer;
-    channels = new Channels(config.tls(), virtual);
+    channels = new Channels(config.tls(), config.token(), virtual);
     nodes = new Nodes(this);
     config.addresses().forEach(nodes::at);
     leader = new LeaderFinder(this, config.silence().toNanos());
     home = new HomeNode(nodes);
-    timer.every(TimeUnit.SECONDS.toNanos(TLS_SECONDS), () -> virtual.execute(channels::refreshTls));
+    timer.every(
+        TimeUnit.SECONDS.toNanos(TLS_SECONDS), () -> virtual.execute(channels::refreshCredentials));
     config.discovery().ifPresent(this::discoverLater);
   }
 

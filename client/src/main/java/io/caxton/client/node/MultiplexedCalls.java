@@ -10,6 +10,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Sends a busy client's calls to one node on a shared stream, once the node has offered one.
@@ -36,12 +38,16 @@ public final class MultiplexedCalls {
   private record OpenCall<R>(
       MethodDescriptor<?, R> method, StreamObserver<R> observer, long deadlineNanos) {
     @SuppressWarnings("unchecked") // The prototype has the method's response type.
-    void respond(StreamCallsResponse response) {
+    void respond(
+        StreamCallsResponse response,
+        Supplier<Optional<StatusRuntimeException>> ifUnauthenticated) {
       try {
         if (response.hasStatus()) {
-          observer.onError(
+          StatusRuntimeException error =
               StatusProto.toStatusRuntimeException(
-                  com.google.rpc.Status.parseFrom(response.getStatus())));
+                  com.google.rpc.Status.parseFrom(response.getStatus()));
+          boolean unauthenticated = error.getStatus().getCode() == Status.Code.UNAUTHENTICATED;
+          observer.onError(unauthenticated ? ifUnauthenticated.get().orElse(error) : error);
           return;
         }
         Message prototype =
@@ -58,6 +64,7 @@ public final class MultiplexedCalls {
 
   private final Node node;
   private final ClientTimer timer;
+  private final Optional<TokenCredentials> token;
 
   // Guarded by this. Observers are called without the lock.
   private final Map<Long, OpenCall<?>> open = new LinkedHashMap<>();
@@ -66,8 +73,10 @@ public final class MultiplexedCalls {
   private int unaryCalls;
   private long notBeforeNanos;
   private long lastId;
+  private String streamSecret = "";
 
-  MultiplexedCalls(Node node, ClientTimer timer) {
+  MultiplexedCalls(Node node, ClientTimer timer, Optional<TokenCredentials> token) {
+    this.token = token;
     this.node = node;
     this.timer = timer;
     notBeforeNanos = timer.nanoTime();
@@ -97,18 +106,29 @@ public final class MultiplexedCalls {
       }
       opening = node.channel().newCall(MultiplexerGrpc.getStreamCallsMethod(), CallOptions.DEFAULT);
       stream = Optional.of(opening);
+      streamSecret = currentSecret();
     }
     opening.start(new Responses(opening), new Metadata());
     opening.request(1);
     return false;
   }
 
-  /** Fails the calls whose time is over. */
+  private String currentSecret() {
+    return token.map(bearer -> bearer.source().secret()).orElse("");
+  }
+
+  /** Fails the calls whose time is over, and ends a stream whose token has been replaced. */
   public void tick(long nowNanos) {
     List<OpenCall<?>> overdue = new ArrayList<>();
+    Optional<? extends ClientCall<?, ?>> outdated;
     synchronized (this) {
       open.values().removeIf(call -> nowNanos - call.deadlineNanos >= 0 && overdue.add(call));
+      outdated = stream.filter(call -> !methods.isEmpty() && !streamSecret.equals(currentSecret()));
+      if (outdated.isPresent()) {
+        methods = Set.of();
+      }
     }
+    outdated.ifPresent(call -> call.cancel("the token was replaced", null));
     overdue.forEach(
         call ->
             call.observer.onError(
@@ -127,14 +147,16 @@ public final class MultiplexedCalls {
     @Override
     public void onMessage(StreamCallsResponse response) {
       OpenCall<?> responded;
+      String secret;
       synchronized (MultiplexedCalls.this) {
         if (response.getMethodsCount() > 0) {
           methods = Set.copyOf(response.getMethodsList());
         }
         responded = open.remove(response.getId());
+        secret = streamSecret;
       }
       if (responded != null) {
-        responded.respond(response);
+        responded.respond(response, () -> token.flatMap(bearer -> bearer.retryIfReplaced(secret)));
       }
       call.request(1);
     }

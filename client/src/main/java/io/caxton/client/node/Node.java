@@ -27,7 +27,7 @@ public final class Node {
   Node(String address, Connections connections) {
     this.address = address;
     this.connections = connections;
-    multiplexed = new MultiplexedCalls(this, connections.timer());
+    multiplexed = new MultiplexedCalls(this, connections.timer(), connections.channels().token());
     channel = connections.channels().open(address);
   }
 

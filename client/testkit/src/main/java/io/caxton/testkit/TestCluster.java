@@ -76,7 +76,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** For further clients, with settings of their own; whoever builds one closes it. */
   public ClientBuilder newClient() {
-    return CaxtonClient.builder().addresses(address());
+    return CaxtonClient.builder().addresses(address()).withoutToken();
   }
 
   /** {@code host:port}, for programs that are told where their cluster is. */

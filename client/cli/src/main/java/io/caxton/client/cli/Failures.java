@@ -4,6 +4,7 @@ import io.caxton.client.CaxtonException;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
+import io.caxton.client.node.TokenSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -51,6 +52,7 @@ final class Failures implements IExecutionExceptionHandler {
       }
       default -> throw thrown;
     }
+    error.put("message", TokenSource.redact(String.valueOf(error.get("message"))));
     PrintWriter err = command.getErr();
     err.println("caxton: " + error.get("message"));
     if (!error.get("advice").equals("")) {

@@ -1,5 +1,10 @@
 package io.caxton.client.cli;
 
+import io.caxton.client.cli.access.AccessCommand;
+import io.caxton.client.cli.access.AuditCommand;
+import io.caxton.client.cli.access.IdentityCommand;
+import io.caxton.client.cli.access.TokenCommand;
+import io.caxton.client.cli.access.WhoamiCommand;
 import io.caxton.client.cli.agent.AgentCommand;
 import io.caxton.client.cli.backup.BackupCommand;
 import io.caxton.client.cli.cluster.ClusterCommand;
@@ -64,6 +69,11 @@ public final class Main {
           ClusterCommand.class,
           BackupCommand.class,
           DrillCommand.class,
+          AccessCommand.class,
+          IdentityCommand.class,
+          TokenCommand.class,
+          WhoamiCommand.class,
+          AuditCommand.class,
           TaskCommand.class,
           QueueCommand.class,
           DeadCommand.class,

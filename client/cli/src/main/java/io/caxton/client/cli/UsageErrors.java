@@ -2,6 +2,7 @@ package io.caxton.client.cli;
 
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
+import io.caxton.client.node.TokenSource;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Map;
@@ -19,7 +20,8 @@ final class UsageErrors implements IParameterExceptionHandler {
   public int handleParseException(ParameterException wrong, String[] args) {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println("caxton: " + wrong.getMessage());
+    String message = TokenSource.redact(wrong.getMessage());
+    err.println("caxton: " + message);
     UnmatchedArgumentException.printSuggestions(wrong, err);
     String advice = "See: " + command.getCommandSpec().qualifiedName() + " --help";
     if (command.getSubcommands().isEmpty() || wrong instanceof UnmatchedArgumentException) {
@@ -29,7 +31,7 @@ final class UsageErrors implements IParameterExceptionHandler {
     }
     if (Arrays.asList(args).contains("--json")) {
       Map<String, Object> error =
-          Json.object("message", wrong.getMessage(), "advice", advice, "exit_code", ExitCode.USAGE);
+          Json.object("message", message, "advice", advice, "exit_code", ExitCode.USAGE);
       command.getOut().println(Json.of(Map.of("error", error)));
     }
     return ExitCode.USAGE;

@@ -118,8 +118,15 @@ final class HistoryCache {
     return derived(key, EntryKind.ENTRY_KIND_QUESTION)
         .filter(HistoryCache::isDone)
         .map(RecordedEffect::getQuestion)
-        .filter(question -> question.getAsked().getPermits().equals(asked.getPermits()))
+        .filter(question -> hasSameTerms(question.getAsked(), asked))
         .findFirst();
+  }
+
+  /** If this is false, the cluster decides whether the recorded answer still holds. */
+  static boolean hasSameTerms(NewQuestion recorded, NewQuestion asked) {
+    return asked.getApproversCount() == 0
+        ? recorded.getPermits().equals(asked.getPermits())
+        : recorded.equals(asked);
   }
 
   /** The outcomes of {@code Run.delegate}, if its group is decided. */

@@ -121,11 +121,7 @@ public final class RunEntries {
             .find(key)
             .filter(
                 entry ->
-                    entry
-                        .getQuestion()
-                        .getAsked()
-                        .getPermits()
-                        .equals(action.getQuestion().getPermits()))
+                    HistoryCache.hasSameTerms(entry.getQuestion().getAsked(), action.getQuestion()))
             .isPresent();
     if (!exists) {
       guarded(

@@ -185,6 +185,7 @@ public final class AgentLife implements Life {
         switch (refusal.reason()) {
           case STALE_EPOCH -> StopReason.Kind.STALE_EPOCH;
           case AGENT_LOST -> StopReason.Kind.AGENT_LOST;
+          case UNAUTHENTICATED -> StopReason.Kind.REFUSED;
           default -> null;
         };
     if (kind == null) {
@@ -192,7 +193,8 @@ public final class AgentLife implements Life {
     }
     // While it leaves, other calls under way hear of its own deregistration.
     if (!leaving) {
-      stop(new StopReason(kind, refusal.getMessage()));
+      String advice = kind == StopReason.Kind.REFUSED ? ". " + refusal.advice() : "";
+      stop(new StopReason(kind, refusal.getMessage() + advice));
     }
     return true;
   }

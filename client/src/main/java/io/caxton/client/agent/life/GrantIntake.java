@@ -85,7 +85,8 @@ final class GrantIntake {
       pause = failure.reason() == ErrorReason.STREAM_REPLACED ? PAUSE_MAX_MILLIS : pauseMillis;
       pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
     }
-    if (failure.reason() == ErrorReason.INVALID_ARGUMENT) {
+    if (failure.reason() == ErrorReason.INVALID_ARGUMENT
+        || failure.reason() == ErrorReason.PERMISSION_DENIED) {
       agent.forgotten(failure);
     } else if (failure.reason() != ErrorReason.AGENT_DRAINING) {
       agent.later(pause, this::open);

@@ -71,7 +71,8 @@ final class Renewals {
       dueNanos = agent.nanoTime() + Math.min(PAUSE_NANOS, intervalNanos);
     }
     if (failure instanceof CaxtonException refusal && !agent.endsWith(refusal)) {
-      if (refusal.reason() == ErrorReason.NOT_FOUND) {
+      if (refusal.reason() == ErrorReason.NOT_FOUND
+          || refusal.reason() == ErrorReason.PERMISSION_DENIED) {
         agent.forgotten(refusal);
       }
     }

@@ -194,6 +194,8 @@ final class AgentRun extends ClientCommand {
         "the agent " + id + " has stopped: " + reason.message(),
         reason.kind() == StopReason.Kind.STALE_EPOCH
             ? "Give each agent its own --id, or omit --id to get a unique one."
-            : "Run the command again to restart the agent.");
+            : reason.kind() == StopReason.Kind.REFUSED
+                ? "Fix the cause before you restart the agent."
+                : "Run the command again to restart the agent.");
   }
 }

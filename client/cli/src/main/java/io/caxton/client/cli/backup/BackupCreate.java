@@ -7,6 +7,7 @@ import io.caxton.client.cli.backup.store.BackupObjects;
 import io.caxton.client.cli.backup.store.BackupWriter;
 import io.caxton.client.cli.backup.store.Backups;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.LeaderPosition;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
@@ -17,9 +18,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExportSnapshotRequest;
 import io.caxton.v1.ExportSnapshotResponse;
 import io.caxton.v1.GetNodeResponse;
-import io.caxton.v1.ListQueuesRequest;
 import io.caxton.v1.NodeRole;
-import io.caxton.v1.Page;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,9 +103,7 @@ final class BackupCreate extends ClientCommand {
 
   private Made create(CaxtonClient client, Backups backups) throws IOException {
     long began = System.nanoTime();
-    ListQueuesRequest anyRead =
-        ListQueuesRequest.newBuilder().setPage(Page.newBuilder().setSize(1)).build();
-    long acknowledged = join(client.queues().list(anyRead)).getInfo().getPosition();
+    long acknowledged = join(LeaderPosition.read(client));
     List<ClusterNode> nodes = nodes(client, backups.newest().map(Backup::getNodeId).orElse(""));
     BackupWriter.Written written = fromAny(nodes, acknowledged, backups);
     Duration took = Duration.ofNanos(System.nanoTime() - began);

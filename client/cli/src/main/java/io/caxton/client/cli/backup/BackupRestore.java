@@ -104,7 +104,8 @@ final class BackupRestore extends StoredBackupsCommand {
       LocalCluster cluster = cluster();
       object.put("new_position", Restoring.restore(backups, backup, Restoring.data(cluster)));
       cluster.startAll();
-      try (CaxtonClient client = CaxtonClient.builder().addresses(cluster.addresses()).build()) {
+      try (CaxtonClient client =
+          CaxtonClient.builder().addresses(cluster.addresses()).withoutToken().build()) {
         new Readiness(cluster, client).awaitLeader(START);
       }
       object.put("addresses", cluster.addresses());

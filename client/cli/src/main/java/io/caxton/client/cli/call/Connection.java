@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -72,6 +73,15 @@ public final class Connection {
       description =
           "The time limit for each request, including retries (default: ${DEFAULT-VALUE}).")
   private Duration timeout;
+
+  @Mixin private TokenOption token;
+
+  @Option(
+      names = "--tls",
+      description =
+          "Use TLS, and trust the system's certificate authorities. For a private one, use"
+              + " --tls-ca.")
+  private boolean tls;
 
   @Option(
       names = "--tls-ca",
@@ -135,7 +145,7 @@ public final class Connection {
     try {
       ClientBuilder builder = builder(resolve());
       store().ifPresent(large -> builder.store(large, 64 << 10));
-      return builder.build();
+      return token.build(builder);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(
           ExitCode.USAGE, e.getMessage(), "Check --addresses, --store and the TLS options.");
@@ -154,7 +164,7 @@ public final class Connection {
             .fleet(fleet)
             .clientName("caxton command, pid " + ProcessHandle.current().pid())
             .callTimeout(timeout);
-    if (tlsCa != null || tlsCertificate != null || tlsKey != null) {
+    if (tls || tlsCa != null || tlsCertificate != null || tlsKey != null) {
       builder.tls(
           new TlsFiles(
               Optional.ofNullable(tlsCa),

@@ -151,7 +151,8 @@ public final class DevCommand implements Callable<Integer> {
   }
 
   private void awaitReady(ForegroundNode server) throws IOException {
-    try (CaxtonClient client = LocalCommand.client(server.cluster())) {
+    try (CaxtonClient client =
+        CaxtonClient.builder().addresses(server.cluster().addresses()).withoutToken().build()) {
       new Readiness(server.cluster(), client).awaitLeader(timeout);
     }
   }

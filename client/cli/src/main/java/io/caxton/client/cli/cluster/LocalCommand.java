@@ -1,6 +1,7 @@
 package io.caxton.client.cli.cluster;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.cli.call.TokenOption;
 import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.cluster.LocalNode;
 import io.caxton.client.cluster.Readiness;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -46,6 +48,8 @@ abstract class LocalCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON instead of text, for scripts.")
   protected boolean json;
 
+  @Mixin private TokenOption token;
+
   @Spec protected CommandSpec spec;
 
   LocalCluster cluster() throws IOException {
@@ -58,11 +62,9 @@ abstract class LocalCommand implements Callable<Integer> {
                     "Start one with 'caxton cluster start --dir " + dir + "'."));
   }
 
-  static CaxtonClient client(LocalCluster cluster) {
-    return CaxtonClient.builder()
-        .addresses(cluster.addresses())
-        .clientName("caxton cluster")
-        .build();
+  CaxtonClient client(LocalCluster cluster) {
+    return token.build(
+        CaxtonClient.builder().addresses(cluster.addresses()).clientName("caxton cluster"));
   }
 
   /** The node of this name; 'leader' is whoever leads now. */

@@ -2,8 +2,7 @@ package io.caxton.client.cli.cluster;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
-import io.caxton.v1.ListQueuesRequest;
-import io.caxton.v1.Page;
+import io.caxton.client.cli.call.LeaderPosition;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +10,6 @@ import java.util.concurrent.TimeUnit;
 /** Reads through the leader again and again, and keeps the longest time without an answer. */
 final class ServiceGap implements AutoCloseable {
   private static final long PAUSE_MILLIS = 20;
-  private static final ListQueuesRequest READ =
-      ListQueuesRequest.newBuilder().setPage(Page.newBuilder().setSize(1)).build();
 
   private final CaxtonClient client;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -21,13 +18,13 @@ final class ServiceGap implements AutoCloseable {
 
   ServiceGap(CaxtonClient client) {
     this.client = client;
-    CaxtonException.join(client.queues().list(READ));
+    CaxtonException.join(LeaderPosition.read(client));
     answeredNanos = System.nanoTime();
     timer.scheduleWithFixedDelay(this::read, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void read() {
-    client.queues().list(READ).thenRun(this::answered).exceptionally(gapGoesOn -> null).join();
+    LeaderPosition.read(client).thenRun(this::answered).exceptionally(gapGoesOn -> null).join();
   }
 
   private synchronized void answered() {

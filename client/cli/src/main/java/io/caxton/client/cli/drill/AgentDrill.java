@@ -23,7 +23,8 @@ import picocli.CommandLine.Command;
     name = "agent",
     description =
         "Lets a test agent's lease expire while it holds state and a task, then measures its"
-            + " recovery.",
+            + " recovery. With access control, the operator also needs the admin role in the fleet"
+            + " 'drill'.",
     footer = {"", "Example:", "  caxton drill agent --yes"})
 final class AgentDrill extends Drill {
   private static final String FLEET = "drill";

@@ -46,6 +46,15 @@ final class QuestionAsk extends ClientCommand {
   private String to = "";
 
   @Option(
+      names = "--approvers",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "Let only these identities answer, separated by commas (default: any identity with the"
+              + " approver role).")
+  private List<String> approvers = List.of();
+
+  @Option(
       names = "--choices",
       paramLabel = "A,B",
       split = ",",
@@ -120,6 +129,7 @@ final class QuestionAsk extends ClientCommand {
         NewQuestion.newBuilder()
             .setText(text)
             .setTo(to)
+            .addAllApprovers(approvers.stream().map(String::strip).toList())
             .addAllChoices(choices.stream().map(String::strip).toList())
             .addAllChoices(literalChoices)
             .setWithinMillis(within.toMillis())

@@ -103,6 +103,8 @@ public final class QuestionCommand {
                   .line("text", asked.getText())
                   .line("state", Names.of(question.getState().getValueDescriptor()))
                   .line("assigned to", question.getDebtor())
+                  .line("approvers", String.join(", ", asked.getApproversList()))
+                  .line("asked by", question.getAskedBy())
                   .line("task or message", question.getSubject())
                   .line("choices", String.join(", ", asked.getChoicesList()))
                   .line(
@@ -121,7 +123,9 @@ public final class QuestionCommand {
                   .line("answer", question.getAnswer())
                   .line("values", Names.labels(question.getValuesList()))
                   .line("note", question.getNote())
-                  .line("answered by", question.getAnsweredBy()));
+                  .line("answered by", question.getAnsweredBy())
+                  .line("authenticated", question.getAuthenticated() ? "yes" : "")
+                  .line("claimed name", question.getClaimedBy()));
       return ExitCode.OK;
     }
   }
@@ -161,7 +165,10 @@ public final class QuestionCommand {
     @Option(
         names = "--by",
         paramLabel = "WHO",
-        description = "The name to record as the author of the answer (default: your user name).")
+        description =
+            "The name to record as the author of the answer (default: your user name). With access"
+                + " control, the author is your identity, and this name is stored beside it as"
+                + " unverified.")
     private String by = System.getProperty("user.name");
 
     @Option(
