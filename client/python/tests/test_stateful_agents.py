@@ -232,3 +232,19 @@ def test_an_unanswered_request_reaches_on_failure(app):
     with app.worker(), Mailbox(app.client, "silent"):
         ask.call_sync()
         assert until(agent.state_sync) == ["timeout of q"]
+
+
+def test_an_agent_can_take_turns_among_its_handlers(app):
+    agent = StatefulAgent(app, "turns", "", lambda text, event: text + event, take_turns=True)
+
+    @agent.task
+    def big(run, turn):
+        turn.emit("big")
+
+    @agent.task
+    def small(run, turn):
+        return turn.state
+
+    handles = [function.submit_sync() for function in (big, big, big, small)]
+    with app.worker():
+        assert handles[-1].result_sync() == "big"

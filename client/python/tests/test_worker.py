@@ -198,3 +198,19 @@ def test_a_worker_forks_and_drains_on_sigterm(app, caxton_server):
         finally:
             worker.kill()
     assert handle.result_sync(timeout=5) == [0, 2, 4, 6, 8]
+
+
+async def test_tenants_take_turns_and_the_worker_keeps_their_limit(app, caxton_server):
+    caxton_server.http("tasks/put-queue", queue={"name": "report", "running_max_per_key": 2})
+    served = []
+
+    @app.task(concurrency=1)
+    async def report(run: Run) -> None:
+        served.append(run.fairness_key)
+
+    handles = [await report.options(fairness_key=key).submit() for key in "aaab"]
+    async with app.worker():
+        for handle in handles:
+            await handle.result()
+    assert served == list("abaa")
+    assert caxton_server.http("tasks/get-queue", name="report")["queue"]["running_max_per_key"] == 2

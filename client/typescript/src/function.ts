@@ -21,6 +21,8 @@ export interface TaskOptions {
   delay?: Duration;
   priority?: number;
   orderingKey?: string;
+  /** The run's tenant. The queue takes turns among tenants, and children inherit the key. */
+  fairnessKey?: string;
   labels?: Readonly<Record<string, string>>;
   charges?: readonly Charge[];
 }
@@ -34,6 +36,7 @@ const OPTIONS: (keyof TaskOptions)[] = [
   "delay",
   "priority",
   "orderingKey",
+  "fairnessKey",
   "labels",
   "charges",
 ];
@@ -127,6 +130,7 @@ function template(queue: string, options: TaskOptions): Init<pb.NewTask> {
     delayMillis: millis(options.delay),
     priority: checkInteger("priority", options.priority ?? 0, 0),
     orderingKey: options.orderingKey,
+    fairnessKey: options.fairnessKey,
     labels: Object.keys(labels)
       .sort()
       .map((key) => ({ key, value: labels[key] })),

@@ -67,3 +67,18 @@ test("SIGTERM lets a running handler finish, and the process exits", async (t) =
   const result = new App(server.client()).remote("f").call(null);
   assert.deepEqual(await Promise.all([result, once(child, "exit")]), ["drained", [0, null]]);
 });
+
+test("tenants take turns, and the worker keeps their limit", async (t) => {
+  const app = new App();
+  const served: string[] = [];
+  const f = app.task("f", { concurrency: 1 }, (run) => served.push(run.fairnessKey));
+  const server = await testServer(t);
+  await server.http("tasks/put-queue", { queue: { name: "f", running_max_per_key: 2 } });
+  const remote = new App(server.client()).remote(f.name);
+  for (const fairnessKey of "aaab") await remote.options({ fairnessKey }).submit(null);
+  await server.serve(app);
+  await until(() => served.length === 4);
+  assert.equal(served.join(""), "abaa");
+  const queue = await server.http("tasks/get-queue", { name: "f" });
+  assert.match(JSON.stringify(queue), /"running_max_per_key":2/);
+});

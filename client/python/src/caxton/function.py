@@ -43,6 +43,7 @@ class TaskOptions(TypedDict, total=False):
     delay: Duration
     priority: int
     ordering_key: str
+    fairness_key: str
     labels: Mapping[str, str]
     charges: Sequence[Charge]
 
@@ -144,6 +145,7 @@ def _template(queue: str, options: Mapping[str, Any]) -> Message:
         delay_millis=millis(get("delay")),
         priority=get("priority"),
         ordering_key=get("ordering_key"),
+        fairness_key=get("fairness_key"),
         labels=[pb.Label(key=key, value=value) for key, value in sorted(get("labels", {}).items())],
         charges=_messages(get("charges", ())),
     )

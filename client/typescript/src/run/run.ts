@@ -67,6 +67,11 @@ export class Run {
     return this.grant.orderingKey;
   }
 
+  /** The run's tenant, which its children inherit. Empty if it has none. */
+  get fairnessKey(): string {
+    return this.grant.fairnessKey;
+  }
+
   get labels(): Record<string, string> {
     return Object.fromEntries(this.grant.labels.map(({ key, value }) => [key, value]));
   }

@@ -9,6 +9,7 @@ const SETTINGS = [
   "leaseMillis",
   "tasksMax",
   "runningMax",
+  "runningMaxPerKey",
   "rateTasks",
   "ratePeriodMillis",
   "deadRetentionMillis",

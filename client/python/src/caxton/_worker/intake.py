@@ -26,9 +26,11 @@ class Intake:
         queues: Sequence[str],
         served: Served,
         loop: asyncio.AbstractEventLoop,
+        take_turns: bool = False,
     ) -> None:
         self._lease = lease
         self._queues = queues
+        self._take_turns = take_turns
         self._served = served
         self._loop = loop
         self._attempts: dict[tuple[str, int], Attempt] = {}
@@ -76,6 +78,7 @@ class Intake:
                 credit=self._credit,
                 held_grants=self._held(),
                 push_cancellations=True,
+                take_turns=self._take_turns,
             )
             try:
                 request = pb.StreamGrantsRequest(open=opening)

@@ -11,6 +11,7 @@ _SETTINGS = (
     "lease_millis",
     "tasks_max",
     "running_max",
+    "running_max_per_key",
     "rate_tasks",
     "rate_period_millis",
     "dead_retention_millis",

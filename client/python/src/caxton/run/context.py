@@ -46,6 +46,11 @@ class RunContext:
         return str(self._grant.ordering_key)
 
     @property
+    def fairness_key(self) -> str:
+        """The run's tenant, which its children inherit. Empty if it has none."""
+        return str(self._grant.fairness_key)
+
+    @property
     def labels(self) -> dict[str, str]:
         return {label.key: label.value for label in self._grant.labels}
 

@@ -36,6 +36,7 @@ class StatefulAgent(Generic[S]):
     `apply(state, event)` must be deterministic. It changes the state in place or returns a new
     one, and its annotations are the stored types. `schema` names the format of checkpoints, and
     `migrations` converts states of other schemas. `checkpoint_every` is a number of events.
+    With `take_turns`, its task handlers are served in turn instead of in the order of definition.
     """
 
     def __init__(
@@ -51,6 +52,7 @@ class StatefulAgent(Generic[S]):
         capabilities: Sequence[str] = (),
         message_attempts: int = 10,
         message_timeout: Duration | None = None,
+        take_turns: bool = False,
     ) -> None:
         if message_attempts < 1 or (checkpoint_every is not None and checkpoint_every < 1):
             raise ValueError("checkpoint_every and message_attempts must be at least 1")
@@ -58,6 +60,7 @@ class StatefulAgent(Generic[S]):
         self._app = app
         self._type = StateType(id, initial, apply, schema, migrations or {})
         self._checkpoint_every = checkpoint_every
+        self._take_turns = take_turns
         self._capabilities = [capabilities] if isinstance(capabilities, str) else capabilities
         self._tasks: dict[str, Handler] = {}
         self._messages = MessageHandlers(

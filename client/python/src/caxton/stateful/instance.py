@@ -97,7 +97,8 @@ class Instance:
             await checkpointer.save()
         turns = Turns(worker, lease, replica, checkpointer)
         served = Served(lambda run: turns.take(run, tasks[run.queue]), blocking=True, concurrency=1)
-        intake = Intake(lease, list(tasks), served, worker.loop) if tasks else None
+        take_turns = self._agent._take_turns
+        intake = Intake(lease, list(tasks), served, worker.loop, take_turns) if tasks else None
         inbox = Inbox(lease)
         if not handlers.on_message and not handlers.on_failure:
             inbox.close()

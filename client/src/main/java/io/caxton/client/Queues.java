@@ -65,6 +65,7 @@ public final class Queues {
             .setRetentionTasks(queue.getRetentionTasks())
             .setTasksMax(queue.getTasksMax())
             .setRunningMax(queue.getRunningMax())
+            .setRunningMaxPerKey(queue.getRunningMaxPerKey())
             .setRateTasks(queue.getRateTasks())
             .setRatePeriodMillis(queue.getRatePeriodMillis())
             .setDeadRetentionMillis(queue.getDeadRetentionMillis())

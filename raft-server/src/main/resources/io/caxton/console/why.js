@@ -3,13 +3,13 @@ import {h, link} from './dom.js';
 import {duration, time} from './format.js';
 
 /** Of all that can be said about a task that waits, what holds it up comes first. */
-const TELLING = ['HELD', 'NEVER_FITS_BUDGET', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGRADED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
+const TELLING = ['HELD', 'NEVER_FITS_BUDGET', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGRADED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'FAIRNESS_KEY_BUSY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
 
 /** So many different reasons are asked for. */
 const ASKED_MAX = 8;
 
 /** Tasks with the same one wait for the same. */
-export const kind = task => JSON.stringify([task.queue, task.capability, task.ordering_key, Number(task.held_tick) > 0, task.charges, task.waits_for]);
+export const kind = task => JSON.stringify([task.queue, task.capability, task.ordering_key, task.fairness_key, Number(task.held_tick) > 0, task.charges, task.waits_for]);
 
 const isWaiting = (task, tick) => /PENDING|COMPENSATING/.test(task.state) && Number(task.lease_until_tick) === 0 && (Number(task.not_before_tick) <= tick || task.waits_for.startsWith('budget'));
 

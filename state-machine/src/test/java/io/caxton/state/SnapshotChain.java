@@ -62,6 +62,18 @@ final class SnapshotChain {
     }
   }
 
+  /** Takes a snapshot and starts from it. */
+  StateMachine restart(StateMachine machine) {
+    try {
+      store.write(machine.freezeForSnapshot().source(), 1, ++index, Pacer.UNLIMITED);
+      return load();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   /** The number of compactions at feature level 9 or higher. */
   int tableCompactions() {
     return tableCompactions;

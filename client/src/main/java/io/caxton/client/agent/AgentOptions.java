@@ -27,6 +27,7 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
           .setInstance(ThisProcess.name())
           .setLeaseMillis(10_000);
   private String fleet;
+  private boolean takeTurns;
   private int concurrency = 1;
   private Duration taskLease = Duration.ZERO;
   private Duration closeGrace = Duration.ofSeconds(10);
@@ -57,6 +58,15 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
   /** Where its tasks come from, tried in this order; "default" unless set. */
   public B queues(String... names) {
     queues.addAll(Arrays.asList(names));
+    return self();
+  }
+
+  /**
+   * Takes one task from each of its {@link #queues} in turn, so that a backlog in one cannot starve
+   * the others. Below feature level 11, the agent logs a warning and tries them in order.
+   */
+  public B takeTurns(boolean enabled) {
+    takeTurns = enabled;
     return self();
   }
 
@@ -157,6 +167,7 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
         fleet,
         registration.build(),
         takesTasks ? from : List.of(),
+        takeTurns,
         concurrency,
         taskLease,
         closeGrace,

@@ -27,6 +27,11 @@ public interface TaskContext {
     return "";
   }
 
+  /** The task's fairness key, which names its tenant; empty if it has none. */
+  default String fairnessKey() {
+    return "";
+  }
+
   /**
    * Writes one document atomically with the task's result, if the handler returns normally. A later
    * call replaces the write. If the write's condition does not hold, the attempt fails.

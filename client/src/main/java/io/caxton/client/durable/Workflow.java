@@ -102,6 +102,14 @@ public final class Workflow<I, O> {
     return with(template.toBuilder().setOrderingKey(key));
   }
 
+  /**
+   * Names the run's tenant. The queue takes turns among tenants, so one's backlog does not delay
+   * the others. Children inherit the key unless they set their own. Requires feature level 11.
+   */
+  public Workflow<I, O> fairnessKey(String key) {
+    return with(template.toBuilder().setFairnessKey(key));
+  }
+
   public Workflow<I, O> label(String key, String value) {
     return with(template.toBuilder().addLabels(Label.newBuilder().setKey(key).setValue(value)));
   }

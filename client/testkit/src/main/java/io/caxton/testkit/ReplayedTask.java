@@ -47,6 +47,11 @@ record ReplayedTask(Task task, Run recorded) implements TaskContext {
   }
 
   @Override
+  public String fairnessKey() {
+    return task.getFairnessKey();
+  }
+
+  @Override
   public String progress() {
     return task.getProgress();
   }

@@ -37,6 +37,7 @@ final class QueueSamples {
             .malformed("queue.retry.backoff_percent", 99)
             .malformed("queue.submitted_total", 7L)
             .malformed("queue.running_max", -1)
+            .malformed("queue.running_max_per_key", -1)
             .malformed("queue.rate_tasks", 1_000_001)
             .malformed("queue.rate_period_millis", 5)
             .malformed("queue.dead_retention_millis", -1L)

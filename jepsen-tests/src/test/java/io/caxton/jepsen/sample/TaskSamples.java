@@ -113,6 +113,7 @@ final class TaskSamples {
         .malformed("tasks[1].retry.jitter_percent", 101)
         .malformed("tasks[1].payload", TOO_MUCH)
         .malformed("tasks[1].ordering_key", BAD, LONG_128)
+        .malformed("tasks[1].fairness_key", BAD, LONG_128)
         .malformed("tasks[1].capability", BAD, LONG_128, "name:")
         .malformed("tasks[1].start_timeout_millis", 31_536_000_001L)
         .malformed("tasks[1].total_timeout_millis", -1L)

@@ -67,7 +67,7 @@ function view({queue, seen, stats}, {fleet}) {
       h('section', {}, h('h2', {}, 'Settings'), facts([
         ['State', queue.paused ? state('', 'PAUSED') : queue.draining ? state('', 'DRAINING') : state('', 'OPEN')],
         ['Attempt limit', retry?.attempts_max || '5'], ['Lease', duration(queue.lease_millis || 30000)],
-        ['Concurrency limit', queue.running_max || 'none'],
+        ['Concurrency limit', queue.running_max || 'none'], ['Concurrency limit per fairness key', queue.running_max_per_key || 'none'],
         ['Rate limit', queue.rate_tasks ? count(queue.rate_tasks) + ' per ' + duration(queue.rate_period_millis) : 'none']]))),
   ];
 }

@@ -78,7 +78,7 @@ function view({info, remarks, able_agents, attempts_left, task, run}, query) {
         ['Queue', link('queue', {fleet, id: task.queue}, task.queue)],
         ['Attempts left', attempts_left], ['Eligible agents', able_agents.join(', ') || (Number(task.finished_tick) > 0 ? '' : h('span.bad', {}, 'none running'))],
         ['Required capability', task.capability], ['Progress', task.progress], ['Priority', task.priority], ['Labels', task.labels.length > 0 && labels(task.labels)],
-        ['Ordering key', task.ordering_key], ['Due at', time(task.due_wall_millis ?? 0)], ['Deadline', time(task.deadline_wall_millis)],
+        ['Ordering key', task.ordering_key], ['Fairness key', task.fairness_key], ['Due at', time(task.due_wall_millis ?? 0)], ['Deadline', time(task.deadline_wall_millis)],
         ['Saga', task.saga_id && link('saga', {fleet, id: task.saga_id}, task.saga_id)], ['Compensates', other(task.compensates_task_id)],
         ['Compensated by', other(task.compensation_task_id)], ['Trace', (task.traceparent ?? '').split('-')[1]], ['Redriven as', other(task.redriven_to)], ['Redriven from', other(task.redriven_from)],
       ]))),

@@ -97,7 +97,11 @@ public final class NewEpoch {
             : replica.progress().epochAfter(before.getEpoch());
     Agent agent = agent(request, epoch, state);
     if (before != null && replica.progress().featureLevel() >= FeatureLevel.UPKEEP) {
-      agent = agent.toBuilder().setPredecessor(Overlaps.of(before)).build();
+      agent =
+          agent.toBuilder()
+              .setPredecessor(Overlaps.of(before))
+              .addAllRecentQueues(before.getRecentQueuesList())
+              .build();
     }
     moves.put(fleet, agent);
     return new Begun(fleet, agent, returned);

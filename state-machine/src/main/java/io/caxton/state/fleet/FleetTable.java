@@ -13,6 +13,7 @@ import io.caxton.state.index.RowKeys;
 import io.caxton.state.index.SagaKeys;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskOrder;
+import io.caxton.state.order.TurnKeys;
 import io.caxton.state.pack.RowOrder;
 import io.caxton.state.table.DiskTable;
 import io.caxton.state.table.StoredTable;
@@ -43,6 +44,7 @@ import io.caxton.v1.StoredDocumentValue;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredSignal;
 import io.caxton.v1.StoredToken;
+import io.caxton.v1.StoredTurn;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.StoredWriter;
 import io.caxton.v1.Task;
@@ -141,6 +143,8 @@ public final class FleetTable<V extends Message> {
       new FleetTable<>("tokens", StoredToken.parser(), 400);
   public static final FleetTable<AuditEntry> AUDIT =
       new FleetTable<>("audit", AuditEntry.parser(), 600).onDisk(AuditKeys::of);
+  public static final FleetTable<StoredTurn> TURNS =
+      new FleetTable<>("turns", StoredTurn.parser(), 250).onDisk(TurnKeys::of);
 
   public static final FleetTable<StoredSignal> SIGNALS =
       new FleetTable<>("signals", StoredSignal.parser(), 300).onDisk(HistoryKeys::of);

@@ -60,6 +60,11 @@ public final class QueuePolicy {
     return orBuiltIn(row.getRunningMax(), Integer.MAX_VALUE);
   }
 
+  /** Integer.MAX_VALUE if there is no limit. */
+  public int runningMaxPerKey() {
+    return orBuiltIn(row.getRunningMaxPerKey(), Integer.MAX_VALUE);
+  }
+
   public Criticality criticality() {
     return row.getCriticality();
   }
@@ -101,6 +106,7 @@ public final class QueuePolicy {
             .setTasksMax(row.getTasksMax())
             .setRevision(row.getRevision())
             .setRunningMax(row.getRunningMax())
+            .setRunningMaxPerKey(row.getRunningMaxPerKey())
             .setRateTasks(row.getRateTasks())
             .setRatePeriodMillis(row.getRatePeriodMillis())
             .setDeadRetentionMillis(row.getDeadRetentionMillis())

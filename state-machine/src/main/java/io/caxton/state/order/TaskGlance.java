@@ -81,6 +81,7 @@ public final class TaskGlance {
           Task.LATE_RESULTS_FIELD_NUMBER ->
           plain &= varint() == 0;
       case Task.ORDERING_KEY_FIELD_NUMBER,
+          Task.FAIRNESS_KEY_FIELD_NUMBER,
           Task.CAPABILITY_FIELD_NUMBER,
           Task.CHARGES_FIELD_NUMBER -> {
         plain = false;

@@ -12,8 +12,14 @@ import java.util.List;
 public final class TaskKeys {
   public static final int PRIORITIES = 10;
 
-  /** Ready tasks without a capability, ordering key or parked results: queue, priority, order. */
+  /** Ready tasks without a capability, key or parked results: queue, priority, order. */
   public static final char PLAIN = 'r';
+
+  /** Ready tasks with a fairness key: queue, order. */
+  public static final char FAIR = 'a';
+
+  /** The same tasks again: queue, fairness key, capability, priority, order. */
+  private static final char IN_TURN = 't';
 
   /** All other ready tasks: queue, capability, priority, order. */
   public static final char SPECIAL = 's';
@@ -71,8 +77,16 @@ public final class TaskKeys {
     List<byte[]> keys = new ArrayList<>(4);
     if (task.getNotBeforeTick() != 0) {
       keys.add(byOrder(DELAYED, task));
+    } else if (hasLane && !leadsLane) {
+      keys.add(byOrder(BLOCKED, task));
+    } else if (task.getFairnessKey().isEmpty()) {
+      keys.add(ready(task));
     } else {
-      keys.add(hasLane && !leadsLane ? byOrder(BLOCKED, task) : ready(task));
+      keys.add(byOrder(FAIR, task));
+      keys.add(
+          inTurn(task.getQueue(), task.getFairnessKey(), task.getCapability(), task.getPriority())
+              .number(task.getOrder())
+              .build());
     }
     if (hasLane) {
       keys.add(inLane(task));
@@ -130,6 +144,15 @@ public final class TaskKeys {
     return inQueue(SPECIAL, queue).text(capability);
   }
 
+  static IndexKey inTurn(String queue, String fairnessKey, String capability, int priority) {
+    return IndexKey.of(IN_TURN)
+        .text(queue)
+        .text(fairnessKey)
+        .partition()
+        .text(capability)
+        .small(priority);
+  }
+
   /** The prefix of all tasks with this task's queue and ordering key. */
   public static IndexKey lane(Task task) {
     return IndexKey.of(LANE).text(task.getQueue()).text(task.getOrderingKey()).partition();
@@ -156,7 +179,15 @@ public final class TaskKeys {
         isPlain(task)
             ? inQueue(PLAIN, task.getQueue())
             : special(task.getQueue(), task.getCapability());
-    return key.small(PRIORITIES - 1 - task.getPriority()).number(task.getOrder()).build();
+    return ranked(key, task.getPriority(), task.getOrder());
+  }
+
+  static byte[] ranked(IndexKey prefix, int priority, long order) {
+    return prefix.small(PRIORITIES - 1 - priority).number(order).build();
+  }
+
+  static int priorityOf(byte[] ranked) {
+    return PRIORITIES - 1 - ranked[ranked.length - 1 - Long.BYTES];
   }
 
   /** Compares the priority and order that end the keys of two ready tasks. */

@@ -72,6 +72,7 @@ public final class CompensationStore {
         queue,
         TaskMaker.of(replica.progress(), queue.name(), compensation, ended.getId())
             .setId(id)
+            .setFairnessKey(ended.getFairnessKey())
             .setTraceparent(ended.getTraceparent())
             .setTracestate(ended.getTracestate()));
   }
@@ -97,6 +98,7 @@ public final class CompensationStore {
     Task.Builder undo =
         TaskMaker.of(replica.progress(), queue.name(), task, step.getTaskId())
             .setId(id)
+            .setFairnessKey(step.getTask().getFairnessKey())
             .setSagaId(sagaId)
             .setSagaStep(number);
     if (replica.progress().hasTraces()) {

@@ -3,6 +3,7 @@ package io.caxton.state.queue;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetPart;
 import io.caxton.state.replica.Leftovers;
+import io.caxton.state.replica.Progress;
 import io.caxton.v1.Queue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,8 +47,8 @@ public final class FleetQueues implements FleetPart {
   }
 
   /** A new queue, with no task yet. */
-  QueueState add(Queue stored) {
-    QueueState queue = new QueueState(fleet, this, stored);
+  QueueState add(Queue stored, Progress progress) {
+    QueueState queue = new QueueState(fleet, this, stored, progress);
     queues.put(queue.name(), queue);
     return queue;
   }

@@ -54,6 +54,7 @@ public final class QueueChecks {
     checks.range(path, "retention_tasks", queue.getRetentionTasks(), 0, Integer.MAX_VALUE);
     checks.range(path, "tasks_max", queue.getTasksMax(), 0, Integer.MAX_VALUE);
     checks.range(path, "running_max", queue.getRunningMax(), 0, Integer.MAX_VALUE);
+    checks.range(path, "running_max_per_key", queue.getRunningMaxPerKey(), 0, Integer.MAX_VALUE);
     rate(checks, path, queue);
     checks.range(
         path, "dead_retention_millis", queue.getDeadRetentionMillis(), 0, RETENTION_MILLIS_MAX);

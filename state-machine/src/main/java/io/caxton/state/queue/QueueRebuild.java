@@ -3,6 +3,7 @@ package io.caxton.state.queue;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.order.TaskDeadline;
 import io.caxton.state.order.TaskKeys;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.table.TableView;
 import io.caxton.v1.Queue;
 import io.caxton.v1.Task;
@@ -11,14 +12,20 @@ import io.caxton.v1.Task;
 final class QueueRebuild {
   private QueueRebuild() {}
 
-  static void fleet(QueueStore queues, TaskIndex index, Fleet fleet) {
+  static void fleet(QueueStore queues, TaskIndex index, Fleet fleet, Progress progress) {
     FleetQueues ofFleet = FleetQueues.of(fleet);
     TableView<Task> tasks = fleet.tasks().freeze();
     long counted = 0;
     for (Queue row : fleet.queues().rows().values()) {
-      QueueState queue = ofFleet.add(row);
+      QueueState queue = ofFleet.add(row, progress);
       if (row.getRunningTasks() > 0) {
-        tasks.scan(prefix(TaskKeys.GRANTED, row)).forEach(task -> index.putGranted(queue, task));
+        tasks
+            .scan(prefix(TaskKeys.GRANTED, row))
+            .forEach(
+                task -> {
+                  index.putGranted(queue, task);
+                  queue.fair.countRunning(task.getFairnessKey(), 1);
+                });
       }
       if (row.getPendingTasks() > 0) {
         queue.undoingTasks = tasks.count(prefix(TaskKeys.UNDOING, row));

@@ -1,7 +1,9 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.order.EndedTasks;
+import io.caxton.state.order.FairTurns;
 import io.caxton.state.order.KeyLanes;
 import io.caxton.state.order.QueuePolicy;
 import io.caxton.state.order.ReadyTasks;
@@ -31,6 +33,7 @@ public final class QueueState extends Timer {
   final QueueTotals totals;
   final ReadyTasks ready;
   final KeyLanes lanes;
+  final FairTurns fair;
   final EndedTasks ended;
 
   long pendingTasks;
@@ -46,7 +49,7 @@ public final class QueueState extends Timer {
   long idleSinceTick;
   private boolean touched;
 
-  QueueState(Fleet fleet, FleetQueues owner, Queue stored) {
+  QueueState(Fleet fleet, FleetQueues owner, Queue stored, Progress progress) {
     this.fleet = fleet;
     this.owner = owner;
     this.name = stored.getName();
@@ -57,7 +60,9 @@ public final class QueueState extends Timer {
     pendingTasks = stored.getPendingTasks();
     heldTasks = stored.getHeldTasks();
     delayedTasks = stored.getDelayedTasks();
-    ready = new ReadyTasks(fleet.tasks(), name);
+    fair = new FairTurns(fleet.tasks(), fleet.table(FleetTable.TURNS), name, progress::nextOrder);
+    fair.setRunningMax(policy.runningMaxPerKey());
+    ready = new ReadyTasks(fleet.tasks(), name, fair);
     lanes = new KeyLanes(fleet.tasks(), ready, stored.getBlockedTasks());
     ended = new EndedTasks(fleet.tasks(), name, stored.getRetainedTasks() + stored.getDeadTasks());
     touch();
@@ -89,6 +94,7 @@ public final class QueueState extends Timer {
 
   private void setPolicy(QueuePolicy changed, long tick) {
     policy = changed;
+    fair.setRunningMax(policy.runningMaxPerKey());
     bucket = policy.bucket(bucket, tick);
     touch();
   }
@@ -151,6 +157,11 @@ public final class QueueState extends Timer {
   /** What an agent of these capabilities is granted next, or null. */
   public Task firstReady(Set<String> capabilities) {
     return ready.first(capabilities);
+  }
+
+  /** See {@link ReadyTasks#endTurn}. */
+  public void endTurn(Task task) {
+    ready.endTurn(task);
   }
 
   /** The pending task that is purged next; there must be one. */

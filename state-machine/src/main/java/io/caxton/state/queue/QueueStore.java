@@ -73,10 +73,8 @@ public final class QueueStore {
     QueueState queue =
         FleetQueues.of(fleet)
             .add(
-                Queue.newBuilder()
-                    .setName(name)
-                    .setRevision(replica.progress().position())
-                    .build());
+                Queue.newBuilder().setName(name).setRevision(replica.progress().position()).build(),
+                replica.progress());
     settle(queue);
     return queue;
   }

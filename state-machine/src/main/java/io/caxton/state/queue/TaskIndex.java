@@ -70,10 +70,24 @@ public final class TaskIndex {
     if (ready != null) {
       queues.tell(queue, ready.getCapability());
     }
+    countRunningOfKey(queue, before, after);
     queues.settleGate(queue);
     if (!wasOpen && before != null && after != null) {
       queues.tellAll(queue);
     }
+  }
+
+  private void countRunningOfKey(QueueState queue, Task before, Task after) {
+    if (before != null && !before.getFairnessKey().isEmpty()) {
+      queue
+          .fair
+          .countRunning(before.getFairnessKey(), running(after) - running(before))
+          .forEach(capability -> queues.tell(queue, capability));
+    }
+  }
+
+  private static int running(Task task) {
+    return task != null && TaskPhase.isGranted(task) ? 1 : 0;
   }
 
   private Task writeInLane(QueueState queue, Task before, Task after) {

@@ -42,6 +42,9 @@ public final class TaskMaker {
     if (!task.getOrderingKey().isEmpty()) {
       builder.setOrderingKey(task.getOrderingKey());
     }
+    if (!task.getFairnessKey().isEmpty()) {
+      builder.setFairnessKey(task.getFairnessKey());
+    }
     if (!task.getCapability().isEmpty()) {
       builder.setCapability(task.getCapability());
     }
@@ -78,6 +81,7 @@ public final class TaskMaker {
             .setAttemptTimeoutMillis(ended.getAttemptTimeoutMillis())
             .setLeaseMillis(ended.getLeaseMillis())
             .setOrderingKey(ended.getOrderingKey())
+            .setFairnessKey(ended.getFairnessKey())
             .setCapability(ended.getCapability())
             .setLateResults(ended.getLateResults())
             .addAllCharges(ended.getChargesList())

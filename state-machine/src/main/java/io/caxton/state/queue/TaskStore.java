@@ -256,6 +256,6 @@ public final class TaskStore {
 
   /** After a load: builds the queues of the fleet, and what is derived from these tasks. */
   void rebuild(Fleet fleet) {
-    QueueRebuild.fleet(queues, index, fleet);
+    QueueRebuild.fleet(queues, index, fleet, replica.progress());
   }
 }

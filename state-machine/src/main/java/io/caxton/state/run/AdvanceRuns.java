@@ -17,6 +17,7 @@ import io.caxton.v1.AdvanceRunsResponse;
 import io.caxton.v1.Agent;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.InboxMessage;
+import io.caxton.v1.NewTask;
 import io.caxton.v1.Question;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
@@ -130,7 +131,23 @@ final class AdvanceRuns {
       task = task.toBuilder().setRunId(runs.begin(fleet, task)).build();
       tasks.extend(fleet, task);
     }
-    return advance(fleet, task.getRunId(), agent, item);
+    return advance(fleet, task.getRunId(), agent, inheriting(item, task.getFairnessKey()));
+  }
+
+  /** Without inheritance, a tenant's sub-tasks would escape its turn and its limit. */
+  private static RunItem inheriting(RunItem item, String fairnessKey) {
+    if (fairnessKey.isEmpty() || !(item.hasChild() || item.hasDelegate())) {
+      return item;
+    }
+    RunItem.Builder copy = item.toBuilder();
+    List<NewTask.Builder> children =
+        item.hasChild()
+            ? List.of(copy.getChildBuilder().getTaskBuilder())
+            : copy.getDelegateBuilder().getTasksBuilderList();
+    children.stream()
+        .filter(child -> child.getFairnessKey().isEmpty())
+        .forEach(child -> child.setFairnessKey(fairnessKey));
+    return copy.build();
   }
 
   private RunResult.Builder ofMessage(Fleet fleet, Agent agent, RunItem item) {

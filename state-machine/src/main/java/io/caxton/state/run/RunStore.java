@@ -139,6 +139,7 @@ public final class RunStore implements TaskFollower {
                   Task.newBuilder()
                       .setId(task.getId())
                       .setQueue(task.getQueue())
+                      .setFairnessKey(task.getFairnessKey())
                       .setTraceparent(task.getTraceparent())
                       .setTracestate(task.getTracestate()));
               continueCancellation(fleet, run);

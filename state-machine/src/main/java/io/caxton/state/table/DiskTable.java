@@ -196,11 +196,17 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
         : freeze().scan(prefix, first, IndexKey.after(prefix), false);
   }
 
-  private IndexRange<V> cursor(byte[] prefix) {
+  /** As {@link #range(byte[])}, but reuses a recent cursor that has passed many deleted entries. */
+  public IndexRange<V> cursor(byte[] prefix) {
+    return cursor(prefix, prefix);
+  }
+
+  /** The same for a caller that knows that the range now has no key below {@code from}. */
+  public IndexRange<V> cursor(byte[] prefix, byte[] from) {
     IndexRange<V> cursor = keptCursors.isEmpty() ? null : keptCursors.get(ByteBuffer.wrap(prefix));
     if (cursor == null) {
       cursor = range(prefix);
-      if (cursor.skipDeleted() >= SKIPS_TO_KEEP_CURSOR) {
+      if (cursor.skipDeleted(from) >= SKIPS_TO_KEEP_CURSOR) {
         keptCursors.put(ByteBuffer.wrap(prefix), cursor);
       }
       if (keptCursors.size() > KEPT_CURSORS_MAX) {

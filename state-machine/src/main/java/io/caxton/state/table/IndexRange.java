@@ -75,7 +75,7 @@ public final class IndexRange<V extends MessageLite> {
   }
 
   private Found<V> find() {
-    skipDeleted();
+    skipDeleted(prefix);
     Head head = heads.peek();
     Found<V> first =
         head == null
@@ -94,8 +94,8 @@ public final class IndexRange<V extends MessageLite> {
   }
 
   /** Moves to the first live entry on disk, and returns how many deleted ones it passed. */
-  int skipDeleted() {
-    int skipped = lastSegmentNumber == table.layers().lastSegmentNumber ? 0 : openNewSegments();
+  int skipDeleted(byte[] from) {
+    int skipped = lastSegmentNumber == table.layers().lastSegmentNumber ? 0 : openNewSegments(from);
     for (Head head = heads.peek(); head != null; head = heads.peek()) {
       if (head.segment().isRetired()) {
         heads.remove();
@@ -109,7 +109,7 @@ public final class IndexRange<V extends MessageLite> {
     return skipped;
   }
 
-  private int openNewSegments() {
+  private int openNewSegments(byte[] from) {
     heads.removeIf(head -> head.segment().isRetired());
     OptionalLong filterHash = SortedIndex.filterHash(prefix);
     int skipped = 0;
@@ -117,7 +117,7 @@ public final class IndexRange<V extends MessageLite> {
       if (segment.number() > lastSegmentNumber
           && segment.hasIndex(prefix[0])
           && segment.index().mayHave(filterHash)) {
-        skipped += advance(segment, segment.index().ceiling(prefix));
+        skipped += advance(segment, segment.index().ceiling(from));
       }
     }
     lastSegmentNumber = table.layers().lastSegmentNumber;

@@ -61,6 +61,15 @@ final class ClaimTasks {
         replica.progress().holdsBack(agent.getCriticality())
             ? 0
             : Math.max(1, request.getMaxTasks());
+    if (request.getTakeTurns() && request.getQueuesCount() > 1) {
+      QueueRotation.claim(
+          fleet,
+          agent.getId(),
+          request.getQueuesList(),
+          left,
+          queue -> claim(queue, agent, request.getLeaseMillis(), 1, budget, response) == 0);
+      return Reply.newBuilder().setClaimTasks(response.build()).build();
+    }
     int queues = Math.max(1, request.getQueuesCount());
     for (int i = 0; i < queues && left > 0 && !budget.isSpent(); i++) {
       String name = request.getQueuesCount() == 0 ? "" : request.getQueues(i);
@@ -110,6 +119,8 @@ final class ClaimTasks {
           capabilities = running.freeCapabilities();
         }
       }
+      // Also without a grant: a tenant that is out of budget must not hold up the others.
+      queue.endTurn(task);
     }
     return left;
   }

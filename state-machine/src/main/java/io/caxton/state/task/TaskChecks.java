@@ -44,6 +44,7 @@ public final class TaskChecks {
   // The end of the year 9999.
   private static final long DUE_WALL_MILLIS_MAX = 253_402_300_799_999L;
   private static final int ORDERING_KEY_CHARACTERS_MAX = 128;
+  private static final int FAIRNESS_KEY_CHARACTERS_MAX = 128;
   private static final int QUEUES_MAX = 16;
   private static final int WAIT_MILLIS_MAX = 60_000;
   private static final int CREDIT_MAX = 10_000;
@@ -75,6 +76,8 @@ public final class TaskChecks {
     CommonChecks.lease(checks, item, task.getLeaseMillis());
     checks.nameOrEmpty(
         item, "ordering_key", task.getOrderingKey(), Characters.ID, ORDERING_KEY_CHARACTERS_MAX);
+    checks.nameOrEmpty(
+        item, "fairness_key", task.getFairnessKey(), Characters.ID, FAIRNESS_KEY_CHARACTERS_MAX);
     CommonChecks.versionedCapability(checks, item, "capability", task.getCapability());
     if (task.getLateResults() == LateResults.UNRECOGNIZED) {
       checks.fail(

@@ -36,6 +36,7 @@ class TaskBoundsTest {
     of(submit, task + "attempt_timeout_millis").allows(0, Integer.MAX_VALUE).refuses(-1);
     of(submit, task + "deadline_wall_millis").allows(0L, Long.MAX_VALUE).refuses(-1L);
     of(submit, task + "lease_millis").allows(0, 500, 3_600_000).refuses(499, 3_600_001, -1);
+    of(submit, task + "fairness_key").allows("", x(128), "a.b_c:d/e-f").refuses(x(129), "a b");
     of(submit, task + "ordering_key").allows("", x(128), "a.b_c:d/e-f").refuses(x(129), "a b");
     of(submit, task + "capability")
         .allows("", x(128), "a.b_c-d", x(128) + ":" + x(64))
@@ -131,6 +132,7 @@ class TaskBoundsTest {
     for (String steered : List.of("paused", "draining")) {
       of(put, "queue." + steered).allows(false).refusesAt("queue.submitted_total", true);
     }
+    of(put, "queue.running_max_per_key").allows(0, Integer.MAX_VALUE).refuses(-1);
     of(put, "queue.running_max").allows(0, Integer.MAX_VALUE).refuses(-1);
     of(put, "queue.dead_retention_millis").allows(0L, DAYS_365).refuses(DAYS_365 + 1, -1L);
     of(put, "queue.dead_tasks_max").allows(0, 1_000_000).refuses(1_000_001, -1);

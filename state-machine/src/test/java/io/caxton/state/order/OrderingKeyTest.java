@@ -197,7 +197,8 @@ class OrderingKeyTest {
   @Test
   void shouldKeepTwoTasksThatOneCommandSubmittedUnderOneIndex() {
     DiskTable<Task> tasks = new Replica(Limits.BUILT_IN).fleets().add("").tasks();
-    KeyLanes lanes = new KeyLanes(tasks, new ReadyTasks(tasks, ""), 0);
+    KeyLanes lanes =
+        new KeyLanes(tasks, new ReadyTasks(tasks, "", new FairTurns(tasks, null, "", () -> 0)), 0);
     Task one = Task.newBuilder().setId("a/0").setOrderingKey("k").setSubmittedPosition(7).build();
     Task other = one.toBuilder().setId("b/0").setOrder(1).build();
 

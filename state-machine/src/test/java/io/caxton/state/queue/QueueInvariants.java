@@ -32,6 +32,7 @@ public final class QueueInvariants {
     for (Fleet fleet : replica.fleets().all()) {
       checkTasks(fleet);
       checkIdle(fleet);
+      TurnInvariants.check(fleet);
       for (AgentTasks agent : FleetTasks.of(fleet).agents().values()) {
         running += agent.runningTasks();
       }
@@ -110,7 +111,10 @@ public final class QueueInvariants {
     }
     for (QueueState queue : FleetQueues.of(fleet).all()) {
       String name = queue.name();
-      long grantable = count(queue, TaskKeys.PLAIN) + count(queue, TaskKeys.SPECIAL);
+      long grantable =
+          count(queue, TaskKeys.PLAIN)
+              + count(queue, TaskKeys.SPECIAL)
+              + count(queue, TaskKeys.FAIR);
       assertThat(grantable + queue.lanes.blockedTasks())
           .as("ready in %s", name)
           .isEqualTo(of(ready, name));

@@ -20,6 +20,7 @@ public record AgentConfig(
     String fleet,
     RegisterAgentRequest registration,
     List<String> queues,
+    boolean takeTurns,
     int concurrency,
     Duration taskLease,
     Duration closeGrace,

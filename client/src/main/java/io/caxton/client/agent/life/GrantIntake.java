@@ -19,10 +19,12 @@ final class GrantIntake {
   private Optional<GrantStream> stream = Optional.empty();
   private long openedNanos;
   private boolean pushCancellations = true;
+  private boolean takeTurns;
   private long pauseMillis = PAUSE_MIN_MILLIS;
 
   GrantIntake(AgentLife agent) {
     this.agent = agent;
+    takeTurns = agent.config().takeTurns();
     openedNanos = agent.nanoTime();
   }
 
@@ -38,6 +40,7 @@ final class GrantIntake {
             .setCredit(agent.runs().creditOfNewStream())
             .setLeaseMillis(Math.clamp(agent.config().taskLease().toMillis(), 0, Integer.MAX_VALUE))
             .setPushCancellations(pushCancellations)
+            .setTakeTurns(takeTurns)
             .addAllHeldGrants(agent.runs().heldGrants())
             .build();
     stream = Optional.of(agent.granted().stream(open, new Listener()));
@@ -78,9 +81,7 @@ final class GrantIntake {
     long pause;
     synchronized (this) {
       stream = Optional.empty();
-      // An older cluster rejects the option. Its next leader may be upgraded, so ask that one
-      // again.
-      pushCancellations = failure.reason() != ErrorReason.UNSUPPORTED;
+      chooseOptions(failure.reason() == ErrorReason.UNSUPPORTED);
       // An older one of ours may have arrived late and replaced it; it is dead by now.
       pause = failure.reason() == ErrorReason.STREAM_REPLACED ? PAUSE_MAX_MILLIS : pauseMillis;
       pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
@@ -91,6 +92,22 @@ final class GrantIntake {
     } else if (failure.reason() != ErrorReason.AGENT_DRAINING) {
       agent.later(pause, this::open);
     }
+  }
+
+  /**
+   * Drops the newest option that an older cluster rejects. Its next leader may be upgraded, so that
+   * one is asked again.
+   */
+  private void chooseOptions(boolean unsupported) {
+    if (unsupported && takeTurns) {
+      AgentLife.LOG.log(
+          System.Logger.Level.WARNING,
+          "agent "
+              + agent.config().id()
+              + " tries its queues in order, because taking turns requires feature level 11");
+    }
+    pushCancellations = !unsupported || takeTurns;
+    takeTurns = !unsupported && agent.config().takeTurns();
   }
 
   private final class Listener implements GrantListener {

@@ -349,6 +349,11 @@ public final class RunningTask implements TaskContext {
   }
 
   @Override
+  public String fairnessKey() {
+    return grant.getFairnessKey();
+  }
+
+  @Override
   public void writeOnCompletion(DocumentWrite write) {
     document = Optional.of(references().slim(write));
   }

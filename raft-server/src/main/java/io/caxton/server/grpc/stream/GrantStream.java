@@ -60,6 +60,7 @@ public final class GrantStream extends PushRequests<StreamGrantsRequest> {
               .setAgentId(open.getAgentId())
               .setEpoch(open.getEpoch())
               .addAllQueues(open.getQueuesList())
+              .setTakeTurns(open.getTakeTurns())
               .setLeaseMillis(open.getLeaseMillis())
               .build();
       keys = claims.keys(claim);

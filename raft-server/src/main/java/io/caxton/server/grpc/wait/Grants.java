@@ -82,6 +82,7 @@ public final class Grants {
                   .setCompensatesTaskId(task.getCompensatesTaskId())
                   .setRunId(task.getRunId())
                   .setOrderingKey(task.getOrderingKey())
+                  .setFairnessKey(task.getFairnessKey())
                   .setTraceparent(task.getTraceparent())
                   .setTracestate(task.getTracestate())
                   .build());

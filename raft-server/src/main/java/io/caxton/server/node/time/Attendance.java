@@ -171,6 +171,7 @@ final class Attendance {
             .setRetentionTasks(queue.getRetentionTasks())
             .setTasksMax(queue.getTasksMax())
             .setRunningMax(queue.getRunningMax())
+            .setRunningMaxPerKey(queue.getRunningMaxPerKey())
             .setRateTasks(queue.getRateTasks())
             .setRatePeriodMillis(queue.getRatePeriodMillis())
             .setDeadRetentionMillis(

@@ -40,7 +40,12 @@ public final class StuckTasks {
   /** Every unfinished task that is not held is in exactly one of these indexes. */
   private static final List<Character> UNFINISHED =
       List.of(
-          TaskKeys.PLAIN, TaskKeys.SPECIAL, TaskKeys.BLOCKED, TaskKeys.DELAYED, TaskKeys.GRANTED);
+          TaskKeys.PLAIN,
+          TaskKeys.SPECIAL,
+          TaskKeys.FAIR,
+          TaskKeys.BLOCKED,
+          TaskKeys.DELAYED,
+          TaskKeys.GRANTED);
 
   /** Why nothing will move a task on. */
   public enum Cause {

@@ -1,12 +1,15 @@
 package io.caxton.state.task.read;
 
+import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.order.TurnKeys;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentState;
 import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.Queue;
+import io.caxton.v1.StoredTurn;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskRemark;
 import io.caxton.v1.TaskRemark.Kind;
@@ -161,6 +164,7 @@ final class TaskRemarks {
           "The task's queue is at its concurrency limit, with %d running.",
           queue.getRunningTasks());
     }
+    fairnessLimit();
     rate();
     // While none is blocked there is nothing to look for.
     if (!task.getOrderingKey().isEmpty() && queue.getBlockedTasks() > 0) {
@@ -172,6 +176,26 @@ final class TaskRemarks {
           .ifPresent(this::orderingKey);
     }
     return remarks.size() > before;
+  }
+
+  private void fairnessLimit() {
+    StoredTurn turn = state.fleet(fleet).rows(FleetTable.TURNS).get(TurnKeys.id(task));
+    if (turn != null && turn.getAtLimit()) {
+      say(
+          Kind.KIND_FAIRNESS_KEY_BUSY,
+          "Fairness key \"%s\" is at the queue's concurrency limit of %d per key.",
+          task.getFairnessKey(),
+          queue.getRunningMaxPerKey());
+    }
+  }
+
+  private boolean takesTurns() {
+    return !task.getFairnessKey().isEmpty()
+        || state
+            .tasks(fleet)
+            .scan(TaskKeys.inQueue(TaskKeys.FAIR, task.getQueue()).build())
+            .findAny()
+            .isPresent();
   }
 
   private void orderingKey(Task first) {
@@ -215,8 +239,9 @@ final class TaskRemarks {
       say(
           Kind.KIND_BEHIND_OTHERS,
           "Other pending tasks in the queue: %d. Tasks with a higher priority start first, and"
-              + " tasks with equal priority start in queue order.",
-          queue.getPendingTasks() - 1);
+              + " tasks with equal priority %s.",
+          queue.getPendingTasks() - 1,
+          takesTurns() ? "take turns by fairness key" : "start in queue order");
     }
   }
 

@@ -100,6 +100,7 @@ final class RandomQueues {
 
   /** What most tasks do not have. */
   void spice(NewTask.Builder task) {
+    task.setFairnessKey(fairnessKey());
     if (random.nextInt(3) == 0) {
       task.setOrderingKey("k" + random.nextInt(3));
     }
@@ -125,12 +126,23 @@ final class RandomQueues {
     }
   }
 
+  /** Often empty, and always below the level that has fairness keys. */
+  String fairnessKey() {
+    return sometimesFair() ? "tenant" + random.nextInt(3) : "";
+  }
+
+  boolean sometimesFair() {
+    return history.state().header().getFeatureLevel() >= FeatureLevel.TENANTS
+        && random.nextInt(3) > 0;
+  }
+
   static String traceparent(Random random) {
     return "00-%032x-%016x-01".formatted(1 + random.nextInt(9), 1 + random.nextInt(9));
   }
 
   /** What most queues do not have. */
   void limit(Queue.Builder queue) {
+    queue.setRunningMaxPerKey(sometimesFair() ? 1 + random.nextInt(2) : 0);
     if (history.state().header().getFeatureLevel() >= FeatureLevel.TABLES) {
       queue.setKeepPayload(random.nextBoolean());
     }

@@ -143,6 +143,7 @@ final class RandomRuns {
 
   private NewTask task() {
     return NewTask.newBuilder()
+        .setFairnessKey(history.queues().fairnessKey())
         .setQueue(history.queueName())
         .setOutcomeTo(random.nextBoolean() ? "" : history.agentId())
         .addCharges(charge(5))

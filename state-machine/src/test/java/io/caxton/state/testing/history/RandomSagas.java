@@ -48,6 +48,7 @@ final class RandomSagas {
           NewSagaStep.newBuilder()
               .setTask(
                   NewTask.newBuilder()
+                      .setFairnessKey(history.queues().fairnessKey())
                       .setQueue(queue())
                       .setPayload(ByteString.copyFromUtf8("p"))
                       .setRetry(RetryPolicy.newBuilder().setAttemptsMax(1 + random.nextInt(2))));

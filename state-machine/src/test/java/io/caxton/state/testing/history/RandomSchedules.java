@@ -71,7 +71,10 @@ final class RandomSchedules {
             .setSpec(
                 ScheduleSpec.newBuilder()
                     .setEvery(ScheduleSpec.Every.newBuilder().setEveryMillis(1_000)))
-            .setTask(NewTask.newBuilder().setQueue("q" + random.nextInt(3)))
+            .setTask(
+                NewTask.newBuilder()
+                    .setFairnessKey(history.queues().fairnessKey())
+                    .setQueue("q" + random.nextInt(3)))
             .setCatchUpValue(random.nextInt(CatchUp.values().length - 1))
             .setCatchUpMax(random.nextInt(4))
             .setLateAfterMillis(random.nextBoolean() ? 0 : 100 + random.nextInt(2_000))

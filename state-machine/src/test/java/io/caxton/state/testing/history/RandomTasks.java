@@ -75,6 +75,10 @@ final class RandomTasks {
         }
       }
       history.queues().spice(task);
+      if (history.queues().sometimesFair()) {
+        // Keys compete only within a priority.
+        task.clearPriority();
+      }
       request.addTasks(task);
     }
     command.setSubmitTasks(request);
@@ -90,6 +94,7 @@ final class RandomTasks {
             .addQueues(history.queueName())
             .addQueues(history.queueName())
             .addQueues("default")
+            .setTakeTurns(history.queues().sometimesFair())
             .setMaxTasks(random.nextInt(4))
             .setLeaseMillis(random.nextBoolean() ? 0 : 500 + random.nextInt(3_000));
     if (random.nextBoolean()) {

@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
       "The program reads the task's payload from standard input and writes its result to standard"
           + " output: at most 1 MiB, or 256 MiB with --store. An exit code other than 0 fails the"
           + " attempt, and the last 1 KiB of standard error is recorded as the reason. The program"
-          + " gets your environment, plus CAXTON_TASK_ID, CAXTON_TASK_QUEUE, CAXTON_TASK_ATTEMPT"
-          + " and CAXTON_TASK_FENCE.",
+          + " gets your environment, plus CAXTON_TASK_ID, CAXTON_TASK_QUEUE, CAXTON_TASK_ATTEMPT,"
+          + " CAXTON_TASK_FENCE and CAXTON_TASK_FAIRNESS_KEY.",
       "",
       "To choose the delay before the next attempt, write one of these lines to standard error and"
           + " exit with a code other than 0:",
@@ -66,9 +66,16 @@ final class AgentRun extends ClientCommand {
       paramLabel = "NAME",
       split = ",",
       description =
-          "The queues to take tasks from, separated by commas and tried in order (default: the"
-              + " queue named 'default').")
+          "The queues to take tasks from, separated by commas and tried in order unless"
+              + " --take-turns is given (default: the queue named 'default').")
   private List<String> queues = List.of("default");
+
+  @Option(
+      names = "--take-turns",
+      description =
+          "Take one task from each queue in turn. By default, a queue is served only when the"
+              + " queues listed before it have no ready task.")
+  private boolean takeTurns;
 
   @Option(
       names = "--concurrency",
@@ -127,6 +134,7 @@ final class AgentRun extends ClientCommand {
           Agent.builder(client)
               .id(id)
               .queues(queues.toArray(String[]::new))
+              .takeTurns(takeTurns)
               .concurrency(concurrency)
               .closeGrace(Duration.ZERO)
               .handler(handler)

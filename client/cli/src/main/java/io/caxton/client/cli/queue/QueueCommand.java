@@ -173,6 +173,7 @@ public final class QueueCommand {
         .line("dead retention millis", millis(queue.getDeadRetentionMillis()))
         .line("dead tasks max", queue.getDeadTasksMax())
         .line("running max", queue.getRunningMax() == 0 ? "no limit" : queue.getRunningMax())
+        .line("running max per key", queue.getRunningMaxPerKey())
         .line("rate", queue.getRateTasks())
         .line("rate period millis", millis(queue.getRatePeriodMillis()))
         .retry(queue.getRetry());

@@ -76,6 +76,15 @@ final class QueueOptions {
   private Integer runningMax;
 
   @Option(
+      names = "--running-max-per-key",
+      paramLabel = "N",
+      description =
+          "The maximum number of tasks with the same fairness key that run concurrently, across all"
+              + " agents. Tasks without a fairness key are exempt (built-in value: 0, which means"
+              + " no limit).")
+  private Integer runningMaxPerKey;
+
+  @Option(
       names = "--rate",
       paramLabel = "N",
       description =
@@ -122,6 +131,7 @@ final class QueueOptions {
             .build());
     Optional.ofNullable(keepPayload).ifPresent(queue::setKeepPayload);
     Optional.ofNullable(runningMax).ifPresent(queue::setRunningMax);
+    Optional.ofNullable(runningMaxPerKey).ifPresent(queue::setRunningMaxPerKey);
     Optional.ofNullable(rate).ifPresent(queue::setRateTasks);
     if (criticality != null) {
       queue.setCriticality(Criticality.valueOf("CRITICALITY_" + criticality));

@@ -40,6 +40,7 @@ final class QueueUpdate extends ClientCommand {
     DEAD_TASKS_MAX,
     TASKS_MAX,
     RUNNING_MAX,
+    RUNNING_MAX_PER_KEY,
     RATE,
     RATE_PERIOD,
     CRITICALITY,
@@ -59,6 +60,7 @@ final class QueueUpdate extends ClientCommand {
         case DEAD_TASKS_MAX -> queue.clearDeadTasksMax();
         case TASKS_MAX -> queue.clearTasksMax();
         case RUNNING_MAX -> queue.clearRunningMax();
+        case RUNNING_MAX_PER_KEY -> queue.clearRunningMaxPerKey();
         case RATE -> queue.clearRateTasks();
         case RATE_PERIOD -> queue.clearRatePeriodMillis();
         case CRITICALITY -> queue.clearCriticality();
@@ -119,7 +121,9 @@ final class QueueUpdate extends ClientCommand {
       try {
         return join(queues.put(options.applyTo(settings), current.getRevision()));
       } catch (CaxtonException failure) {
-        if (failure.reason() == ErrorReason.UNSUPPORTED && !given("--keep-payload")) {
+        if (failure.reason() == ErrorReason.UNSUPPORTED
+            && !given("--keep-payload")
+            && !given("--running-max-per-key")) {
           throw new CommandFailure(
               ExitCode.FAILED,
               "queue update needs a cluster at feature level 8",

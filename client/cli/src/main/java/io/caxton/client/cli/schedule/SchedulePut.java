@@ -142,6 +142,14 @@ final class SchedulePut extends ClientCommand {
           "The task's priority within its queue. Higher priorities start first (default: 0).")
   private int priority;
 
+  @Option(
+      names = "--fairness-key",
+      paramLabel = "KEY",
+      description =
+          "The tenant that the task belongs to. Within a priority, the queue takes turns among"
+              + " fairness keys, so one tenant's backlog does not delay the others.")
+  private String fairnessKey = "";
+
   @Mixin private RetryOptions retry;
 
   @Option(
@@ -283,7 +291,8 @@ final class SchedulePut extends ClientCommand {
   }
 
   private NewTask.Builder task() throws IOException {
-    NewTask.Builder task = NewTask.newBuilder().setQueue(queue).setPriority(priority);
+    NewTask.Builder task =
+        NewTask.newBuilder().setQueue(queue).setPriority(priority).setFairnessKey(fairnessKey);
     if (payloadFile.given()) {
       task.setPayload(payloadFile.read(encoding));
     } else if (payload != null) {

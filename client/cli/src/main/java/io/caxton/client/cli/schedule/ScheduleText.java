@@ -45,6 +45,7 @@ public final class ScheduleText {
         .line("queue", schedule.getTask().getQueue())
         .line("payload", Names.bytes(schedule.getTask().getPayload()))
         .line("priority", schedule.getTask().getPriority())
+        .line("fairness key", schedule.getTask().getFairnessKey())
         .retry(schedule.getTask().getRetry())
         .line("anchor", Names.wall(schedule.getSpec().getEvery().getAnchorWallMillis()))
         .duration("late after", schedule.getLateAfterMillis())

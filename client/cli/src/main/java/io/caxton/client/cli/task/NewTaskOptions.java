@@ -133,6 +133,14 @@ final class NewTaskOptions {
   private String key = "";
 
   @Option(
+      names = "--fairness-key",
+      paramLabel = "KEY",
+      description =
+          "The tenant that the task belongs to. Within a priority, the queue takes turns among"
+              + " fairness keys, so one tenant's backlog does not delay the others.")
+  private String fairnessKey = "";
+
+  @Option(
       names = "--capability",
       paramLabel = "NAME[:VERSION]",
       description =
@@ -243,6 +251,7 @@ final class NewTaskOptions {
             .setStartTimeoutMillis(startTimeout.toMillis())
             .setTotalTimeoutMillis(totalTimeout.toMillis())
             .setOrderingKey(key)
+            .setFairnessKey(fairnessKey)
             .setCapability(capability)
             .setNeedsProvider(needsProvider)
             .setTraceparent(trace())

@@ -50,6 +50,7 @@ public final class TaskText {
             .duration("attempt timeout", task.getAttemptTimeoutMillis())
             .line("progress", task.getProgress())
             .line("ordering key", task.getOrderingKey())
+            .line("fairness key", task.getFairnessKey())
             .line("capability", task.getCapability())
             .line("redriven from", task.getRedrivenFrom())
             .line("redriven to", task.getRedrivenTo())

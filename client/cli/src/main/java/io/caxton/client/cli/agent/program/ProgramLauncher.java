@@ -60,6 +60,7 @@ final class ProgramLauncher {
     }
     environment.put("CAXTON_TASK_ID", task.taskId());
     environment.put("CAXTON_TASK_QUEUE", task.queue());
+    environment.put("CAXTON_TASK_FAIRNESS_KEY", task.fairnessKey());
     environment.put("CAXTON_TASK_ATTEMPT", Integer.toString(task.attempt()));
     environment.put("CAXTON_TASK_FENCE", Long.toString(task.fence()));
     environment.put(ProcessTable.MARKER_VARIABLE, marker);
