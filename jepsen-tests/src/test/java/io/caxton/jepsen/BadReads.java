@@ -3,6 +3,7 @@ package io.caxton.jepsen;
 import com.google.protobuf.Message;
 import io.caxton.jepsen.sample.BadCall;
 import io.caxton.jepsen.sample.Fields;
+import io.caxton.v1.AccessGrpc;
 import io.caxton.v1.AgentsGrpc;
 import io.caxton.v1.AwaitTaskRequest;
 import io.caxton.v1.BudgetsGrpc;
@@ -19,6 +20,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExplainRecoveryRequest;
 import io.caxton.v1.ExplainRouteRequest;
 import io.caxton.v1.ExplainTaskRequest;
+import io.caxton.v1.GetAccessRequest;
 import io.caxton.v1.GetAgentRequest;
 import io.caxton.v1.GetConflictRequest;
 import io.caxton.v1.GetConversationRequest;
@@ -39,6 +41,7 @@ import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.Label;
 import io.caxton.v1.ListAgentsRequest;
+import io.caxton.v1.ListAuditEntriesRequest;
 import io.caxton.v1.ListBudgetsRequest;
 import io.caxton.v1.ListCheckpointsRequest;
 import io.caxton.v1.ListConflictsRequest;
@@ -46,6 +49,7 @@ import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListDeadMessagesRequest;
 import io.caxton.v1.ListDocumentsRequest;
 import io.caxton.v1.ListEffectsRequest;
+import io.caxton.v1.ListIdentitiesRequest;
 import io.caxton.v1.ListObligationsRequest;
 import io.caxton.v1.ListQuestionsRequest;
 import io.caxton.v1.ListQueuesRequest;
@@ -53,6 +57,7 @@ import io.caxton.v1.ListRoutesRequest;
 import io.caxton.v1.ListSagasRequest;
 import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListTasksRequest;
+import io.caxton.v1.ListTokensRequest;
 import io.caxton.v1.ListValuesRequest;
 import io.caxton.v1.MergeStepsRequest;
 import io.caxton.v1.NodeAddress;
@@ -90,6 +95,7 @@ final class BadReads {
 
   static List<BadCall> all() {
     BadReads reads = new BadReads();
+    reads.access();
     reads.gets();
     reads.lists();
     reads.stories();
@@ -112,6 +118,29 @@ final class BadReads {
   private <Q extends Message, R extends Message> void unknown(
       MethodDescriptor<Q, R> method, Message.Builder request) {
     calls.add(BadCall.of(method, request, ErrorReason.NOT_FOUND, ""));
+  }
+
+  private void access() {
+    with(
+        AccessGrpc.getGetAccessMethod(),
+        GetAccessRequest.getDefaultInstance(),
+        "read.min_position",
+        -1L);
+    invalid(
+        AccessGrpc.getListIdentitiesMethod(),
+        ListIdentitiesRequest.newBuilder().setName(BAD),
+        "name");
+    invalid(
+        AccessGrpc.getListTokensMethod(),
+        ListTokensRequest.newBuilder().setIdentity(BAD),
+        "identity");
+    var audit = AccessGrpc.getListAuditEntriesMethod();
+    var all = ListAuditEntriesRequest.getDefaultInstance();
+    reading(audit, all);
+    with(audit, all, "action", "PurgeQeue");
+    with(audit, all, "after_position", -1L);
+    with(audit, all, "page.token", "gone.7");
+    with(audit, all, "page.size", 1_001);
   }
 
   private void gets() {

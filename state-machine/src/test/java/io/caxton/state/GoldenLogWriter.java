@@ -52,6 +52,7 @@ final class GoldenLogWriter {
     toBeRefused.remove(Command.RequestCase.CONFIRM_DIGEST);
     toBeRefused.remove(Command.RequestCase.RECORD_INCIDENT);
     toBeRefused.remove(Command.RequestCase.DEGRADE);
+    toBeRefused.remove(Command.RequestCase.RECORD_AUDIT);
     toBeRefused.remove(Command.RequestCase.NOTE_DRILL);
     toBeRefused.remove(Command.RequestCase.MERGE_APART);
     // An unknown session is closed already.

@@ -28,6 +28,7 @@ public final class Samples {
     story = new Story(calls, fleet);
     List<Sample<?>> samples = new ArrayList<>();
     samples.addAll(AgentSamples.begin(story));
+    samples.addAll(AccessSamples.of(story));
     samples.addAll(RouteSamples.of(story));
     samples.addAll(QueueSamples.begin(story));
     samples.addAll(TaskSamples.of(story));

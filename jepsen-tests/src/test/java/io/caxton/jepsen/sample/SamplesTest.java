@@ -2,6 +2,7 @@ package io.caxton.jepsen.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.v1.AccessGrpc;
 import io.caxton.v1.AgentsGrpc;
 import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.Call;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 class SamplesTest {
   private static Stream<MethodDescriptor<?, ?>> methods() {
     return Stream.of(
+            AccessGrpc.getServiceDescriptor(),
             AgentsGrpc.getServiceDescriptor(),
             RoutesGrpc.getServiceDescriptor(),
             TasksGrpc.getServiceDescriptor(),

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.caxton.server.grpc.apart.CommitsService;
 import io.caxton.server.grpc.apart.ConflictsService;
 import io.caxton.server.grpc.apart.ValuesService;
+import io.caxton.v1.AccessGrpc;
 import io.caxton.v1.AgentsGrpc;
 import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.CheckpointsGrpc;
@@ -38,6 +39,7 @@ class CommandCallsTest {
   private static final List<ServiceDescriptor> SERVICES =
       List.of(
           SessionsGrpc.getServiceDescriptor(),
+          AccessGrpc.getServiceDescriptor(),
           AgentsGrpc.getServiceDescriptor(),
           RoutesGrpc.getServiceDescriptor(),
           TasksGrpc.getServiceDescriptor(),
@@ -55,6 +57,7 @@ class CommandCallsTest {
 
   private static final List<Class<?>> WITH_METHODS =
       List.of(
+          AccessService.class,
           AgentsService.class,
           RoutesService.class,
           TasksService.class,

@@ -93,7 +93,11 @@ public final class RandomHistory {
         Record.newBuilder().setVersion(1).setTick(tick).setWallMillis(wallMillis);
     int commands = 1 + random.nextInt(6);
     for (int i = 0; i < commands; i++) {
-      record.addCommands(command());
+      Command command = command();
+      record.addCommands(
+          hasIdentities()
+              ? command.toBuilder().setIdentity(RandomIdentities.caller(random)).build()
+              : command);
     }
     return record.build();
   }
@@ -142,7 +146,15 @@ public final class RandomHistory {
         : command;
   }
 
+  boolean hasIdentities() {
+    return runs && state.header().getFeatureLevel() >= FeatureLevel.TENANTS;
+  }
+
   private void fill(Command.Builder command) {
+    if (hasIdentities() && random.nextInt(30) == 0) {
+      RandomIdentities.fill(command, random, this);
+      return;
+    }
     if (runs
         && state.header().getFeatureLevel() >= FeatureLevel.TABLES
         && random.nextInt(16) == 0) {

@@ -30,6 +30,7 @@ import io.caxton.v1.SubmitGroupRequest;
 import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.Task;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -161,6 +162,10 @@ final class RandomRuns {
   private NewQuestion question() {
     return NewQuestion.newBuilder()
         .setText("?")
+        .addAllApprovers(
+            history.hasIdentities() && random.nextInt(3) == 0
+                ? List.of("user" + random.nextInt(2))
+                : List.of())
         .setWithinMillis(random.nextInt(3) * 9_000L)
         .setRemindEveryMillis(random.nextInt(2) * 7_000L)
         .setEscalateTo("lead")
