@@ -67,7 +67,7 @@ class ArchitectureTest {
   void shouldSpeakStatusInOneClassAndWhereCallsAreMadeOnly() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*\\.GrpcErrors(\\$.*)?")
+        .haveNameNotMatching(".*\\.(GrpcErrors|GuardedCall|AccessPropagation)(\\$.*)?")
         .and()
         .resideOutsideOfPackages("io.caxton.server.http.call", "io.caxton.server.grpc.multiplex")
         .should()

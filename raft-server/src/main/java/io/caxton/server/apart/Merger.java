@@ -1,5 +1,6 @@
 package io.caxton.server.apart;
 
+import io.caxton.server.access.Principal;
 import io.caxton.state.apart.Sums;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.frame.Priority;
@@ -87,6 +88,6 @@ public final class Merger {
   }
 
   private CompletableFuture<Result> propose(MergeApart.Builder batch, Priority priority) {
-    return log.propose(Command.newBuilder().setMergeApart(batch).build(), priority);
+    return log.propose(Principal.command().setMergeApart(batch).build(), priority);
   }
 }

@@ -105,6 +105,24 @@ public final class Settings {
               + " to clients that have a token, or to all clients of a cluster that runs with "
               + "--insecure and without TLS.");
 
+  public static final Setting<String> OPERATOR_TOKEN_FILE =
+      Setting.text(
+          "operator-token-file",
+          "",
+          "A file containing a secret token of at least 16 characters, which authenticates "
+              + "a cluster operator while access control is on. Use it to recover from a lost "
+              + "token, and give every node the same one. The file is read once, at start-up.");
+
+  public static final Setting<Long> ACCESS_PARTITION_MILLIS_MAX =
+      Setting.number(
+          "access-partition-millis-max",
+          600_000,
+          1_000,
+          1_209_600_000,
+          "How long a node without a leader keeps accepting the tokens and roles that it "
+              + "last knew. A larger value lets a revoked token work longer on a partitioned "
+              + "node. A smaller value ends stale reads and locally buffered writes sooner.");
+
   public static final Setting<Boolean> INSECURE =
       Setting.flag(
           "insecure",

@@ -1,6 +1,8 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.read.AnswerBudget;
 import io.caxton.state.audit.AuditReads;
 import io.caxton.state.fleet.FleetTable;
@@ -9,6 +11,8 @@ import io.caxton.state.view.State;
 import io.caxton.v1.AccessGrpc;
 import io.caxton.v1.GetAccessRequest;
 import io.caxton.v1.GetAccessResponse;
+import io.caxton.v1.GetCallerRequest;
+import io.caxton.v1.GetCallerResponse;
 import io.caxton.v1.Identity;
 import io.caxton.v1.ListAuditEntriesRequest;
 import io.caxton.v1.ListAuditEntriesResponse;
@@ -21,6 +25,7 @@ import io.caxton.v1.Token;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
 
 /** Serves the reads of access control and the audit log. {@link CommandCalls} serves the writes. */
 final class AccessService extends AccessGrpc.AccessImplBase {
@@ -28,6 +33,11 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   AccessService(Reads reads) {
     this.reads = reads;
+  }
+
+  @Override
+  public void getCaller(GetCallerRequest request, StreamObserver<GetCallerResponse> call) {
+    UnaryReplies.send(call, CompletableFuture.completedFuture(Principal.current().describe()));
   }
 
   @Override

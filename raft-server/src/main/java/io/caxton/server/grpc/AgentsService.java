@@ -1,5 +1,6 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.Writes;
@@ -27,7 +28,7 @@ final class AgentsService extends AgentsGrpc.AgentsImplBase {
 
   @Override
   public void renewAgents(RenewAgentsRequest request, StreamObserver<RenewAgentsResponse> call) {
-    Command command = Command.newBuilder().setRenewAgents(request).build();
+    Command command = Principal.command().setRenewAgents(request).build();
     writes.answer(call, command, Grants::ofRenewal);
   }
 

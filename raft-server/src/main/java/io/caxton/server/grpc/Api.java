@@ -195,7 +195,8 @@ public final class Api implements AutoCloseable {
             new BudgetsService(writes, reads),
             new DocumentsService(reads, node.blocking()),
             new ReferencesService(reads, whole, node.engine()),
-            new WatchService(watches, streams, () -> ClusterPosition.read(node)),
+            new WatchService(
+                watches, streams, (caller, fleet) -> ClusterPosition.read(node, caller, fleet)),
             new ClusterService(
                 () -> describe(node),
                 node.consensus(),
@@ -223,7 +224,9 @@ public final class Api implements AutoCloseable {
                 node.wallClock(),
                 node.stateMemory()::bytesMax,
                 node.apart(),
-                merger));
+                merger,
+                writes,
+                node.engine()::featureLevel));
     services =
         own.stream().<BindableService>map(service -> new CommandCalls(service, writes)).toList();
   }

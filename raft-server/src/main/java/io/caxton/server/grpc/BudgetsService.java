@@ -1,5 +1,6 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
@@ -35,7 +36,7 @@ final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
         () -> {
           writes.check(Command.newBuilder().setPutBudget(request).build());
           return writes
-              .propose(Command.newBuilder().setPutBudget(withZoneOffsets(request)).build())
+              .propose(Principal.command().setPutBudget(withZoneOffsets(request)).build())
               .thenApply(result -> result.reply().getPutBudget());
         });
   }

@@ -1,5 +1,6 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.state.view.State;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,7 @@ final class ClusterPosition {
   private ClusterPosition() {}
 
   /** Does not block. The future fails if no leader confirms a position in time. */
-  static CompletableFuture<Long> read(Api.Node node) {
+  static CompletableFuture<Long> read(Api.Node node, Principal caller, String fleet) {
     return CompletableFuture.supplyAsync(node.consensus()::status, node.blocking())
         .thenComposeAsync(
             status ->
@@ -20,7 +21,10 @@ final class ClusterPosition {
                     .leaderId()
                     .filter(id -> !id.equals(node.nodeId()))
                     .flatMap(id -> Writes.clientAddress(status, id))
-                    .map(leader -> CompletableFuture.completedFuture(node.peers().position(leader)))
+                    .map(
+                        leader ->
+                            CompletableFuture.completedFuture(
+                                node.peers().position(leader, fleet, caller.forwardingHeaders())))
                     .orElseGet(() -> node.barrier().current().thenApply(State::position)),
             node.blocking())
         .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);

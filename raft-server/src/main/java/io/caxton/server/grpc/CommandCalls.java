@@ -2,6 +2,7 @@ package io.caxton.server.grpc;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.v1.Command;
 import io.caxton.v1.Command.RequestCase;
@@ -80,7 +81,7 @@ final class CommandCalls implements BindableService {
             (message, call) ->
                 writes.answer(
                     call,
-                    Command.newBuilder().setField(request, message).build(),
+                    Principal.command().setField(request, message).build(),
                     result -> (R) result.reply().getField(reply))));
   }
 }

@@ -70,7 +70,7 @@ public final class GrpcServer implements AutoCloseable {
     List<ServerServiceDefinition> gated =
         services.stream().map(service -> ServerInterceptors.intercept(service, gate)).toList();
     gated.forEach(service -> builder.addService(RequestBound.before(service)));
-    builder.addService(new MultiplexerService(gated, threads));
+    builder.addService(ServerInterceptors.intercept(new MultiplexerService(gated, threads), gate));
     this.server = builder.build();
     serving(false);
   }

@@ -1,6 +1,8 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Reads;
+import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentsGrpc;
 import io.caxton.v1.ListIncidentsRequest;
 import io.caxton.v1.ListIncidentsResponse;
@@ -17,6 +19,7 @@ final class IncidentsService extends IncidentsGrpc.IncidentsImplBase {
   @Override
   public void listIncidents(
       ListIncidentsRequest request, StreamObserver<ListIncidentsResponse> call) {
+    Principal caller = Principal.current();
     reads.answer(
         call,
         request,
@@ -24,8 +27,20 @@ final class IncidentsService extends IncidentsGrpc.IncidentsImplBase {
         (state, info) ->
             ListIncidentsResponse.newBuilder()
                 .setInfo(info)
-                .addAllIncidents(state.header().getIncidentLog().getIncidentsList().reversed())
+                .addAllIncidents(
+                    state.header().getIncidentLog().getIncidentsList().reversed().stream()
+                        .filter(incident -> isVisible(incident, caller))
+                        .toList())
                 .setDegradation(state.header().getDegradation())
                 .build());
+  }
+
+  /** The subject of an incident about agents is FLEET/AGENT. */
+  private static boolean isVisible(Incident incident, Principal caller) {
+    return switch (incident.getKind()) {
+      case INCIDENT_KIND_AGENTS_LOST, INCIDENT_KIND_REJOINED ->
+          caller.maySee(incident.getSubject().split("/", 2)[0]);
+      default -> true;
+    };
   }
 }

@@ -10,9 +10,13 @@ import io.caxton.server.engine.TakenDigests;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.call.UnaryReplies;
+import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.peer.SnapshotFiles;
 import io.caxton.state.body.BodyReader;
 import io.caxton.state.body.DamagedBodyException;
+import io.caxton.state.limit.FeatureLevel;
+import io.caxton.v1.AuditEntry;
+import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetIdentityRequest;
 import io.caxton.v1.GetIdentityResponse;
@@ -27,6 +31,8 @@ import io.caxton.v1.ReadBodiesRequest;
 import io.caxton.v1.ReadBodiesResponse;
 import io.caxton.v1.ReadSnapshotFileRequest;
 import io.caxton.v1.ReadSnapshotFileResponse;
+import io.caxton.v1.RecordAuditRequest;
+import io.caxton.v1.RecordAuditResponse;
 import io.caxton.v1.VersionVector;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -38,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -60,6 +67,8 @@ final class NodeService extends NodeGrpc.NodeImplBase {
   private final LongSupplier stateBytesMax;
   private final Apart apart;
   private final Merger merger;
+  private final Writes writes;
+  private final IntSupplier featureLevel;
 
   NodeService(
       String nodeId,
@@ -73,7 +82,11 @@ final class NodeService extends NodeGrpc.NodeImplBase {
       LongSupplier wallClock,
       LongSupplier stateBytesMax,
       Apart apart,
-      Merger merger) {
+      Merger merger,
+      Writes writes,
+      IntSupplier featureLevel) {
+    this.writes = writes;
+    this.featureLevel = featureLevel;
     this.nodeId = nodeId;
     this.clusterKey = clusterKey;
     this.identity = identity;
@@ -241,6 +254,28 @@ final class NodeService extends NodeGrpc.NodeImplBase {
           } catch (Exception e) {
             answer.completeExceptionally(e);
           }
+        });
+  }
+
+  @Override
+  public void recordAudit(RecordAuditRequest request, StreamObserver<RecordAuditResponse> call) {
+    UnaryReplies.send(
+        call,
+        () -> {
+          requireCluster(request.getClusterId());
+          if (featureLevel.getAsInt() < FeatureLevel.TENANTS) {
+            throw RefusedException.of(
+                ErrorReason.UNSUPPORTED,
+                "the audit log needs feature level " + FeatureLevel.TENANTS);
+          }
+          AuditEntry entry = request.getEntry();
+          return writes
+              .proposeInternal(
+                  Command.newBuilder()
+                      .setIdentity(entry.getIdentity())
+                      .setRecordAudit(entry)
+                      .build())
+              .thenApply(result -> RecordAuditResponse.getDefaultInstance());
         });
   }
 

@@ -1,5 +1,6 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
@@ -32,7 +33,7 @@ final class SchedulesService extends SchedulesGrpc.SchedulesImplBase {
 
   @Override
   public void putSchedule(PutScheduleRequest request, StreamObserver<PutScheduleResponse> call) {
-    Command command = Command.newBuilder().setPutSchedule(request).build();
+    Command command = Principal.command().setPutSchedule(request).build();
     UnaryReplies.send(
         call,
         () -> {

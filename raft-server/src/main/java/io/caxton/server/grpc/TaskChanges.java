@@ -1,5 +1,6 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
@@ -38,13 +39,14 @@ final class TaskChanges {
 
   void change(ChangeTasksRequest request, StreamObserver<ChangeTasksResponse> call) {
     CompletableFuture<Void> gone = UnaryReplies.gone(call);
+    String identity = Principal.current().name();
     UnaryReplies.send(
         call,
         () -> {
           Reads.check(request);
           writes.requireLeader();
           if (!request.hasCall() || request.getPreview()) {
-            return findAndChange(request, gone);
+            return findAndChange(request, identity, gone);
           }
           Checks checks = new Checks();
           CommonChecks.call(checks, request.getCall());
@@ -54,14 +56,18 @@ final class TaskChanges {
               .state(ReadOptions.getDefaultInstance())
               .thenCompose(
                   state ->
-                      state.hasOutcome(request.getCall())
-                          ? propose(request, List.of(), ChangeTasksResponse.getDefaultInstance())
-                          : findAndChange(request, gone));
+                      state.hasOutcome(request.getCall(), identity)
+                          ? propose(
+                              request,
+                              identity,
+                              List.of(),
+                              ChangeTasksResponse.getDefaultInstance())
+                          : findAndChange(request, identity, gone));
         });
   }
 
   private CompletableFuture<ChangeTasksResponse> findAndChange(
-      ChangeTasksRequest request, CompletableFuture<Void> gone) {
+      ChangeTasksRequest request, String identity, CompletableFuture<Void> gone) {
     return reads
         .page(
             request.toBuilder().clearPage().clearCall().build(),
@@ -70,7 +76,7 @@ final class TaskChanges {
             state -> find(state, request),
             (PinnedLists.Slice<Task> slice) -> slice,
             gone)
-        .thenCompose(slice -> change(request, slice));
+        .thenCompose(slice -> change(request, identity, slice));
   }
 
   /** A change reads whole tasks, so their payloads count towards the size of its page. */
@@ -80,7 +86,7 @@ final class TaskChanges {
   }
 
   private CompletableFuture<ChangeTasksResponse> change(
-      ChangeTasksRequest request, PinnedLists.Slice<Task> slice) {
+      ChangeTasksRequest request, String identity, PinnedLists.Slice<Task> slice) {
     ChangeTasksResponse.Builder response =
         ChangeTasksResponse.newBuilder()
             .setInfo(slice.info())
@@ -89,11 +95,11 @@ final class TaskChanges {
     if (request.getPreview() || (slice.items().isEmpty() && !request.hasCall())) {
       return CompletableFuture.completedFuture(response.addAllTasks(slice.items()).build());
     }
-    return propose(request, slice.items(), response.build());
+    return propose(request, identity, slice.items(), response.build());
   }
 
   private CompletableFuture<ChangeTasksResponse> propose(
-      ChangeTasksRequest request, List<Task> tasks, ChangeTasksResponse page) {
+      ChangeTasksRequest request, String identity, List<Task> tasks, ChangeTasksResponse page) {
     ChangeFoundTasks.Builder found =
         ChangeFoundTasks.newBuilder()
             .setFleet(request.getFleet())
@@ -102,7 +108,7 @@ final class TaskChanges {
             .addAllStates(ChangeableTasks.states(request))
             .setAgentId(request.getFilter().getAgentId());
     tasks.forEach(task -> found.addTaskIds(task.getId()));
-    Command.Builder command = Command.newBuilder();
+    Command.Builder command = Command.newBuilder().setIdentity(identity);
     if (request.hasCall()) {
       // A repeat may find other tasks, so the request is compared instead of the command.
       command.setFingerprint(Fingerprint.ofRequest(request.toBuilder().clearCall().build()));

@@ -1,5 +1,6 @@
 package io.caxton.server.grpc;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.error.Fatal;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.call.Reads;
@@ -12,22 +13,25 @@ import io.caxton.v1.WatchesGrpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.BiFunction;
 
 /** The change feed over gRPC; any node serves it. */
 final class WatchService extends WatchesGrpc.WatchesImplBase {
   private final WatchHub hub;
   private final StreamLimit limit;
-  private final Supplier<CompletableFuture<Long>> clusterPosition;
+  private final BiFunction<Principal, String, CompletableFuture<Long>> clusterPosition;
 
-  WatchService(WatchHub hub, StreamLimit limit, Supplier<CompletableFuture<Long>> clusterPosition) {
+  WatchService(
+      WatchHub hub,
+      StreamLimit limit,
+      BiFunction<Principal, String, CompletableFuture<Long>> clusterPosition) {
     this.clusterPosition = clusterPosition;
     this.hub = hub;
     this.limit = limit;
   }
 
-  private CompletableFuture<Long> askPosition() {
-    CompletableFuture<Long> position = clusterPosition.get();
+  private CompletableFuture<Long> askPosition(Principal caller, String fleet) {
+    CompletableFuture<Long> position = clusterPosition.apply(caller, fleet);
     position.whenComplete(Fatal.guard((known, failure) -> hub.signal()));
     return position;
   }
@@ -43,7 +47,9 @@ final class WatchService extends WatchesGrpc.WatchesImplBase {
       call.onError(GrpcErrors.of(e));
       return;
     }
-    WatchStream stream = new WatchStream(request, call, hub.feed(), this::askPosition);
+    Principal caller = Principal.current();
+    WatchStream stream =
+        new WatchStream(request, call, hub.feed(), () -> askPosition(caller, request.getFleet()));
     call.setOnCancelHandler(
         () -> {
           if (hub.remove(stream)) {

@@ -1,14 +1,16 @@
 package io.caxton.server.http;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.caxton.server.access.AccessPolicy;
+import io.caxton.server.access.Principal;
 import io.caxton.server.http.transport.NettyExchange;
+import io.caxton.server.tls.Callers;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
+import java.util.Set;
 
 /**
  * Who may use the port for more than the metrics.
@@ -70,13 +72,32 @@ public record Access(
     if (token.isEmpty() && !tls) {
       return true;
     }
-    return showsCertificate(exchange)
-        || (token.isPresent() && shown(exchange).filter(t -> same(t, token.get())).isPresent());
+    return certificateNames(exchange).isPresent() || showsToken(exchange);
   }
 
-  /** The metrics need credentials wherever those are encrypted on their way. */
-  public boolean admitsToMetrics(HttpExchange exchange) {
-    if ((!tls && !isProxiedWithToken()) || admits(exchange)) {
+  /** Whether an API token can reach this port without crossing a network unencrypted. */
+  boolean protectsTokens() {
+    return tls || loopback || !origins.isEmpty();
+  }
+
+  static Principal principal(HttpExchange exchange, AccessPolicy policy, boolean admittedWhenOff) {
+    return policy.principal(
+        shown(exchange), certificateNames(exchange).orElse(Set.of()), admittedWhenOff);
+  }
+
+  private boolean showsToken(HttpExchange exchange) {
+    return token.isPresent() && shown(exchange).filter(t -> same(t, token.get())).isPresent();
+  }
+
+  /**
+   * Without access control, the metrics need credentials wherever those are encrypted on their way.
+   */
+  public boolean admitsToMetrics(HttpExchange exchange, AccessPolicy policy) {
+    boolean admitted =
+        policy.isOn()
+            ? showsToken(exchange) || policy.mayReadMetrics(principal(exchange, policy, false))
+            : (!tls && !isProxiedWithToken()) || admits(exchange);
+    if (admitted) {
       return true;
     }
     askForToken(exchange);
@@ -87,14 +108,10 @@ public record Access(
     exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"Caxton\"");
   }
 
-  private static boolean showsCertificate(HttpExchange exchange) {
-    try {
-      Optional<SSLSession> session =
-          exchange instanceof NettyExchange netty ? netty.tls() : Optional.empty();
-      return session.isPresent() && session.get().getPeerCertificates().length > 0;
-    } catch (SSLPeerUnverifiedException none) {
-      return false;
-    }
+  private static Optional<Set<String>> certificateNames(HttpExchange exchange) {
+    return exchange instanceof NettyExchange netty
+        ? netty.tls().flatMap(Callers::certificateNames)
+        : Optional.empty();
   }
 
   /** As programs send it, or as the password that a browser asks for. */

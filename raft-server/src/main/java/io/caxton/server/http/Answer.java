@@ -35,6 +35,9 @@ final class Answer {
 
   static void refuse(HttpExchange exchange, int status, RefusedException refused)
       throws IOException {
+    if (status == 401) {
+      exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"Caxton\"");
+    }
     if (status == 429 || status == 503) {
       long seconds = (JsonAnswer.retryMillis(refused).orElse(1_000) + 999) / 1_000;
       exchange.getResponseHeaders().set("Retry-After", Long.toString(seconds));

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.http.call.Answers;
 import io.caxton.server.http.call.Caller;
@@ -168,6 +169,7 @@ final class ApiHandler implements HttpHandler {
   private static Caller caller(HttpExchange exchange) {
     NettyExchange connection = (NettyExchange) exchange;
     return new Caller(
+        (Principal) exchange.getAttribute(Guard.PRINCIPAL),
         connection.tls(),
         connection.disconnected(),
         warning -> exchange.getResponseHeaders().add("Caxton-Warning", warning));

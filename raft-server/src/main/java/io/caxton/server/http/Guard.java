@@ -3,6 +3,9 @@ package io.caxton.server.http;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.caxton.server.access.AccessPolicy;
+import io.caxton.server.access.Principal;
+import io.caxton.server.error.RefusedException;
 import io.caxton.v1.ErrorReason;
 import java.io.IOException;
 import java.net.URI;
@@ -23,15 +26,26 @@ final class Guard implements HttpHandler {
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
           + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+  private static final Objection CROSS_ORIGIN =
+      new Objection(
+          403,
+          "cross-origin browser requests are not allowed",
+          "Open the console at this node's own address, or add the address of the "
+              + "reverse proxy to admin-public-origins.");
+
+  static final String PRINCIPAL = "principal";
+
   private final Access access;
+  private final AccessPolicy policy;
   private final HttpHandler inner;
   private final HttpHandler probes;
 
   /**
    * @param probes serves health checks to callers that are not admitted
    */
-  Guard(Access access, HttpHandler inner, HttpHandler probes) {
+  Guard(Access access, AccessPolicy policy, HttpHandler inner, HttpHandler probes) {
     this.access = access;
+    this.policy = policy;
     this.inner = inner;
     this.probes = probes;
   }
@@ -48,7 +62,11 @@ final class Guard implements HttpHandler {
     // Closed also after a refusal: else the connection's next request would wait for ever.
     try (exchange) {
       Optional<Objection> objection = objection(exchange);
-      if (objection.isEmpty()) {
+      Principal caller = Access.principal(exchange, policy, objection.isEmpty());
+      exchange.setAttribute(PRINCIPAL, caller);
+      if (policy.isOn() && access.protectsTokens()) {
+        handleWithIdentity(exchange, caller);
+      } else if (objection.isEmpty()) {
         inner.handle(exchange);
       } else if (HealthHandler.serves(exchange)) {
         probes.handle(exchange);
@@ -57,10 +75,31 @@ final class Guard implements HttpHandler {
         if (why.status() == 401) {
           Access.askForToken(exchange);
         }
-        Answer.refuse(
-            exchange, why.status(), ErrorReason.PERMISSION_DENIED, why.message(), why.advice());
+        refuse(exchange, why);
       }
     }
+  }
+
+  /** DNS rebinding gains nothing where every call needs credentials, so any Host is accepted. */
+  private void handleWithIdentity(HttpExchange exchange, Principal caller) throws IOException {
+    Headers asked = exchange.getRequestHeaders();
+    Optional<RefusedException> unknown = policy.authenticate(caller);
+    if (HealthHandler.serves(exchange)) {
+      (unknown.isEmpty() ? inner : probes).handle(exchange);
+    } else if (isOfAnotherSite(asked, String.valueOf(asked.getFirst("Host")))) {
+      refuse(exchange, CROSS_ORIGIN);
+    } else if (unknown.isPresent()
+        && exchange.getRequestURI().getPath().startsWith(ApiHandler.ROOT)) {
+      Answer.refuse(exchange, unknown.get());
+    } else {
+      // The console's files are public, because they contain its sign-in form.
+      inner.handle(exchange);
+    }
+  }
+
+  private static void refuse(HttpExchange exchange, Objection why) throws IOException {
+    Answer.refuse(
+        exchange, why.status(), ErrorReason.PERMISSION_DENIED, why.message(), why.advice());
   }
 
   private Optional<Objection> objection(HttpExchange exchange) {
@@ -84,12 +123,7 @@ final class Guard implements HttpHandler {
                   + "rebinding, unless they are in admin-public-origins."));
     }
     if (isOfAnotherSite(asked, host)) {
-      return Optional.of(
-          new Objection(
-              403,
-              "cross-origin browser requests are not allowed",
-              "Open the console at this node's own address, or add the address of the "
-                  + "reverse proxy to admin-public-origins."));
+      return Optional.of(CROSS_ORIGIN);
     }
     if (!access.admits(exchange)) {
       return Optional.of(

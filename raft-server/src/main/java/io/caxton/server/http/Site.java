@@ -2,6 +2,7 @@ package io.caxton.server.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.caxton.server.access.AccessPolicy;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.http.call.Changes;
 import io.caxton.server.http.call.Endpoints;
@@ -38,9 +39,15 @@ public final class Site implements HttpHandler {
    * @param started whether the node may be called yet
    */
   public static HttpHandler of(
-      Endpoints endpoints, Router router, Changes changes, Access access, BooleanSupplier started) {
+      Endpoints endpoints,
+      Router router,
+      Changes changes,
+      Access access,
+      AccessPolicy policy,
+      BooleanSupplier started) {
     return new Guard(
         access,
+        policy,
         new Site(endpoints, router, changes, started),
         new HealthHandler(endpoints, router, started, false));
   }

@@ -17,8 +17,8 @@ import io.caxton.server.error.RefusedException;
 import io.caxton.server.error.StartException;
 import io.caxton.server.grpc.Api;
 import io.caxton.server.grpc.GrpcServer;
+import io.caxton.server.grpc.gate.AccessGate;
 import io.caxton.server.grpc.gate.LeadershipWait;
-import io.caxton.server.grpc.gate.Permissions;
 import io.caxton.server.level.LevelRaiser;
 import io.caxton.server.metrics.MetricsServer;
 import io.caxton.server.metrics.RecoveryMetrics;
@@ -78,6 +78,7 @@ public final class NodeServer implements AutoCloseable {
   private final Consensus consensus;
   private final LeaderWork leader;
   private final Api api;
+  private final NodeAccess access;
   private final Lookouts lookouts;
   private final StateRebuild rebuild;
   private final GrpcServer grpc;
@@ -109,6 +110,7 @@ public final class NodeServer implements AutoCloseable {
     members.start();
     metrics.consensus(consensus.gauges());
     housekeeping.start();
+    access.start();
     started = true;
   }
 
@@ -239,11 +241,12 @@ public final class NodeServer implements AutoCloseable {
         new StateRebuild(
             engine, consensus, peerSnapshots::fetchCurrent, this::sendAway, threads.blocking());
     storage.store().onDamagedRows(cause -> rebuild.begin(cause.getMessage()));
-    Permissions gate = new Permissions(tls.callers(), api.gate());
+    access = new NodeAccess(config, tls.callers(), node, this::ready, api.gate());
+    AccessGate gate = access.gate();
     grpc =
         new GrpcServer(
             config.get(Settings.CLIENT_ADDRESS).toSocketAddress(),
-            tls.server(),
+            tls.server(access.policy()::isOn),
             threads.calls(),
             api.services(),
             new LeadershipWait(
@@ -281,6 +284,7 @@ public final class NodeServer implements AutoCloseable {
                     .toList(),
                 consensus,
                 engine.views(),
+                access.policy(),
                 channels,
                 () -> started));
   }
@@ -360,6 +364,7 @@ public final class NodeServer implements AutoCloseable {
     new HandOver(consensus, config.get(Settings.NODE_ID)).run();
     closing = true;
     housekeeping.close();
+    access.close();
     members.close();
     rebuild.close();
     engine.close();

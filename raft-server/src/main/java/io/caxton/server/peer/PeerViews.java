@@ -5,7 +5,11 @@ import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.ListRoutesRequest;
 import io.caxton.v1.NodeAddress;
+import io.caxton.v1.NodeGrpc;
+import io.caxton.v1.RecordAuditRequest;
 import io.caxton.v1.RoutesGrpc;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -20,13 +24,21 @@ public final class PeerViews {
   }
 
   /** The cluster's current position. Throws unless the peer proves that it is the leader. */
-  public long position(String leaderAddress) {
+  public long position(String leaderAddress, String fleet, Metadata credentials) {
     // Any linearizable read reports the position. This one is cheap, and every release serves it.
     return RoutesGrpc.newBlockingStub(channels.to(leaderAddress))
         .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-        .listRoutes(ListRoutesRequest.newBuilder().setNamePrefix("caxton/position").build())
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(credentials))
+        .listRoutes(
+            ListRoutesRequest.newBuilder().setFleet(fleet).setNamePrefix("caxton/position").build())
         .getInfo()
         .getPosition();
+  }
+
+  public void recordAudit(String leaderAddress, RecordAuditRequest request) {
+    NodeGrpc.newBlockingStub(channels.to(leaderAddress))
+        .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .recordAudit(request);
   }
 
   /** Empty for one that does not answer, or is somebody else. */

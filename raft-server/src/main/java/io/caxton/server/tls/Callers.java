@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -65,13 +66,39 @@ public final class Callers {
     return names.length() <= SHOWN_MAX ? names : names.substring(0, SHOWN_MAX) + "…";
   }
 
+  /** Unlike {@link #isOperator}, this is false if no names are configured. */
+  public Optional<String> operatorName(Collection<String> names) {
+    return names.stream()
+        .filter(name -> operators.contains(name) || nodes.contains(name))
+        .findFirst();
+  }
+
+  /** Empty without a client certificate. The certificate is parsed once per TLS session. */
+  public static Optional<Set<String>> certificateNames(SSLSession session) {
+    if (session == null) {
+      return Optional.empty();
+    }
+    if (session.getValue(Parsed.class.getName()) instanceof Parsed known) {
+      return known.names();
+    }
+    Optional<Set<String>> names = parse(session);
+    session.putValue(Parsed.class.getName(), new Parsed(names));
+    return names;
+  }
+
+  private record Parsed(Optional<Set<String>> names) {}
+
   private static Set<String> namesOf(SSLSession session) {
+    return certificateNames(session).orElse(Set.of());
+  }
+
+  private static Optional<Set<String>> parse(SSLSession session) {
     try {
-      return session != null && session.getPeerCertificates()[0] instanceof X509Certificate caller
-          ? CertificateNames.of(caller)
-          : Set.of();
+      return session.getPeerCertificates()[0] instanceof X509Certificate caller
+          ? Optional.of(CertificateNames.of(caller))
+          : Optional.empty();
     } catch (SSLPeerUnverifiedException none) {
-      return Set.of();
+      return Optional.empty();
     }
   }
 }

@@ -76,7 +76,8 @@ class GrpcServerTest {
             InsecureServerCredentials.create(),
             calls,
             List.of(
-                new WatchService(hub, limit, () -> CompletableFuture.completedFuture(1L)),
+                new WatchService(
+                    hub, limit, (caller, fleet) -> CompletableFuture.completedFuture(1L)),
                 submits,
                 new ConversationsGrpc.ConversationsImplBase() {}),
             new LevelGate(() -> FeatureLevel.FIRST, risesTo::get, () -> false),

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.caxton.server.access.AccessPolicy;
+import io.caxton.server.tls.Callers;
+import io.caxton.state.access.AccessView;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +25,15 @@ class GuardTest {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     HttpHandler ok = exchange -> Answer.json(exchange, 200, "{}");
-    server.createContext("/", new Guard(access, ok, ok));
+    AccessPolicy off =
+        new AccessPolicy(
+            () -> AccessView.EMPTY,
+            () -> false,
+            Optional::empty,
+            Callers.ALL_ALIKE,
+            Optional.empty(),
+            () -> 0);
+    server.createContext("/", new Guard(access, off, ok, ok));
     server.start();
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/");

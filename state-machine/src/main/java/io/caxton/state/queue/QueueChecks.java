@@ -94,33 +94,36 @@ public final class QueueChecks {
     CommonChecks.queueGiven(checks, Path.ROOT, "queue", request.getQueue());
   }
 
+  /** The name and settings of a queue, without its read-only fields. */
+  public static Queue settings(Queue queue) {
+    return queue.toBuilder()
+        .clearSubmittedTotal()
+        .clearGrantedTotal()
+        .clearCompletedTotal()
+        .clearCancelledTotal()
+        .clearDeadTotal()
+        .clearRetriedTotal()
+        .clearPendingTasks()
+        .clearRunningTasks()
+        .clearRetainedTasks()
+        .clearRevision()
+        .clearPaused()
+        .clearDraining()
+        .clearPurgedTotal()
+        .clearRedrivenTotal()
+        .clearRevivedTotal()
+        .clearDeadTasks()
+        .clearReadyTasks()
+        .clearDelayedTasks()
+        .clearBlockedTasks()
+        .clearRateLevel()
+        .clearRateTick()
+        .clearIdleSinceTick()
+        .build();
+  }
+
   private static void totals(Checks checks, Path path, Queue queue) {
-    Queue defaultsOnly =
-        queue.toBuilder()
-            .clearSubmittedTotal()
-            .clearGrantedTotal()
-            .clearCompletedTotal()
-            .clearCancelledTotal()
-            .clearDeadTotal()
-            .clearRetriedTotal()
-            .clearPendingTasks()
-            .clearRunningTasks()
-            .clearRetainedTasks()
-            .clearRevision()
-            .clearPaused()
-            .clearDraining()
-            .clearPurgedTotal()
-            .clearRedrivenTotal()
-            .clearRevivedTotal()
-            .clearDeadTasks()
-            .clearReadyTasks()
-            .clearDelayedTasks()
-            .clearBlockedTasks()
-            .clearRateLevel()
-            .clearRateTick()
-            .clearIdleSinceTick()
-            .build();
-    if (!defaultsOnly.equals(queue)) {
+    if (!settings(queue).equals(queue)) {
       checks.fail(
           path,
           "submitted_total",

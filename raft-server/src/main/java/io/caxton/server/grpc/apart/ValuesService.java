@@ -1,5 +1,6 @@
 package io.caxton.server.grpc.apart;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.apart.Apart;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
@@ -42,7 +43,7 @@ public final class ValuesService extends ValuesGrpc.ValuesImplBase {
 
   @Override
   public void updateValues(UpdateValuesRequest request, StreamObserver<UpdateValuesResponse> call) {
-    Command command = Command.newBuilder().setUpdateValues(request).build();
+    Command command = Principal.command().setUpdateValues(request).build();
     Optional<Apartness> part = apart.now().filter(now -> request.getAllowApart());
     if (part.isEmpty()) {
       writes.answer(call, command, result -> result.reply().getUpdateValues());

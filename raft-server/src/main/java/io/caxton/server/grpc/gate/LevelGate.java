@@ -10,6 +10,7 @@ import io.caxton.state.limit.FeatureLevel;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Levels;
+import io.caxton.v1.MultiplexerGrpc;
 import io.caxton.v1.NodeGrpc;
 import io.caxton.v1.Refusal;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -63,6 +64,10 @@ public final class LevelGate implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String name = call.getMethodDescriptor().getFullMethodName();
+    if (MultiplexerGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      // Each call on the stream passes this gate separately.
+      return next.startCall(call, headers);
+    }
     if (inDoubt.getAsBoolean() && name.startsWith(OURS) && !ALWAYS.contains(name)) {
       return refuse(
           call,

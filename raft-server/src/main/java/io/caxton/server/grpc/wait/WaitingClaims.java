@@ -1,5 +1,6 @@
 package io.caxton.server.grpc.wait;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.result.Result;
@@ -70,7 +71,7 @@ public final class WaitingClaims {
   /** A unary claim, waiting as long as it asks. */
   public CompletableFuture<ClaimTasksResponse> claim(
       ClaimTasksRequest request, BooleanSupplier gone) {
-    Command command = Command.newBuilder().setClaimTasks(request).build();
+    Command command = Principal.command().setClaimTasks(request).build();
     writes.check(command);
     List<WaitingLines.Key> keys = keys(request);
     return lines.take(
@@ -98,7 +99,7 @@ public final class WaitingClaims {
    * which spares the task a round through the log.
    */
   public CompletableFuture<SubmitTasksResponse> submit(SubmitTasksRequest request) {
-    Command command = Command.newBuilder().setSubmitTasks(request).build();
+    Command command = Principal.command().setSubmitTasks(request).build();
     writes.check(command);
     NewTask first = request.getTasks(0);
     String queue = first.getQueue().isEmpty() ? DEFAULT_QUEUE : first.getQueue();

@@ -1,5 +1,6 @@
 package io.caxton.server.grpc.wait;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.result.Result;
@@ -41,7 +42,7 @@ public final class WaitingReceives {
   /** A unary receive, waiting as long as it asks. */
   public CompletableFuture<ReceiveMessagesResponse> receive(
       ReceiveMessagesRequest request, BooleanSupplier gone) {
-    Command command = Command.newBuilder().setReceiveMessages(request).build();
+    Command command = Principal.command().setReceiveMessages(request).build();
     writes.check(command);
     return lines.take(
         keys(request),

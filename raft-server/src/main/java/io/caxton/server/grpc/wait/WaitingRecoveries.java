@@ -1,5 +1,6 @@
 package io.caxton.server.grpc.wait;
 
+import io.caxton.server.access.Principal;
 import io.caxton.server.engine.LiveState;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Writes;
@@ -96,7 +97,7 @@ public final class WaitingRecoveries {
   /** Begins when there is a place, waiting for one as long as the request asks. */
   public CompletableFuture<Result> begin(BeginRecoveryRequest request, BooleanSupplier gone) {
     leader.require();
-    Command command = Command.newBuilder().setBeginRecovery(request).build();
+    Command command = Principal.command().setBeginRecovery(request).build();
     RefusedException.throwIf(Commands.check(command));
     String fleet = Fleets.nameOf(request.getRegistration().getFleet());
     if (leader.hasPlace(fleet, request.getRegistration().getAgentId())) {

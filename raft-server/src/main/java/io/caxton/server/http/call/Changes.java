@@ -27,6 +27,7 @@ import io.caxton.v1.Session;
 import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.UpdateValuesRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -66,7 +67,8 @@ public final class Changes {
   private final Set<String> running = ConcurrentHashMap.newKeySet();
   private final Views views;
   private final KeyedSessions keyed;
-  private final OwnNumbers own;
+  private final String sessionName;
+  private final Map<String, OwnNumbers> numbersByIdentity = new ConcurrentHashMap<>();
   private volatile int knownLevel;
 
   /**
@@ -81,9 +83,7 @@ public final class Changes {
     submitTasks = endpoints.named("Tasks", "SubmitTasks");
     awaitTask = endpoints.named("Tasks", "AwaitTask");
     keyed = new KeyedSessions(views::newest);
-    own =
-        new OwnNumbers(
-            () -> open(OpenSessionRequest.newBuilder().setClientName(name)).getSessionId());
+    sessionName = name;
   }
 
   /**
@@ -128,7 +128,8 @@ public final class Changes {
           : sendOnce(endpoint, traced, numbers.get(), caller);
     }
     if (request instanceof UpdateValuesRequest update) {
-      return router.ask(endpoint, withWriter(update, key.get()), caller);
+      return router.ask(
+          endpoint, withWriter(update, KeyedSessions.owned(caller.identity(), key.get())), caller);
     }
     if (request instanceof ChangeTasksRequest bulk) {
       return sendBulk(endpoint, bulk, key.get(), caller);
@@ -232,7 +233,8 @@ public final class Changes {
                   + FeatureLevel.TIMING);
       return router.ask(endpoint, request, caller);
     }
-    if (!running.add(key)) {
+    String ownKey = KeyedSessions.owned(caller.identity(), key);
+    if (!running.add(ownKey)) {
       throw RefusedException.of(
           ErrorReason.OUTCOME_UNKNOWN,
           "a request with this Idempotency-Key is still running: send it again later");
@@ -240,16 +242,16 @@ public final class Changes {
     try {
       IdempotencyRecord wanted =
           IdempotencyRecord.newBuilder().setFingerprint(Fingerprint.ofRequest(request)).build();
-      OptionalLong known = keyed.find(key);
+      OptionalLong known = keyed.find(key, caller.identity());
       KeepSessionRequest.Builder keep =
           KeepSessionRequest.newBuilder()
-              .setSessionId(known.isPresent() ? known.getAsLong() : sessionOf(key, wanted));
+              .setSessionId(known.isPresent() ? known.getAsLong() : sessionOf(key, wanted, caller));
       awaitHere(
-          ((KeepSessionResponse) router.ask(keepSession, keep.build(), Caller.NODE))
+          ((KeepSessionResponse) router.ask(keepSession, keep.build(), caller))
               .getApplied()
               .getPosition());
       IdempotencyRecord record = recordOf(keep.getSessionId());
-      if (record.getFingerprint() != wanted.getFingerprint() || hasOutcome(key)) {
+      if (record.getFingerprint() != wanted.getFingerprint() || hasOutcome(key, caller)) {
         throw reused();
       }
       if (record.hasResponse()) {
@@ -260,7 +262,7 @@ public final class Changes {
         router.ask(
             keepSession,
             keep.setIdempotency(wanted.toBuilder().setResponse(response.toByteString())).build(),
-            Caller.NODE);
+            caller);
       } catch (RefusedException e) {
         caller
             .warnings()
@@ -271,7 +273,7 @@ public final class Changes {
       }
       return response;
     } finally {
-      running.remove(key);
+      running.remove(ownKey);
     }
   }
 
@@ -290,7 +292,12 @@ public final class Changes {
   private Message sendOnce(
       Endpoint endpoint, Message request, FieldDescriptor numbers, Caller caller)
       throws InterruptedException {
-    Call call = own.next();
+    OwnNumbers own =
+        numbersByIdentity.computeIfAbsent(caller.identity(), identity -> new OwnNumbers());
+    OwnNumbers.Opening opening =
+        () ->
+            open(OpenSessionRequest.newBuilder().setClientName(sessionName), caller).getSessionId();
+    Call call = own.next(opening);
     try {
       return router.ask(endpoint, numbered(request, numbers, call), caller);
     } catch (RefusedException e) {
@@ -301,7 +308,7 @@ public final class Changes {
     } finally {
       own.answered(call);
     }
-    Call again = own.next();
+    Call again = own.next(opening);
     try {
       return router.ask(endpoint, numbered(request, numbers, again), caller);
     } finally {
@@ -322,8 +329,8 @@ public final class Changes {
         }
       }
     }
-    OptionalLong known = keyed.find(key);
-    if (known.isPresent() && !hasOutcome(key)) {
+    OptionalLong known = keyed.find(key, caller.identity());
+    if (known.isPresent() && !hasOutcome(key, caller)) {
       try {
         return sendIn(known.getAsLong(), endpoint, request, caller);
       } catch (RefusedException e) {
@@ -332,8 +339,8 @@ public final class Changes {
         }
       }
     }
-    long session = sessionOf(key, record);
-    return hasOutcome(key)
+    long session = sessionOf(key, record, caller);
+    return hasOutcome(key, caller)
         ? sendWithoutSession(endpoint, request, key, record, caller)
         : sendIn(session, endpoint, request, caller);
   }
@@ -341,8 +348,10 @@ public final class Changes {
   /**
    * Whether the key was used without a session. Once it has a session, that can no longer happen.
    */
-  private boolean hasOutcome(String key) {
-    return views.newest().hasOutcome(OutcomeKey.ofIdempotencyKey(key).keyedCall(0));
+  private boolean hasOutcome(String key, Caller caller) {
+    return views
+        .newest()
+        .hasOutcome(OutcomeKey.ofIdempotencyKey(key).keyedCall(0), caller.identity());
   }
 
   /**
@@ -398,11 +407,13 @@ public final class Changes {
   }
 
   /** Another node may open one at the same time: both then find the one that came first. */
-  private long sessionOf(String key, IdempotencyRecord record) throws InterruptedException {
+  private long sessionOf(String key, IdempotencyRecord record, Caller caller)
+      throws InterruptedException {
     Retention guaranteed = storesRecords() ? GUARANTEED : GUARANTEED_BEFORE_UPGRADE;
     // Several, because other nodes may delete the same ones, and the number must fall after a
-    // burst.
-    for (int i = 0; i < DELETIONS_PER_KEY_MAX; i++) {
+    // burst. Under access control only its owner can close a session, so keys wait for their
+    // timeout.
+    for (int i = 0; i < DELETIONS_PER_KEY_MAX && !caller.principal().isControlled(); i++) {
       OptionalLong oldest = keyed.above(USUAL);
       if (oldest.isEmpty()) {
         oldest = keyed.above(guaranteed);
@@ -420,9 +431,9 @@ public final class Changes {
     if (!record.equals(IdempotencyRecord.getDefaultInstance())) {
       request.setIdempotency(record);
     }
-    OpenSessionResponse opened = open(request);
+    OpenSessionResponse opened = open(request, caller);
     awaitHere(opened.getApplied().getPosition());
-    return keyed.find(key).orElse(opened.getSessionId());
+    return keyed.find(key, caller.identity()).orElse(opened.getSessionId());
   }
 
   /** A node that lags may not know of an earlier try with the key. */
@@ -440,8 +451,9 @@ public final class Changes {
     }
   }
 
-  private OpenSessionResponse open(OpenSessionRequest.Builder request) throws InterruptedException {
-    return (OpenSessionResponse) router.ask(openSession, request.build(), Caller.NODE);
+  private OpenSessionResponse open(OpenSessionRequest.Builder request, Caller caller)
+      throws InterruptedException {
+    return (OpenSessionResponse) router.ask(openSession, request.build(), caller);
   }
 
   private void close(long session) throws InterruptedException {

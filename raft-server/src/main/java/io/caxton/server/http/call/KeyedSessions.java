@@ -39,10 +39,15 @@ final class KeyedSessions {
     return IdempotencyKeys.PREFIX + key;
   }
 
-  synchronized OptionalLong find(String key) {
+  /** Each identity has its own keys. */
+  static String owned(String owner, String key) {
+    return owner.isEmpty() ? key : owner + "\n" + key;
+  }
+
+  synchronized OptionalLong find(String key, String owner) {
     State state = newest.get();
     lookAtNew(state);
-    Long id = byName.get(name(key));
+    Long id = byName.get(owned(owner, name(key)));
     if (id != null && !state.sessions().containsKey(id)) {
       forget(id);
       return OptionalLong.empty();
@@ -98,12 +103,12 @@ final class KeyedSessions {
   }
 
   private void add(Session session, State state) {
-    String name = session.getClientName();
+    String name = owned(session.getOwner(), session.getClientName());
     Long earlier = byName.get(name);
     if (earlier != null && !state.sessions().containsKey(earlier)) {
       forget(earlier);
     }
-    if (name.startsWith(IdempotencyKeys.PREFIX)
+    if (session.getClientName().startsWith(IdempotencyKeys.PREFIX)
         && byName.putIfAbsent(name, session.getId()) == null) {
       // The stored tick is rounded down to a hundredth of the timeout.
       long usedTick =

@@ -1,15 +1,14 @@
 package io.caxton.server.http.call;
 
 import com.google.protobuf.Message;
+import io.caxton.server.access.Principal;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,18 +30,14 @@ final class LocalAnswers extends Answers {
   private boolean over;
   private volatile boolean cancelled;
 
-  private LocalAnswers(Endpoint endpoint, Optional<SSLSession> caller) {
+  private LocalAnswers(Endpoint endpoint, Caller caller) {
     this.endpoint = endpoint;
-    this.caller =
-        caller
-            .map(tls -> Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls).build())
-            .orElse(Attributes.EMPTY);
+    Attributes.Builder attributes = Attributes.newBuilder().set(Principal.KEY, caller.principal());
+    caller.tls().ifPresent(tls -> attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls));
+    this.caller = attributes.build();
   }
 
-  /**
-   * @param caller by whose certificate it is judged what the caller may do
-   */
-  static Answers to(Endpoint endpoint, Message request, Optional<SSLSession> caller) {
+  static Answers to(Endpoint endpoint, Message request, Caller caller) {
     LocalAnswers answers = new LocalAnswers(endpoint, caller);
     answers.inTurn(
         () -> {

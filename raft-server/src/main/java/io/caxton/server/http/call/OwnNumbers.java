@@ -22,8 +22,6 @@ final class OwnNumbers {
     long open() throws InterruptedException;
   }
 
-  private final Opening opening;
-
   /** A session, and the sequences in it that have been answered out of order. */
   private static final class Window {
     final long id;
@@ -45,14 +43,10 @@ final class OwnNumbers {
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicReference<Window> current = new AtomicReference<>();
 
-  OwnNumbers(Opening opening) {
-    this.opening = opening;
-  }
-
-  Call next() throws InterruptedException {
+  Call next(Opening opening) throws InterruptedException {
     Window window = current.get();
     if (window == null || window.isFull()) {
-      window = open();
+      window = open(opening);
     }
     return Call.newBuilder()
         .setSessionId(window.id)
@@ -61,7 +55,7 @@ final class OwnNumbers {
         .build();
   }
 
-  private Window open() throws InterruptedException {
+  private Window open(Opening opening) throws InterruptedException {
     // Polling lets all waiters continue at once when the session is there.
     while (true) {
       boolean opens = lock.tryLock();

@@ -19,17 +19,18 @@ final class RemoteAnswers extends Answers {
   /**
    * @param waitMillisMax of a call that is answered once
    */
-  static Answers to(Endpoint endpoint, Message request, Channel node, long waitMillisMax) {
+  static Answers to(
+      Endpoint endpoint, Message request, Caller caller, Channel node, long waitMillisMax) {
     CallOptions options =
         endpoint.answersOnce()
             ? CallOptions.DEFAULT.withDeadlineAfter(waitMillisMax, TimeUnit.MILLISECONDS)
             : CallOptions.DEFAULT;
     RemoteAnswers answers = new RemoteAnswers(node.newCall(endpoint.method(), options));
-    answers.begin(endpoint, request);
+    answers.begin(endpoint, request, caller.principal().forwardingHeaders());
     return answers;
   }
 
-  private void begin(Endpoint endpoint, Message request) {
+  private void begin(Endpoint endpoint, Message request, Metadata headers) {
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -42,7 +43,7 @@ final class RemoteAnswers extends Answers {
             end(status, trailers);
           }
         },
-        new Metadata());
+        headers);
     // The second one lets a call that is answered once end.
     call.request(2);
     call.sendMessage(request);

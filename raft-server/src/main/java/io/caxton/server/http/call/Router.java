@@ -159,7 +159,7 @@ public final class Router {
               .formatted(bytes, Commands.REQUEST_BYTES_MAX));
     }
     return whileConnected(
-        endpoint, request, caller, () -> LocalAnswers.to(endpoint, request, caller.tls()));
+        endpoint, request, caller, () -> LocalAnswers.to(endpoint, request, caller));
   }
 
   private Answers there(Endpoint endpoint, Message request, Caller caller, String address) {
@@ -167,7 +167,7 @@ public final class Router {
         endpoint,
         request,
         caller,
-        () -> RemoteAnswers.to(endpoint, request, nodes.apply(address), ANSWER_MILLIS_MAX));
+        () -> RemoteAnswers.to(endpoint, request, caller, nodes.apply(address), ANSWER_MILLIS_MAX));
   }
 
   /** Work that is handed to a disconnected client would be stuck until its lease ends. */

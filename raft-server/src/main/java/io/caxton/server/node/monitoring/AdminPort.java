@@ -1,9 +1,11 @@
 package io.caxton.server.node.monitoring;
 
+import io.caxton.server.access.AccessPolicy;
 import io.caxton.server.config.Config;
 import io.caxton.server.config.ConfigException;
 import io.caxton.server.config.HostPort;
 import io.caxton.server.config.Settings;
+import io.caxton.server.config.TokenFile;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.ConsensusStatus;
 import io.caxton.server.engine.Views;
@@ -21,8 +23,6 @@ import io.caxton.tls.LiveCredentials;
 import io.caxton.v1.NodeAddress;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,6 @@ import org.slf4j.LoggerFactory;
 /** Opens the port for people and for Prometheus, as the settings say. */
 public final class AdminPort {
   private static final Logger LOG = LoggerFactory.getLogger(AdminPort.class);
-  private static final int TOKEN_LENGTH_MIN = 16;
 
   /** A caller that comes again within it is not asked for its certificate anew. */
   private static final int TLS_SESSION_SECONDS = 60;
@@ -57,7 +56,7 @@ public final class AdminPort {
             address.isLoopback(),
             config.tls(),
             secure(),
-            token(),
+            TokenFile.read(config, Settings.ADMIN_TOKEN_FILE),
             new PublicOrigins(config.get(Settings.ADMIN_PUBLIC_ORIGINS)),
             config.get(Settings.INSECURE));
   }
@@ -67,6 +66,7 @@ public final class AdminPort {
       List<ServerServiceDefinition> services,
       Consensus consensus,
       Views views,
+      AccessPolicy policy,
       PeerChannels channels,
       BooleanSupplier started) {}
 
@@ -81,8 +81,8 @@ public final class AdminPort {
               metrics.registry(),
               metrics.counters(),
               address.toSocketAddress(),
-              Site.of(endpoints, router, changes, access, node.started()),
-              Optional.of(access::admitsToMetrics),
+              Site.of(endpoints, router, changes, access, node.policy(), node.started()),
+              Optional.of(exchange -> access.admitsToMetrics(exchange, node.policy())),
               secure() ? tls.live().map(this::https) : Optional.empty());
       LOG.info("metrics at {}/metrics", url(server));
       return server;
@@ -111,27 +111,6 @@ public final class AdminPort {
         .flatMap(id -> status.members().stream().filter(member -> member.getNodeId().equals(id)))
         .map(NodeAddress::getClientAddress)
         .findFirst();
-  }
-
-  private Optional<String> token() {
-    String file = config.get(Settings.ADMIN_TOKEN_FILE);
-    if (file.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      String token = Files.readString(Path.of(file)).strip();
-      if (token.length() < TOKEN_LENGTH_MIN) {
-        throw new ConfigException(
-            "admin-token-file = "
-                + file
-                + " must contain a token of "
-                + TOKEN_LENGTH_MIN
-                + " characters or more");
-      }
-      return Optional.of(token);
-    } catch (IOException e) {
-      throw new ConfigException("cannot read admin-token-file = " + file);
-    }
   }
 
   private Supplier<SSLEngine> https(LiveCredentials own) {

@@ -96,6 +96,7 @@ public final class NodeDescription {
         .setBuild(Version.build())
         .setVerifiedPosition(digests.verifiedPosition())
         .setRebuilding(engine.inDoubt())
+        .setAccessControl(engine.access().enabled())
         .build();
   }
 

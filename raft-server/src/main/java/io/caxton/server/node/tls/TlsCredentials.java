@@ -17,6 +17,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -24,6 +25,8 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,11 +103,14 @@ public record TlsCredentials(Optional<LiveCredentials> live, Callers callers) {
                 + "this node: add one of the names to tls-node-names");
   }
 
-  public ServerCredentials server() {
-    return live.map(TlsCredentials::mutual).orElseGet(InsecureServerCredentials::create);
+  /**
+   * @param acceptsTokens whether a new connection may omit the client certificate
+   */
+  public ServerCredentials server(BooleanSupplier acceptsTokens) {
+    return live.map(own -> mutual(own, acceptsTokens)).orElseGet(InsecureServerCredentials::create);
   }
 
-  private static ServerCredentials mutual(LiveCredentials live) {
+  private static ServerCredentials mutual(LiveCredentials live, BooleanSupplier acceptsTokens) {
     try {
       SslContext context =
           GrpcSslContexts.configure(SslContextBuilder.forServer(live.keyManager()))
@@ -117,7 +123,15 @@ public record TlsCredentials(Optional<LiveCredentials> live, Callers callers) {
             (name, hmac, aes) ->
                 sessions.setTicketKeys(new OpenSslSessionTicketKey(name, hmac, aes)));
       }
-      return NettySslContextServerCredentials.create(context);
+      return NettySslContextServerCredentials.create(
+          new DelegatingSslContext(context) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+              if (acceptsTokens.getAsBoolean()) {
+                engine.setWantClientAuth(true);
+              }
+            }
+          });
     } catch (SSLException e) {
       throw new ConfigException("TLS cannot be used: " + e.getMessage());
     }

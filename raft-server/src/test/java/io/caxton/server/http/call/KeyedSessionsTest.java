@@ -59,25 +59,25 @@ class KeyedSessionsTest {
     open(KeyedSessions.name("k"));
 
     // then
-    assertThat(sessions.find("k")).hasValue(first);
-    assertThat(new KeyedSessions(machine::freeze).find("k")).hasValue(first);
-    assertThat(sessions.find("somebody")).isEmpty();
+    assertThat(sessions.find("k", "")).hasValue(first);
+    assertThat(new KeyedSessions(machine::freeze).find("k", "")).hasValue(first);
+    assertThat(sessions.find("somebody", "")).isEmpty();
   }
 
   @Test
   void shouldFollowWhatIsOpenedAndClosed() {
     // given
-    assertThat(sessions.find("k")).isEmpty();
+    assertThat(sessions.find("k", "")).isEmpty();
     long opened = open(KeyedSessions.name("k"));
-    assertThat(sessions.find("k")).hasValue(opened);
+    assertThat(sessions.find("k", "")).hasValue(opened);
 
     // when
     close(opened);
 
     // then
-    assertThat(sessions.find("k")).isEmpty();
+    assertThat(sessions.find("k", "")).isEmpty();
     long again = open(KeyedSessions.name("k"));
-    assertThat(sessions.find("k")).hasValue(again);
+    assertThat(sessions.find("k", "")).hasValue(again);
   }
 
   @Test
@@ -85,7 +85,7 @@ class KeyedSessionsTest {
   void shouldNotCountThroughTheIdsThatWereLeftOut() {
     // given ids that leap with the feature level, and then with a quiet month
     long first = open(KeyedSessions.name("first"));
-    assertThat(sessions.find("first")).hasValue(first);
+    assertThat(sessions.find("first", "")).hasValue(first);
     apply(
         Command.newBuilder()
             .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevel.NEWEST))
@@ -99,9 +99,9 @@ class KeyedSessionsTest {
 
       // then
       assertThat(opened).isGreaterThan(wallMillis);
-      assertThat(sessions.find(key)).hasValue(opened);
+      assertThat(sessions.find(key, "")).hasValue(opened);
     }
-    assertThat(sessions.find("first")).hasValue(first);
+    assertThat(sessions.find("first", "")).hasValue(first);
   }
 
   @Test
@@ -109,21 +109,21 @@ class KeyedSessionsTest {
     long first = open(KeyedSessions.name("a"));
     tick += 299_000;
     open(KeyedSessions.name("b"));
-    sessions.find("b");
+    sessions.find("b", "");
     assertThat(sessions.above(new Retention(1, 300_000))).isEmpty();
     assertThatThrownBy(() -> sessions.requireSpace(new Retention(1, 300_000)))
         .hasMessageContaining("limit of 1");
-    assertThat(sessions.find("a")).hasValue(first);
+    assertThat(sessions.find("a", "")).hasValue(first);
   }
 
   @Test
   void shouldFindAnExpiredKeyThatAnotherNodeHasUsedAgain() {
     open(KeyedSessions.name("older"));
     long first = open(KeyedSessions.name("k"));
-    sessions.find("k");
+    sessions.find("k", "");
     close(first);
     long second = open(KeyedSessions.name("k"));
-    assertThat(sessions.find("k")).hasValue(second);
+    assertThat(sessions.find("k", "")).hasValue(second);
   }
 
   @Test
@@ -146,7 +146,7 @@ class KeyedSessionsTest {
   void shouldNameTheOldestAboveTheBound() {
     long oldest = open(KeyedSessions.name("a"));
     open(KeyedSessions.name("b"));
-    sessions.find("a");
+    sessions.find("a", "");
     tick += 300_000;
     open("somebody");
     assertThat(sessions.above(new Retention(2, 300_000))).isEmpty();

@@ -156,7 +156,7 @@ class TlsCredentialsTest {
     Path both =
         Files.writeString(folder.resolve("both.pem"), first.certificate() + second.certificate());
     TlsCredentials tls = TlsCredentials.of(config());
-    Server server = Grpc.newServerBuilderForPort(0, tls.server()).build().start();
+    Server server = Grpc.newServerBuilderForPort(0, tls.server(() -> false)).build().start();
     ManagedChannel channel =
         Grpc.newChannelBuilder(
                 "127.0.0.1:" + server.getPort(),

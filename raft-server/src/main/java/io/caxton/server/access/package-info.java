@@ -1,0 +1,2 @@
+/** Decides who a caller is and which calls it may make. */
+package io.caxton.server.access;
