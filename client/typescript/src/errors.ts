@@ -99,6 +99,27 @@ export class InvalidSignal extends OperationFailed {}
 /** Throw this in an effect if the other system may or may not have acted. */
 export class EffectUnknown extends NamedError {}
 
+/**
+ * A quota of the fleet rejected the call, with the reason QUOTA_EXCEEDED or RATE_LIMITED.
+ * If a handler or a step throws this, its run is retried later without using an attempt.
+ */
+export class QuotaExceeded extends CaxtonError {
+  readonly fleet = this.details.fleet ?? "";
+  /** One of `stored_bytes`, `waiting_tasks` and `requests_per_second`. */
+  readonly quota = this.details.quota ?? "";
+  readonly usage = Number(this.details.usage ?? 0);
+  readonly limit = Number(this.details.limit ?? 0);
+
+  override get transient(): boolean {
+    return this.reason === "RATE_LIMITED";
+  }
+
+  asRetry(): RetryAfter {
+    const delay = Number(this.details.retry_millis ?? 5000);
+    return new RetryAfter(delay, this.message, { charged: false });
+  }
+}
+
 /** Throw this to retry the run after a delay. With `charged: false`, it uses no attempt. */
 export class RetryAfter extends NamedError {
   readonly delay: number;

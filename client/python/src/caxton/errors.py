@@ -64,6 +64,38 @@ class LimitReached(CaxtonError):
     """The call would exceed one of the cluster's limits."""
 
 
+class QuotaExceeded(CaxtonError):
+    """A quota of the fleet rejected the call, with the reason QUOTA_EXCEEDED or RATE_LIMITED.
+
+    If a handler or a step raises this, its run is retried later without using an attempt.
+    """
+
+    @property
+    def fleet(self) -> str:
+        return self.details.get("fleet", "")
+
+    @property
+    def quota(self) -> str:
+        """One of `stored_bytes`, `waiting_tasks` and `requests_per_second`."""
+        return self.details.get("quota", "")
+
+    @property
+    def usage(self) -> int:
+        return int(self.details.get("usage", 0))
+
+    @property
+    def limit(self) -> int:
+        return int(self.details.get("limit", 0))
+
+    @property
+    def transient(self) -> bool:
+        return self.reason == "RATE_LIMITED"
+
+    def as_retry(self) -> "RetryAfter":
+        delay = int(self.details.get("retry_millis", 5000)) / 1000
+        return RetryAfter(delay, str(self), charged=False)
+
+
 class LeaseLost(CaxtonError):
     """The worker no longer holds the task, or its registration has ended."""
 

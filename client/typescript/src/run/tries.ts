@@ -1,5 +1,5 @@
 import { checkSchema, type Schema } from "../codec.js";
-import { HandlerExit, RetryAfter, TimeoutError } from "../errors.js";
+import { HandlerExit, QuotaExceeded, RetryAfter, TimeoutError } from "../errors.js";
 import { Latch } from "../latch.js";
 import { checkInteger } from "../options.js";
 import { type Duration, limit, millis } from "../time.js";
@@ -68,6 +68,7 @@ export class Tries {
       if (!scope.incomplete) return value;
     } catch (error) {
       if (error instanceof RetryAfter) scope.fail(error);
+      if (error instanceof QuotaExceeded) scope.fail(error.asRetry());
       if (!scope.incomplete) throw error;
     } finally {
       scope.close(interruption);

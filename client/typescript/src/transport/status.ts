@@ -13,6 +13,8 @@ const TYPES: Record<string, typeof CaxtonError> = {
   REVISION_MISMATCH: errors.RevisionMismatch,
   PERMISSION_DENIED: errors.PermissionDenied,
   LIMIT_REACHED: errors.LimitReached,
+  QUOTA_EXCEEDED: errors.QuotaExceeded,
+  RATE_LIMITED: errors.QuotaExceeded,
   TASK_FINISHED: errors.TaskFinished,
   LEASE_LOST: errors.LeaseLost,
   AGENT_LOST: errors.LeaseLost,

@@ -21,7 +21,7 @@ import { Stream } from "./stream.js";
 
 const REQUEST_BYTES_MAX = 2 << 20;
 const TRY_MILLIS = 2000;
-const RETRIED = ["", ...NO_LEADER, "OVERLOADED", "OUTCOME_UNKNOWN", "INTERNAL"];
+const RETRIED = ["", ...NO_LEADER, "OVERLOADED", "RATE_LIMITED", "OUTCOME_UNKNOWN", "INTERNAL"];
 // These reasons hold for every try of a request, so they also settle one that got no response.
 const CONCLUSIVE = [
   "AGENT_DRAINING",
@@ -31,6 +31,7 @@ const CONCLUSIVE = [
   "LEASE_LOST",
   "NOT_FOUND",
   "QUESTION_CLOSED",
+  "QUOTA_EXCEEDED",
   "REVISION_MISMATCH",
   "STALE_EPOCH",
   "TASK_FINISHED",

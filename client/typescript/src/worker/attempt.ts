@@ -1,4 +1,4 @@
-import { FinalFailure, InvalidArgument, LeaseLost, RetryAfter, TaskFinished } from "../errors.js";
+import { FinalFailure, InvalidArgument, LeaseLost, QuotaExceeded, RetryAfter, TaskFinished } from "../errors.js";
 import { asError, describe, warn } from "../failures.js";
 import { Latch } from "../latch.js";
 import type { pb } from "../protocol/index.js";
@@ -69,6 +69,7 @@ export class Attempt {
 
   async #fail(error: Error): Promise<void> {
     const { lease, held } = this;
+    if (error instanceof QuotaExceeded) error = error.asRetry();
     const retry = error instanceof RetryAfter ? error : undefined;
     const delayMillis = retry && Math.max(1, retry.delay);
     const lost = error instanceof LeaseLost && error === this.#live.ended.value;

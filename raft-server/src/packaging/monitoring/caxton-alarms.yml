@@ -148,6 +148,19 @@ groups:
             one at a time with a larger heap.
           manual: docs/how-to/size-memory.md
 
+      - alert: CaxtonQuotaNearlyFull
+        expr: >-
+          max by (job, fleet, quota) (caxton_quota_usage)
+          > 0.85 * max by (job, fleet, quota) (caxton_quota_limit > 0)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Fleet {{ $labels.fleet }} uses more than 85 percent of its {{ $labels.quota }} quota"
+          action: >-
+            The fleet's new work is rejected at the limit. Add workers, delete data, or raise the limit with
+            caxton quota set.
+          manual: docs/how-to/quotas.md
+
       - alert: CaxtonClockOff
         # Only the leader compares clocks. A former leader keeps reporting its last value.
         expr: abs(caxton_clock_disagreement_millis) > 1000 and caxton_leading == 1

@@ -17,6 +17,7 @@ _TYPES: dict[str, type[CaxtonError]] = {
     "PERMISSION_DENIED": errors.PermissionDenied,
     "LIMIT_REACHED": errors.LimitReached,
     "TASK_FINISHED": errors.TaskFinished,
+    **dict.fromkeys(("QUOTA_EXCEEDED", "RATE_LIMITED"), errors.QuotaExceeded),
     **dict.fromkeys(("LEASE_LOST", "AGENT_LOST", "STALE_EPOCH"), errors.LeaseLost),
     **dict.fromkeys((*NO_LEADER, "OVERLOADED", "DISK_LOW", "MEMORY_LOW"), errors.Unavailable),
     **dict.fromkeys(("OUTCOME_UNKNOWN", "INTERNAL"), errors.OutcomeUnknown),

@@ -18,7 +18,7 @@ from caxton.tls import Tls
 
 _REQUEST_BYTES_MAX = 2 << 20
 _TRY_SECONDS = 2
-_RETRIED = {"", *NO_LEADER, "OVERLOADED", "OUTCOME_UNKNOWN", "INTERNAL"}
+_RETRIED = {"", *NO_LEADER, "OVERLOADED", "RATE_LIMITED", "OUTCOME_UNKNOWN", "INTERNAL"}
 
 # These reasons hold for every try of a request, so they also settle one that got no response.
 _CONCLUSIVE = {
@@ -38,6 +38,7 @@ _CONCLUSIVE = {
     "NOT_FOUND",
     "NO_PROVIDER",
     "QUESTION_CLOSED",
+    "QUOTA_EXCEEDED",
     "RECOVERY_INCOMPLETE",
     "REVISION_MISMATCH",
     "SCHEMA_UNREADABLE",

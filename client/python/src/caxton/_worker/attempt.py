@@ -15,6 +15,7 @@ from caxton.errors import (
     FinalFailure,
     InvalidArgument,
     LeaseLost,
+    QuotaExceeded,
     RetryAfter,
     TaskFinished,
 )
@@ -139,6 +140,8 @@ class Attempt:
 
     async def _report(self, job: Job[bytes | None]) -> None:
         error = unwrap(job.error) if job.error else await self._complete(job.result())
+        if isinstance(error, QuotaExceeded):
+            error = error.as_retry()
         if isinstance(error, Suspended) or (
             isinstance(error, LeaseLost) and error is self._live.ended.error
         ):

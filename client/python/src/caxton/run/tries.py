@@ -10,7 +10,7 @@ from typing import Any, TypedDict
 from caxton import _codec
 from caxton._runtime import Promise, invoke, spawn
 from caxton._time import Duration, limit, seconds
-from caxton.errors import FinalFailure, HandlerExit, RetryAfter
+from caxton.errors import FinalFailure, HandlerExit, QuotaExceeded, RetryAfter
 from caxton.run.scope import Operation, Scope, current
 
 log = logging.getLogger("caxton")
@@ -121,6 +121,8 @@ class Tries:
             raise scope.fail(FinalFailure(problem)) from None
         except RetryAfter as later:
             raise scope.fail(later) from None
+        except QuotaExceeded as full:
+            raise scope.fail(full.as_retry()) from None
         finally:
             incomplete = scope.incomplete
             scope.close()

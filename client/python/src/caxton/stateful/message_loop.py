@@ -8,7 +8,7 @@ from caxton import _trace
 from caxton._protocol import Message, pb
 from caxton._time import millis
 from caxton._worker.lease import AgentLease
-from caxton.errors import CaxtonError, FinalFailure, RetryAfter
+from caxton.errors import CaxtonError, FinalFailure, QuotaExceeded, RetryAfter
 from caxton.function import Handler
 from caxton.messages.inbox import Inbox, message_id
 from caxton.messages.message import load_message
@@ -71,6 +71,8 @@ class MessageLoop:
     async def _give_back(self, delivered: Message, error: BaseException) -> None:
         if self._lease.ended.done:
             return
+        if isinstance(error, QuotaExceeded):
+            error = error.as_retry()
         request = pb.NackMessagesRequest(messages=[message_id(delivered)])
         charged = (
             error.charged if isinstance(error, RetryAfter) else not isinstance(error, Suspended)

@@ -111,6 +111,10 @@ public final class CaxtonClient implements AutoCloseable {
     return own.groups();
   }
 
+  public Quotas quotas() {
+    return own.quotas();
+  }
+
   public Budgets budgets() {
     return own.budgets();
   }

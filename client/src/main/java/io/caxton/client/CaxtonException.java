@@ -30,7 +30,13 @@ public abstract sealed class CaxtonException extends RuntimeException
   }
 
   static CaxtonException of(CallFailure failure) {
-    return failure.definite() ? new DefiniteFailure(failure) : new OutcomeUnknown(failure);
+    if (!failure.definite()) {
+      return new OutcomeUnknown(failure);
+    }
+    return switch (failure.reason()) {
+      case QUOTA_EXCEEDED, RATE_LIMITED -> new QuotaExceeded(failure);
+      default -> new DefiniteFailure(failure);
+    };
   }
 
   /** True if the call had no effect and will have none. */

@@ -3,7 +3,7 @@ package io.caxton.client;
 import io.caxton.client.failure.CallFailure;
 
 /** The call had no effect and will have none. */
-public final class DefiniteFailure extends CaxtonException {
+public sealed class DefiniteFailure extends CaxtonException permits QuotaExceeded {
   private static final long serialVersionUID = 1;
 
   DefiniteFailure(CallFailure failure) {

@@ -110,6 +110,10 @@ public final class Fleet {
     return new Groups(calls, name);
   }
 
+  public Quotas quotas() {
+    return new Quotas(calls, name);
+  }
+
   public Budgets budgets() {
     return new Budgets(calls, name);
   }

@@ -31,6 +31,7 @@ import io.caxton.v1.GetJournalRequest;
 import io.caxton.v1.GetQuestionRequest;
 import io.caxton.v1.GetQueueRequest;
 import io.caxton.v1.GetQueueStatsRequest;
+import io.caxton.v1.GetQuotaRequest;
 import io.caxton.v1.GetRouteRequest;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetSagaRequest;
@@ -64,6 +65,7 @@ import io.caxton.v1.NodeAddress;
 import io.caxton.v1.NoteDrillRequest;
 import io.caxton.v1.PreviewForkRequest;
 import io.caxton.v1.QuestionsGrpc;
+import io.caxton.v1.QuotasGrpc;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ReadTasksRequest;
 import io.caxton.v1.RecoveriesGrpc;
@@ -266,6 +268,8 @@ final class BadReads {
     invalid(RunsGrpc.getGetRunMethod(), GetRunRequest.newBuilder(), "task_id");
     list(QuestionsGrpc.getListQuestionsMethod(), ListQuestionsRequest.getDefaultInstance());
     list(BudgetsGrpc.getListBudgetsMethod(), ListBudgetsRequest.getDefaultInstance());
+    invalid(
+        QuotasGrpc.getGetQuotaMethod(), GetQuotaRequest.newBuilder().setFleet("no fleet"), "fleet");
     unknown(
         QuestionsGrpc.getGetQuestionMethod(),
         GetQuestionRequest.newBuilder().setQuestionId("nobody"));

@@ -1,5 +1,6 @@
 package io.caxton.state;
 
+import com.google.protobuf.Message;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.Path;
 import io.caxton.state.frame.CommandKind;
@@ -30,6 +31,10 @@ public final class Commands {
   public static Call call(Command command) {
     CommandKind<?, ?> kind = kind(command);
     return kind == null ? Call.getDefaultInstance() : kind.call(command);
+  }
+
+  public static Message request(Command command) {
+    return kind(command).request(command);
   }
 
   /** Of a client's command under load. */

@@ -19,8 +19,10 @@ import io.caxton.state.journal.JournalRoom;
 import io.caxton.state.message.MessageRoom;
 import io.caxton.state.question.QuestionRoom;
 import io.caxton.state.queue.QueueRoom;
+import io.caxton.state.quota.QuotaRoom;
 import io.caxton.state.recovery.RecoveryRoom;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
 import io.caxton.state.route.RouteRoom;
 import io.caxton.state.run.RunRoom;
 import io.caxton.state.saga.SagaRoom;
@@ -29,9 +31,11 @@ import io.caxton.state.session.SessionRoom;
 import io.caxton.state.task.TaskRoom;
 import io.caxton.state.value.ValueRoom;
 import io.caxton.v1.Command;
+import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The rooms of one replica: each command goes to the one that declares it. */
@@ -118,6 +122,7 @@ final class Rooms {
           new Noun<>(AccessRoom.COMMANDS, stores -> new AccessRoom(stores.replica, stores.access)),
           new Noun<>(IncidentRoom.COMMANDS, stores -> new IncidentRoom(stores.replica)),
           new Noun<>(CommitRoom.COMMANDS, Rooms::commits),
+          new Noun<>(QuotaRoom.COMMANDS, stores -> stores.quotas),
           new Noun<>(
               ValueRoom.COMMANDS,
               stores -> new ValueRoom(stores.replica, stores.values, stores.conflicts)),
@@ -131,6 +136,7 @@ final class Rooms {
 
   private final Replica replica;
   private final AuditLog audit;
+  private final QuotaRoom quotas;
   private final List<Room> rooms = new ArrayList<>();
   // By the number of the command's field; null for a command that this version does not know.
   private final Handler<Command>[] handlers = newHandlers();
@@ -149,6 +155,7 @@ final class Rooms {
   Rooms(Stores stores) {
     replica = stores.replica;
     audit = stores.audit;
+    quotas = stores.quotas;
     for (Noun<?> noun : NOUNS) {
       rooms.add(noun.open(stores, handlers));
     }
@@ -200,6 +207,11 @@ final class Rooms {
       // Of a newer version: going on would make this replica differ from those that know it.
       throw new IllegalStateException(
           "the Raft log contains a command that this version does not know; upgrade this node");
+    }
+    replica.setStampedBytes(command.getStoredBytes());
+    Optional<Refusal> overQuota = quotas.check(Commands.request(command));
+    if (overQuota.isPresent()) {
+      return Refusals.reply(overQuota.get());
     }
     Reply reply = handler.apply(command);
     replica.drawConsequences();

@@ -36,6 +36,7 @@ import io.caxton.v1.Agent;
 import io.caxton.v1.Call;
 import io.caxton.v1.Command;
 import io.caxton.v1.Criticality;
+import io.caxton.v1.Quota;
 import io.caxton.v1.Record;
 import io.caxton.v1.Reply;
 import io.caxton.v1.SnapshotRun;
@@ -43,6 +44,7 @@ import io.caxton.v1.Sweep;
 import io.caxton.v1.Task;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -314,6 +316,11 @@ public final class StateMachine {
   /** Immutable. It stays the same instance until access control, an identity or a token changes. */
   public AccessView access() {
     return stores.access.view();
+  }
+
+  /** An immutable map of the fleets that have a quota. */
+  public Map<String, Quota> quotas() {
+    return stores.quotas.byFleet();
   }
 
   /** The number of commands applied. */

@@ -18,6 +18,7 @@ import io.caxton.state.limit.Limits;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.QuotaRoom;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.run.RunStore;
 import io.caxton.state.saga.SagaStore;
@@ -32,6 +33,7 @@ import java.util.List;
 final class Stores {
   final Replica replica;
   final Sessions sessions;
+  final QuotaRoom quotas;
   final QueueStore queues;
   final TaskStore tasks;
   final ConversationStore conversations;
@@ -58,6 +60,7 @@ final class Stores {
   Stores(Limits limits) {
     replica = new Replica(limits);
     sessions = new Sessions(replica);
+    quotas = new QuotaRoom(replica);
     queues = new QueueStore(replica);
     tasks = new TaskStore(replica, queues);
     conversations = new ConversationStore(replica);

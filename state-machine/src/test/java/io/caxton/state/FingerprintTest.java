@@ -54,7 +54,7 @@ class FingerprintTest {
         changes++;
       }
     }
-    assertThat(kinds()).hasSize(70);
+    assertThat(kinds()).hasSize(71);
     assertThat(changes).isGreaterThan(200);
   }
 

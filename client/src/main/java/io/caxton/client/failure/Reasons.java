@@ -50,6 +50,7 @@ public final class Reasons {
           AGENT_RECOVERING,
           CONVERSATION_CLOSED,
           INBOX_FULL,
+          QUOTA_EXCEEDED,
           QUESTION_CLOSED,
           OPERATOR_REQUIRED,
           NO_PROVIDER ->

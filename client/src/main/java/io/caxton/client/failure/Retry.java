@@ -20,7 +20,7 @@ public enum Retry {
       case REFUSED ->
           switch (failure.reason()) {
             case NOT_LEADER, NO_QUORUM, NOT_READY -> FIND_LEADER;
-            case OVERLOADED, OUTCOME_UNKNOWN, INTERNAL -> AFTER_PAUSE;
+            case OVERLOADED, RATE_LIMITED, OUTCOME_UNKNOWN, INTERNAL -> AFTER_PAUSE;
             default -> NO;
           };
     };

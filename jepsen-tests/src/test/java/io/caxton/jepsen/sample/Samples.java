@@ -30,6 +30,7 @@ public final class Samples {
     samples.addAll(AgentSamples.begin(story));
     samples.addAll(AccessSamples.of(story));
     samples.addAll(RouteSamples.of(story));
+    samples.addAll(QuotaSamples.of(story));
     samples.addAll(QueueSamples.begin(story));
     samples.addAll(TaskSamples.of(story));
     samples.addAll(SagaSamples.of(story));

@@ -14,6 +14,7 @@ import io.caxton.v1.DocumentsGrpc;
 import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.QuestionsGrpc;
+import io.caxton.v1.QuotasGrpc;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.RoutesGrpc;
 import io.caxton.v1.RunsGrpc;
@@ -45,6 +46,7 @@ class SamplesTest {
             QuestionsGrpc.getServiceDescriptor(),
             GroupsGrpc.getServiceDescriptor(),
             BudgetsGrpc.getServiceDescriptor(),
+            QuotasGrpc.getServiceDescriptor(),
             ValuesGrpc.getServiceDescriptor(),
             DocumentsGrpc.getServiceDescriptor(),
             ConflictsGrpc.getServiceDescriptor(),

@@ -7,10 +7,12 @@ import io.caxton.state.StateMachine;
 import io.caxton.state.schedule.DueSchedule;
 import io.caxton.v1.Criticality;
 import io.caxton.v1.GetTaskResponse;
+import io.caxton.v1.Quota;
 import io.caxton.v1.ReadInfo;
 import io.caxton.v1.Sweep;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -30,6 +32,7 @@ public final class LiveState
   private volatile long appliedTick;
   private volatile long appliedWallMillis;
   private volatile boolean degraded;
+  private volatile Map<String, Quota> quotas = Map.of();
   private volatile long nextDeadlineTick = Long.MAX_VALUE;
   private volatile long nextDeadlineWallMillis = Long.MAX_VALUE;
   private volatile long nextScheduleWallMillis = Long.MAX_VALUE;
@@ -52,6 +55,7 @@ public final class LiveState
     appliedTick = now.tick();
     appliedWallMillis = now.wallMillis();
     degraded = now.isDegraded();
+    quotas = now.quotas();
     nextDeadlineTick = now.nextDeadlineTick();
     nextDeadlineWallMillis = now.nextDeadlineWallMillis();
     nextScheduleWallMillis = now.nextScheduleWallMillis();
@@ -88,6 +92,18 @@ public final class LiveState
   /** Whether what is of low criticality waits. */
   public boolean isDegraded() {
     return degraded;
+  }
+
+  /** The fleets that have a quota. Takes no lock. */
+  public Map<String, Quota> quotas() {
+    return quotas;
+  }
+
+  @Override
+  public long limitedBytes(String fleet) {
+    return quotas.getOrDefault(fleet, Quota.getDefaultInstance()).getStoredBytes() == 0
+        ? 0
+        : ask(StateMachine::freeze).fleet(fleet).storedBytes();
   }
 
   /** About what of the heap the state takes. */

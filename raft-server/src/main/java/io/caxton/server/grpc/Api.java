@@ -15,6 +15,7 @@ import io.caxton.server.grpc.apart.CommitsService;
 import io.caxton.server.grpc.apart.ConflictsService;
 import io.caxton.server.grpc.apart.ValuesService;
 import io.caxton.server.grpc.call.Admission;
+import io.caxton.server.grpc.call.QuotaGate;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.grpc.gate.LevelGate;
@@ -69,6 +70,7 @@ public final class Api implements AutoCloseable {
   private final WatchHub watches;
   private final StreamLimit streams;
   private final Health health;
+  private final QuotaGate quotas;
   private final Consumer<Effect.Measured> measures;
   private final TaskTraces traces;
 
@@ -125,11 +127,18 @@ public final class Api implements AutoCloseable {
     recent =
         new RecentQueues(() -> RecentQueues.of(node.engine().views().newest()), System::nanoTime);
     Admission admission = new Admission(node.freeSpace(), node.stateMemory(), node.bodyMemory());
+    quotas =
+        new QuotaGate(
+            node.engine().live()::quotas,
+            node.engine().views()::newest,
+            node.barrier()::current,
+            System::nanoTime);
     Writes writes =
         new Writes(
             node.consensus(),
             node.proposer(),
             admission,
+            quotas,
             node.lane(),
             selfId,
             bounds.quorumSilenceMillisMax(),
@@ -145,6 +154,7 @@ public final class Api implements AutoCloseable {
             pages,
             node.consensus(),
             node.apart()::refuseIfApart,
+            quotas::admitRead,
             selfId);
     measures = node.measures();
     traces = node.traces();
@@ -193,6 +203,7 @@ public final class Api implements AutoCloseable {
             new AccessService(reads),
             new GroupsService(reads),
             new BudgetsService(writes, reads),
+            new QuotasService(reads),
             new DocumentsService(reads, node.blocking()),
             new ReferencesService(reads, whole, node.engine()),
             new WatchService(
@@ -253,6 +264,7 @@ public final class Api implements AutoCloseable {
   public void look() {
     lists.forgetOld();
     recent.look();
+    quotas.look();
   }
 
   private static WaitingClaims.Ready ready(LiveState state, Writes writes) {

@@ -57,7 +57,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
     UnaryReplies.send(
         call,
         () -> {
-          Reads.check(request);
+          reads.admit(request);
           return reads
               .state(options)
               .thenApplyAsync(state -> read.apply(state, reads.info(state, options)), blocking);

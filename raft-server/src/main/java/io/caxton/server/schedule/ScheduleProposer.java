@@ -29,6 +29,11 @@ public final class ScheduleProposer {
     long nextScheduleWallMillis();
 
     List<DueSchedule> dueSchedules(long wallMillis, int max);
+
+    /** The stored bytes of a fleet whose quota limits them, and otherwise 0. */
+    default long limitedBytes(String fleet) {
+      return 0;
+    }
   }
 
   private final Proposer proposer;
@@ -76,6 +81,7 @@ public final class ScheduleProposer {
   private CompletableFuture<Result> propose(DueSchedule due, long wallMillis) {
     Command command =
         Command.newBuilder()
+            .setStoredBytes(schedules.limitedBytes(due.fleet()))
             .setFireSchedule(DueInstants.find(due.fleet(), due.schedule(), wallMillis))
             .build();
     return proposer.propose(command, Priority.FINISHING);

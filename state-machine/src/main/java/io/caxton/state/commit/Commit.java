@@ -9,6 +9,7 @@ import io.caxton.state.journal.JournalAppends;
 import io.caxton.state.message.HeldMessages;
 import io.caxton.state.message.SendRules;
 import io.caxton.state.queue.CompensationStore;
+import io.caxton.state.quota.FanOut;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.CompleteTasks;
@@ -93,6 +94,7 @@ final class Commit {
         values
             .check(fleet, request.getUpdatesList())
             .or(() -> values.writers().check(fleet, writer))
+            .or(() -> FanOut.check(fleet, request))
             .or(
                 () ->
                     documents.check(

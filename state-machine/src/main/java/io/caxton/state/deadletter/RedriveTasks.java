@@ -4,6 +4,8 @@ import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.TaskMaker;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.Allowance;
+import io.caxton.state.quota.Demand;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -57,7 +59,9 @@ final class RedriveTasks {
 
   /** {@code index} tells the tasks of one command apart. */
   DeadResult redrive(QueueState queue, Task dead, int index) {
-    Optional<Refusal> refusal = SubmitTasks.checkRoom(queue);
+    Optional<Refusal> refusal =
+        SubmitTasks.checkRoom(queue)
+            .or(() -> new Allowance(replica, queue.fleet()).check(Demand.REDRIVE));
     if (refusal.isPresent()) {
       return DeadLetters.refused(dead.getId(), refusal.get());
     }

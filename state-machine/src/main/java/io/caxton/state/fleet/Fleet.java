@@ -28,13 +28,14 @@ import kotlinx.collections.immutable.ExtensionsKt;
 import kotlinx.collections.immutable.PersistentMap;
 
 /** The rows of one fleet, and the parts that its nouns derive from them. Apply thread only. */
-public final class Fleet {
+public final class Fleet implements FleetRows {
   private final String name;
   // By the number of their declaration.
   private final List<StoredTable<String, ?>> tables = new ArrayList<>();
   private final List<DiskTable<?>> diskTables = new ArrayList<>();
   private final PersistentMap.Builder<String, AgentLoad> loads =
       ExtensionsKt.<String, AgentLoad>persistentHashMapOf().builder();
+  private final BodySizes bodySizes = new BodySizes();
   private FleetPart[] parts = {};
 
   boolean touched;
@@ -67,6 +68,16 @@ public final class Fleet {
   @SuppressWarnings("unchecked")
   public <V extends Message> Table<String, V> rows(FleetTable<V> table) {
     return (Table<String, V>) table.in(tables);
+  }
+
+  @Override
+  public <V extends Message> V row(FleetTable<V> table, String id) {
+    return table.in(tables) instanceof DiskTable<?> ? table(table).get(id) : rows(table).get(id);
+  }
+
+  @Override
+  public boolean hasKey(FleetTable<?> table, byte[] prefix) {
+    return table(table).first(prefix) != null;
   }
 
   public Table<String, Agent> agents() {
@@ -136,6 +147,7 @@ public final class Fleet {
   }
 
   /** The agents at which tasks run. Not stored: it follows from the tasks. */
+  @Override
   public Map<String, AgentLoad> loads() {
     return loads;
   }
@@ -182,10 +194,14 @@ public final class Fleet {
       }
     }
     Map<?, ?>[] rows = new Map<?, ?>[tables.size()];
+    long rowBytes = -rows(FleetTable.QUOTAS).storedBytes();
+    long bodyBytesAdded = 0;
     for (int i = 0; i < rows.length; i++) {
       rows[i] = tables.get(i).freeze();
+      rowBytes += tables.get(i).storedBytes();
+      bodyBytesAdded += tables.get(i).bodyBytesAdded();
     }
-    return new FleetView(rows, loads.build());
+    return new FleetView(rows, loads.build(), rowBytes, bodyBytesAdded, bodySizes);
   }
 
   /** By the number of their tables. */

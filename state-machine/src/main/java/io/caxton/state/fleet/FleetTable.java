@@ -11,11 +11,13 @@ import io.caxton.state.index.InboxKeys;
 import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.index.SagaKeys;
+import io.caxton.state.index.StreamKeys;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskOrder;
 import io.caxton.state.order.TurnKeys;
 import io.caxton.state.pack.RowOrder;
 import io.caxton.state.table.DiskTable;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.StoredTable;
 import io.caxton.state.table.Table;
 import io.caxton.state.table.TableContext;
@@ -32,6 +34,7 @@ import io.caxton.v1.Journal;
 import io.caxton.v1.Obligation;
 import io.caxton.v1.Question;
 import io.caxton.v1.Queue;
+import io.caxton.v1.Quota;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RecoveryRecord;
 import io.caxton.v1.Route;
@@ -55,6 +58,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * A table that every fleet has. Freezing, snapshots, loads, digests and the measure of memory go
@@ -76,18 +80,20 @@ public final class FleetTable<V extends Message> {
 
   /** By agent id. */
   public static final FleetTable<Journal> JOURNALS =
-      new FleetTable<>("journals", Journal.parser(), 600);
+      new FleetTable<>("journals", Journal.parser(), 600).withBodies(Journal::getBytes);
 
   /** By agent id. */
   public static final FleetTable<AgentCheckpoints> CHECKPOINTS =
-      new FleetTable<>("checkpoints", AgentCheckpoints.parser(), 600);
+      new FleetTable<>("checkpoints", AgentCheckpoints.parser(), 600).withBodies(BodySizes::of);
 
   /** By agent id. */
   public static final FleetTable<RecoveryRecord> RECOVERIES =
       new FleetTable<>("recoveries", RecoveryRecord.parser(), 600);
 
   public static final FleetTable<Conversation> CONVERSATIONS =
-      new FleetTable<>("conversations", Conversation.parser(), 400).onDisk(ConversationKeys::of);
+      new FleetTable<>("conversations", Conversation.parser(), 400)
+          .onDisk(ConversationKeys::of)
+          .withBodies(BodySizes::of);
 
   /** Messages that are not acked, by {@code conversation#seq}. */
   public static final FleetTable<InboxMessage> INBOX =
@@ -101,7 +107,9 @@ public final class FleetTable<V extends Message> {
       new FleetTable<>("schedules", Schedule.parser(), 1_200);
 
   public static final FleetTable<StoredRun> RUNS =
-      new FleetTable<>("runs", StoredRun.parser(), 500).onDisk(HistoryKeys::of);
+      new FleetTable<>("runs", StoredRun.parser(), 500)
+          .onDisk(HistoryKeys::of)
+          .withBodies(BodySizes::of);
   public static final FleetTable<RecordedEffect> EFFECTS =
       new FleetTable<>("effects", RecordedEffect.parser(), 600).onDisk(HistoryKeys::of);
   public static final FleetTable<StoredWait> WAITS =
@@ -149,6 +157,9 @@ public final class FleetTable<V extends Message> {
   public static final FleetTable<StoredSignal> SIGNALS =
       new FleetTable<>("signals", StoredSignal.parser(), 300).onDisk(HistoryKeys::of);
 
+  /** At most one row, under the name of the fleet. */
+  public static final FleetTable<Quota> QUOTAS = new FleetTable<>("quotas", Quota.parser(), 200);
+
   public static final List<FleetTable<?>> ALL = List.copyOf(DECLARED);
 
   final int number = DECLARED.size();
@@ -158,6 +169,8 @@ public final class FleetTable<V extends Message> {
 
   // Null for a table that stays on the heap.
   private TableSchema<V> schema;
+  // Null if its rows own no bodies.
+  private ToLongFunction<V> bodyBytes;
 
   /**
    * @param name part of the snapshot format
@@ -181,8 +194,32 @@ public final class FleetTable<V extends Message> {
     return onDisk(indexKeys, Optional.empty());
   }
 
+  private FleetTable<V> withBodies(ToLongFunction<V> bytes) {
+    bodyBytes = bytes;
+    return this;
+  }
+
   StoredTable<String, V> create(String fleet, TableContext context) {
-    return schema == null ? new Table<>() : new DiskTable<>(fleet, schema, context);
+    if (schema != null) {
+      return new DiskTable<>(fleet, schema, context, bodyBytes);
+    }
+    return bodyBytes == null ? new Table<>() : new Table<>(bodyBytes);
+  }
+
+  /** Adds up the bodies of all rows. Of an on-disk table, it reads only an index. */
+  long scanBodyBytes(FleetView fleet) {
+    if (bodyBytes == null) {
+      return 0;
+    }
+    if (schema == null) {
+      return fleet.rows(this).values().stream().mapToLong(bodyBytes).sum();
+    }
+    byte[] prefix = StreamKeys.all().build();
+    return fleet
+        .table(this)
+        .keys(prefix, prefix, IndexKey.after(prefix), false)
+        .mapToLong(key -> StreamKeys.parse(key).bytes())
+        .sum();
   }
 
   public String name() {

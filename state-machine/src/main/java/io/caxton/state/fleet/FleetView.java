@@ -8,7 +8,7 @@ import io.caxton.state.table.TableView;
 import java.util.Map;
 
 /** One fleet, frozen. */
-public final class FleetView {
+public final class FleetView implements FleetRows {
   /** Of a fleet that holds nothing. */
   public static final FleetView EMPTY =
       new Fleet("", new TableContext(Limits.BUILT_IN, () -> FeatureLevel.FIRST)).freeze();
@@ -16,10 +16,39 @@ public final class FleetView {
   // By the number of their tables.
   private final Map<?, ?>[] rows;
   private final Map<String, AgentLoad> loads;
+  private final long rowBytes;
+  private final long bodyBytesAdded;
+  private final BodySizes bodySizes;
 
-  FleetView(Map<?, ?>[] rows, Map<String, AgentLoad> loads) {
+  FleetView(
+      Map<?, ?>[] rows,
+      Map<String, AgentLoad> loads,
+      long rowBytes,
+      long bodyBytesAdded,
+      BodySizes bodySizes) {
     this.rows = rows;
     this.loads = loads;
+    this.rowBytes = rowBytes;
+    this.bodyBytesAdded = bodyBytesAdded;
+    this.bodySizes = bodySizes;
+  }
+
+  /**
+   * The size of all live data. The first call after a load scans an index. Rows in files of earlier
+   * releases are estimated, so apply must not use this.
+   */
+  public long storedBytes() {
+    return rowBytes + bodySizes.total(this, bodyBytesAdded);
+  }
+
+  @Override
+  public <V extends Message> V row(FleetTable<V> table, String id) {
+    return rows(table).get(id);
+  }
+
+  @Override
+  public boolean hasKey(FleetTable<?> table, byte[] prefix) {
+    return table(table).count(prefix) > 0;
   }
 
   @SuppressWarnings("unchecked")
@@ -33,6 +62,7 @@ public final class FleetView {
   }
 
   /** The agents at which at least one task runs. */
+  @Override
   public Map<String, AgentLoad> loads() {
     return loads;
   }

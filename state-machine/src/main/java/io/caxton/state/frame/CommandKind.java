@@ -122,6 +122,10 @@ public final class CommandKind<R, Q extends Message> {
     throw new IllegalStateException("no command has a " + type.getName());
   }
 
+  public Message request(Command command) {
+    return request.in().apply(command);
+  }
+
   public Priority priority() {
     return request.priority();
   }

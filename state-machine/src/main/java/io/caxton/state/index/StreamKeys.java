@@ -12,11 +12,11 @@ public final class StreamKeys {
 
   /** The key of a stream that retains {@code count} bodies of about {@code bytes} in total. */
   public static byte[] of(long streamId, long firstSeq, long count, long bytes) {
-    return all()
-        .number(streamId)
-        .number(firstSeq)
-        .number(bytes + count * BodyStore.ENTRY_BYTES)
-        .build();
+    return all().number(streamId).number(firstSeq).number(storedBytes(count, bytes)).build();
+  }
+
+  public static long storedBytes(long count, long bytes) {
+    return bytes + count * BodyStore.ENTRY_BYTES;
   }
 
   public static IndexKey all() {

@@ -37,6 +37,14 @@ public final class FleetQueues implements FleetPart {
     return queues.containsKey(name);
   }
 
+  public long pendingTasks() {
+    long tasks = 0;
+    for (QueueState queue : queues.values()) {
+      tasks += queue.pendingTasks();
+    }
+    return tasks;
+  }
+
   int size() {
     return queues.size();
   }

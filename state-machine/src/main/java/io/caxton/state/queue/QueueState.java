@@ -113,6 +113,10 @@ public final class QueueState extends Timer {
     return undoingTasks;
   }
 
+  public long readyTasks() {
+    return pendingTasks - heldTasks - delayedTasks - lanes.blockedTasks();
+  }
+
   public long unfinishedTasks() {
     return pendingTasks + runningTasks;
   }
@@ -234,14 +238,14 @@ public final class QueueState extends Timer {
     if (bucket != null) {
       bucket.into(queue);
     }
-    long readyTasks = pendingTasks - heldTasks - delayedTasks - lanes.blockedTasks();
+
     return queue
         .setPendingTasks(pendingTasks)
         .setRunningTasks(runningTasks)
         .setRetainedTasks(retainedTasks())
         .setHeldTasks(heldTasks)
         .setDeadTasks(ended.dead())
-        .setReadyTasks(readyTasks)
+        .setReadyTasks(readyTasks())
         .setDelayedTasks(delayedTasks)
         .setBlockedTasks(lanes.blockedTasks())
         .setIdleSinceTick(idleSinceTick)

@@ -26,12 +26,22 @@ public final class Replica {
   private final BodyStore bodies;
   private final Feed feed;
   private final Deque<Runnable> consequences = new ArrayDeque<>();
+  private long stampedBytes;
 
   public Replica(Limits limits) {
     this.limits = limits;
     fleets = new Fleets(new TableContext(limits, progress::featureLevel));
     bodies = new BodyStore(() -> new StoredStreams(fleets.freeze().values()));
     feed = new Feed(limits.feedChangesMax(), limits.feedBytesMax());
+  }
+
+  /** The stored bytes of the running command's fleet, as the leader measured them. */
+  public long stampedBytes() {
+    return stampedBytes;
+  }
+
+  public void setStampedBytes(long bytes) {
+    stampedBytes = bytes;
   }
 
   public Limits limits() {

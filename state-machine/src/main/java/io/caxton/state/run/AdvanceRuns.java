@@ -8,6 +8,7 @@ import io.caxton.state.hash.Hash64;
 import io.caxton.state.question.Approvers;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.FanOut;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.OwnerGuard;
@@ -219,8 +220,13 @@ final class AdvanceRuns {
         return RunStore.full();
       }
       Optional<Refusal> refusal =
-          groups.submit(
-              fleet, TaskGroup.newBuilder().setId(id).setRunId(run.getId()), item.getDelegate());
+          FanOut.check(fleet, run.getId(), item.getDelegate().getTasksList())
+              .or(
+                  () ->
+                      groups.submit(
+                          fleet,
+                          TaskGroup.newBuilder().setId(id).setRunId(run.getId()),
+                          item.getDelegate()));
       if (refusal.isPresent()) {
         return Entries.rejected(refusal.get());
       }

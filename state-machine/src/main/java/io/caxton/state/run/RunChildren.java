@@ -8,6 +8,7 @@ import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.FanOut;
 import io.caxton.state.replica.WorkLimit;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.table.IndexKey;
@@ -23,6 +24,7 @@ import io.caxton.v1.StartChild;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -35,7 +37,9 @@ record RunChildren(
     Optional<Refusal> refusal =
         fleet.tasks().contains(id)
             ? Optional.of(Refusals.taken("task", id))
-            : submits.check(fleet, task, new PlannedSubmits());
+            : submits
+                .check(fleet, task, new PlannedSubmits())
+                .or(() -> FanOut.check(fleet, entry.getRunId(), List.of(task)));
     if (refusal.isEmpty()) {
       submits.submitLinked(
           fleet,

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +43,17 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
   private String locatedId;
   private RowLocation<V> located;
 
+  // Null if the rows own no bodies, so that removing a row need not read it.
+  private final ToLongFunction<V> bodyBytes;
+  private long bodyBytesAdded;
+
   public DiskTable(String fleet, TableSchema<V> schema, TableContext context) {
+    this(fleet, schema, context, null);
+  }
+
+  public DiskTable(
+      String fleet, TableSchema<V> schema, TableContext context, ToLongFunction<V> bodyBytes) {
+    this.bodyBytes = bodyBytes;
     this.schema = schema;
     this.context = context;
     layers = new TableLayers<>(fleet, schema, context, this::changed);
@@ -101,6 +112,9 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
   }
 
   private void add(String id, MemoryRow<V> row) {
+    if (bodyBytes != null) {
+      bodyBytesAdded += bodyBytes.applyAsLong(row.value(schema.parser()));
+    }
     if (!context.isLegacy() || fitsLegacyPack(row)) {
       context.unsavedBytes += (row.isParsed() ? layers.parsed : layers.encoded).add(id, row);
     } else {
@@ -129,6 +143,9 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
   }
 
   void remove(RowLocation<V> location) {
+    if (bodyBytes != null) {
+      bodyBytesAdded -= bodyBytes.applyAsLong(value(location));
+    }
     switch (location) {
       case RowLocation.InMemory<V> at -> {
         long freed = at.memtable().remove(at.row());
@@ -214,6 +231,16 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
       }
     }
     return cursor;
+  }
+
+  @Override
+  public long storedBytes() {
+    return size == 0 ? 0 : layers.storedBytes();
+  }
+
+  @Override
+  public long bodyBytesAdded() {
+    return bodyBytesAdded;
   }
 
   public int size() {

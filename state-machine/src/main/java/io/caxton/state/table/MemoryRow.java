@@ -67,7 +67,17 @@ final class MemoryRow<V extends MessageLite> {
   }
 
   int storedBytes() {
-    return RowBytes.storedBytes(id().getBytes(StandardCharsets.UTF_8).length, length);
+    return RowBytes.storedBytes(isParsed() ? idBytes() : encoded.length - length, length);
+  }
+
+  /** Runs for every write, so an ASCII id is not encoded. */
+  private int idBytes() {
+    for (int i = 0; i < id.length(); i++) {
+      if (id.charAt(i) >= 0x80) {
+        return id.getBytes(StandardCharsets.UTF_8).length;
+      }
+    }
+    return id.length();
   }
 
   long heapBytes(int messageBytes) {

@@ -46,6 +46,7 @@ final class Memtable<V extends MessageLite> {
   private List<MemoryRow<V>> removedSinceSeal;
   private long garbageBytes;
   private long heapBytes;
+  private long storedBytes;
   private int parsedRows;
   // One bit for each index that has ever had a key here.
   private long tags;
@@ -75,6 +76,10 @@ final class Memtable<V extends MessageLite> {
 
   int parsedRows() {
     return parsedRows;
+  }
+
+  long storedBytes() {
+    return storedBytes;
   }
 
   long heapBytes() {
@@ -120,6 +125,7 @@ final class Memtable<V extends MessageLite> {
   private long count(MemoryRow<V> row, int sign) {
     long bytes = row.heapBytes(messageBytes);
     heapBytes += sign * bytes;
+    storedBytes += (long) sign * row.storedBytes();
     parsedRows += row.isParsed() ? sign : 0;
     return bytes;
   }

@@ -7,6 +7,12 @@ import java.util.Map;
 public interface StoredTable<K, V extends MessageLite> {
   boolean isEmpty();
 
+  /** The serialized size of the rows. It may differ between replicas, so apply must not use it. */
+  long storedBytes();
+
+  /** The change in the size of the bodies that the rows own, since the table was loaded. */
+  long bodyBytesAdded();
+
   /** An immutable view of now; the same object as before if nothing changed. */
   Map<K, V> freeze();
 

@@ -2,6 +2,7 @@ package io.caxton.state.table;
 
 import com.google.protobuf.MessageLite;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import kotlinx.collections.immutable.ExtensionsKt;
 import kotlinx.collections.immutable.PersistentMap;
 
@@ -21,7 +22,15 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
   // Of the rows as they are serialized; a message keeps that number for whoever asks next.
   private long bytes;
 
+  private final ToLongFunction<V> bodyBytes;
+  private long bodyBytesAdded;
+
   public Table() {
+    this(row -> 0);
+  }
+
+  public Table(ToLongFunction<V> bodyBytes) {
+    this.bodyBytes = bodyBytes;
     this.frozen = ExtensionsKt.persistentHashMapOf();
     this.rows = frozen.builder();
   }
@@ -40,6 +49,8 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
     touched = true;
     V before = rows.put(key, row);
     changed.put(key, before == null, rows.size());
+    bodyBytesAdded +=
+        bodyBytes.applyAsLong(row) - (before == null ? 0 : bodyBytes.applyAsLong(before));
     bytes += row.getSerializedSize() - (before == null ? 0 : before.getSerializedSize());
     return before;
   }
@@ -50,9 +61,20 @@ public final class Table<K, V extends MessageLite> implements StoredTable<K, V> 
     if (before != null) {
       touched = true;
       bytes -= before.getSerializedSize();
+      bodyBytesAdded -= bodyBytes.applyAsLong(before);
       changed.removed(key, rows.size());
     }
     return before;
+  }
+
+  @Override
+  public long storedBytes() {
+    return bytes;
+  }
+
+  @Override
+  public long bodyBytesAdded() {
+    return bodyBytesAdded;
   }
 
   public int size() {

@@ -138,6 +138,17 @@ public final class TableLayers<V extends MessageLite> {
     segment.retire();
   }
 
+  long storedBytes() {
+    long bytes = 0;
+    for (Memtable<V> memtable : memtables) {
+      bytes += memtable.storedBytes();
+    }
+    for (DiskSegment segment : segments) {
+      bytes += segment.freeze().liveBytes();
+    }
+    return bytes;
+  }
+
   long heapBytes() {
     long bytes = resident.heapBytes();
     for (DiskSegment segment : segments) {

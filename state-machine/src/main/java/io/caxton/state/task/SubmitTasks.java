@@ -10,6 +10,7 @@ import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskMaker;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.Allowance;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.ErrorReason;
@@ -55,6 +56,7 @@ public final class SubmitTasks {
     }
     SubmitTasksResponse.Builder response =
         SubmitTasksResponse.newBuilder().setApplied(replica.applied());
+    Allowance allowance = new Allowance(replica, fleet);
     QueueState queue = null;
     for (int i = 0; i < request.getTasksCount(); i++) {
       NewTask task = request.getTasks(i);
@@ -63,9 +65,9 @@ public final class SubmitTasks {
         response.addResults(again(existing, task));
         continue;
       }
-      Optional<Refusal> nobody = checkAgents(fleet, task);
-      if (nobody.isPresent()) {
-        response.addResults(refused(nobody.get()));
+      Optional<Refusal> rejected = checkAgents(fleet, task).or(() -> allowance.check(task));
+      if (rejected.isPresent()) {
+        response.addResults(refused(rejected.get()));
         continue;
       }
       // Only now: what is refused begins no queue.
@@ -81,7 +83,11 @@ public final class SubmitTasks {
         }
         queue = queues.begin(fleet, name);
       }
-      response.addResults(submit(queue, task, i));
+      SubmitResult result = submit(queue, task, i);
+      if (!result.hasRefusal()) {
+        allowance.add(task);
+      }
+      response.addResults(result);
     }
     return Reply.newBuilder().setSubmitTasks(response.build()).build();
   }

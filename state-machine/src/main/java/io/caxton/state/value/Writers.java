@@ -1,6 +1,7 @@
 package io.caxton.state.value;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetRows;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.IndexedRows;
@@ -33,7 +34,11 @@ public final class Writers {
 
   /** Never without a writer. */
   public boolean has(Fleet fleet, String writer, long number) {
-    return !writer.isEmpty() && Numbers.has(rows.get(fleet, writer), number);
+    return fleet != null && wasApplied(fleet, writer, number);
+  }
+
+  public static boolean wasApplied(FleetRows fleet, String writer, long number) {
+    return !writer.isEmpty() && Numbers.has(fleet.row(FleetTable.WRITERS, writer), number);
   }
 
   /** Whether a call of this time may have counted and been forgotten since. */

@@ -14,6 +14,7 @@ import io.caxton.client.cli.dead.DeadCommand;
 import io.caxton.client.cli.document.DocumentCommand;
 import io.caxton.client.cli.drill.DrillCommand;
 import io.caxton.client.cli.queue.QueueCommand;
+import io.caxton.client.cli.quota.QuotaCommand;
 import io.caxton.client.cli.route.RouteCommand;
 import io.caxton.client.cli.run.BudgetCommand;
 import io.caxton.client.cli.run.EffectCommand;
@@ -67,6 +68,7 @@ public final class Main {
       List.of(
           DevCommand.class,
           ClusterCommand.class,
+          QuotaCommand.class,
           BackupCommand.class,
           DrillCommand.class,
           AccessCommand.class,

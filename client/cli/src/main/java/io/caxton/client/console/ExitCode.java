@@ -38,6 +38,8 @@ public final class ExitCode {
           LIMIT_REACHED,
           DISK_LOW,
           MEMORY_LOW,
+          QUOTA_EXCEEDED,
+          RATE_LIMITED,
           ERROR_REASON_UNSPECIFIED ->
           UNAVAILABLE;
       default -> FAILED;

@@ -214,6 +214,7 @@ public final class Lives<L extends Life> {
           NO_QUORUM,
           NOT_READY,
           OVERLOADED,
+          RATE_LIMITED,
           DISK_LOW,
           MEMORY_LOW,
           SESSION_EXPIRED ->

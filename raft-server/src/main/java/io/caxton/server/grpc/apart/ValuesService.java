@@ -65,7 +65,7 @@ public final class ValuesService extends ValuesGrpc.ValuesImplBase {
     UnaryReplies.send(
         call,
         () -> {
-          Reads.check(request);
+          reads.admit(request);
           Optional<Apartness> part = apart.now().filter(now -> request.getAllowApart());
           GetValueResponse.Builder response = GetValueResponse.newBuilder();
           part.ifPresent(response::setApart);

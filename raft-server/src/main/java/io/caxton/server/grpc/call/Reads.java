@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -34,6 +35,7 @@ public final class Reads {
   private final ReadThreads pages;
   private final Consensus consensus;
   private final Runnable refuseIfApart;
+  private final Consumer<Message> rateLimit;
   private final String selfId;
 
   /**
@@ -48,6 +50,7 @@ public final class Reads {
       ReadThreads pages,
       Consensus consensus,
       Runnable refuseIfApart,
+      Consumer<Message> rateLimit,
       String selfId) {
     this.barrier = barrier;
     this.views = views;
@@ -56,6 +59,7 @@ public final class Reads {
     this.pages = pages;
     this.consensus = consensus;
     this.refuseIfApart = refuseIfApart;
+    this.rateLimit = rateLimit;
     this.selfId = selfId;
   }
 
@@ -118,7 +122,7 @@ public final class Reads {
     UnaryReplies.send(
         call,
         () -> {
-          check(request);
+          admit(request);
           return state(options).thenApply(state -> answer.apply(state, info(state, options)));
         });
   }
@@ -133,7 +137,7 @@ public final class Reads {
     UnaryReplies.send(
         call,
         () -> {
-          check(request);
+          admit(request);
           return scan(options, answer, gone);
         });
   }
@@ -170,7 +174,7 @@ public final class Reads {
     UnaryReplies.send(
         call,
         () -> {
-          check(request);
+          admit(request);
           return page(query, page, options, list, answer, gone);
         });
   }
@@ -204,7 +208,7 @@ public final class Reads {
     UnaryReplies.send(
         call,
         () -> {
-          check(request);
+          admit(request);
           return PinnedLists.isFirst(page)
               ? scan(
                   options,
@@ -219,7 +223,14 @@ public final class Reads {
 
   /** For lists that a resuming run needs, which must not wait behind scans of a whole fleet. */
   public Reads prompt() {
-    return new Reads(barrier, views, lists, pages, pages, consensus, refuseIfApart, selfId);
+    return new Reads(
+        barrier, views, lists, pages, pages, consensus, refuseIfApart, rateLimit, selfId);
+  }
+
+  /** Validates a read and counts it towards its fleet's request rate. */
+  public void admit(Message request) {
+    check(request);
+    rateLimit.accept(request);
   }
 
   public static void check(Message request) {

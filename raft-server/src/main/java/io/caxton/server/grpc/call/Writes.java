@@ -23,6 +23,7 @@ public final class Writes {
   private final Consensus consensus;
   private final Proposer proposer;
   private final Admission admission;
+  private final QuotaGate quotas;
   private final LowLane lane;
   private final String selfId;
   private final long quorumSilenceMillisMax;
@@ -33,6 +34,7 @@ public final class Writes {
       Consensus consensus,
       Proposer proposer,
       Admission admission,
+      QuotaGate quotas,
       LowLane lane,
       String selfId,
       long quorumSilenceMillisMax,
@@ -41,6 +43,7 @@ public final class Writes {
     this.consensus = consensus;
     this.proposer = proposer;
     this.admission = admission;
+    this.quotas = quotas;
     this.lane = lane;
     this.selfId = selfId;
     this.quorumSilenceMillisMax = quorumSilenceMillisMax;
@@ -66,6 +69,10 @@ public final class Writes {
 
   /** Proposes a client's request that was checked, if there is room for what it brings. */
   public CompletableFuture<Result> propose(Command checked) {
+    return quotas.admitWrite(checked, this::proposeIfRoom);
+  }
+
+  private CompletableFuture<Result> proposeIfRoom(Command checked) {
     Priority priority = Commands.priority(checked);
     admission.check(checked, priority);
     admission.checkReserve(priority, () -> lane.bringsLowWork(checked));

@@ -40,6 +40,7 @@ public final class Router {
           ErrorReason.NO_QUORUM,
           ErrorReason.NOT_READY,
           ErrorReason.OVERLOADED,
+          ErrorReason.RATE_LIMITED,
           ErrorReason.DISK_LOW,
           ErrorReason.MEMORY_LOW,
           ErrorReason.SESSION_EXPIRED);

@@ -16,6 +16,7 @@ import io.caxton.server.metrics.AgentMetrics;
 import io.caxton.server.metrics.DocumentMetrics;
 import io.caxton.server.metrics.IncidentMetrics;
 import io.caxton.server.metrics.QueueMetrics;
+import io.caxton.server.metrics.QuotaMetrics;
 import io.caxton.server.node.background.Housekeeping;
 import io.caxton.server.node.background.LeaderWork;
 import io.caxton.server.peer.ClockKeeper;
@@ -137,6 +138,7 @@ public final class NodeMetrics {
             queues,
             new AgentMetrics(newest),
             new IncidentMetrics(newest),
+            new QuotaMetrics(newest),
             new DocumentMetrics(newest))) {
       counters.register(() -> snapshots.isCaughtUp() ? one.collect() : MetricSnapshots.of());
     }

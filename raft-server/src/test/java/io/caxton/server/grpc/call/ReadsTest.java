@@ -77,6 +77,7 @@ class ReadsTest {
             pages,
             consensus,
             () -> {},
+            request -> {},
             "n1");
   }
 

@@ -128,6 +128,9 @@ public final class RandomHistory {
     }
     Command.Builder command = Command.newBuilder();
     fill(command);
+    if (runs && state.header().getFeatureLevel() >= FeatureLevel.TENANTS) {
+      RandomQuotas.vary(command, random, this);
+    }
     Command made = command.build();
     if (io.caxton.state.Commands.call(made).getSessionId() != 0) {
       made = made.toBuilder().setFingerprint(Fingerprint.of(made)).build();
