@@ -80,6 +80,7 @@ final class AuditedCommands {
         "period_millis",
         "calendar");
     audit(RequestCase.DELETE_BUDGET, "key", "unit");
+    audit(RequestCase.SET_QUOTA, "fleet", "stored_bytes", "waiting_tasks", "requests_per_second");
     audit(RequestCase.DECLARE_VALUE, "name");
     audit(RequestCase.DELETE_VALUE, "name");
     audit(RequestCase.PURGE_DOCUMENTS, "prefix", "all", "reply.deleted");

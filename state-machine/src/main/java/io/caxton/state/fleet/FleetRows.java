@@ -11,6 +11,6 @@ public interface FleetRows {
   /** Whether an on-disk table has an index key with this prefix. */
   boolean hasKey(FleetTable<?> table, byte[] prefix);
 
-  /** The agents that hold at least one task. */
+  /** The agents that held at least one task at the last freeze. */
   Map<String, AgentLoad> loads();
 }

@@ -33,6 +33,11 @@ public final class FleetTasks implements FleetPart {
     return tasks;
   }
 
+  public boolean isBusy(String agentId) {
+    AgentTasks tasks = agents.get(agentId);
+    return tasks != null && tasks.runningTasks() > 0;
+  }
+
   /** The agent is known no more; nothing runs at it. */
   public void forget(String agentId) {
     agents.remove(agentId);

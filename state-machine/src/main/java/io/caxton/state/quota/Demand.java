@@ -1,10 +1,12 @@
 package io.caxton.state.quota;
 
 import com.google.protobuf.Message;
+import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetRows;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.queue.FleetTasks;
 import io.caxton.state.value.Writers;
 import io.caxton.v1.AppendEventsRequest;
 import io.caxton.v1.AskQuestionRequest;
@@ -166,7 +168,10 @@ public record Demand(int tasks, long bytes, boolean running) {
   }
 
   private static boolean isBusy(FleetRows fleet, String agentId) {
-    return fleet.loads().containsKey(agentId);
+    // The loads of a live fleet date from its last freeze, which differs between replicas.
+    return fleet instanceof Fleet live
+        ? FleetTasks.of(live).isBusy(agentId)
+        : fleet.loads().containsKey(agentId);
   }
 
   private static boolean onlyRemoves(SharedUpdate update) {

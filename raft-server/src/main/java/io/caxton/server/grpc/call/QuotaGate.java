@@ -116,7 +116,8 @@ public final class QuotaGate {
         .get()
         .thenCompose(
             state ->
-                state.hasOutcome(call) || Demand.of(request, state.fleet(fleet.get())).isEmpty()
+                state.hasOutcome(call, command.getIdentity())
+                        || Demand.of(request, state.fleet(fleet.get())).isEmpty()
                     ? admit.get()
                     : CompletableFuture.failedFuture(RefusedException.of(limited.get())));
   }
