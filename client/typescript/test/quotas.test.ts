@@ -11,12 +11,18 @@ test("a full fleet rejects new runs and finishes its own", async (t) => {
   const child = app.task("child", (_, n: number) => n);
   const parent = app.task("parent", { attempts: 1 }, async (run) => {
     await run.step("write", () => {
-      if (errors-- > 0) throw new QuotaExceeded("full", "QUOTA_EXCEEDED", false, { retry_millis: "1" });
+      if (errors-- > 0)
+        throw new QuotaExceeded("full", "QUOTA_EXCEEDED", false, { retry_millis: "1" });
     });
     return Promise.all([0, 1, 2].map((n) => run.call(`c${n}`, child, n)));
   });
   const handle = await parent.submit();
-  await assert.rejects(parent.submit(), { name: "QuotaExceeded", quota: "waiting_tasks", usage: 1, limit: 1 });
+  await assert.rejects(parent.submit(), {
+    name: "QuotaExceeded",
+    quota: "waiting_tasks",
+    usage: 1,
+    limit: 1,
+  });
   await server.serve(app);
   assert.deepEqual(await handle.result(), [0, 1, 2]);
 });

@@ -1,4 +1,11 @@
-import { FinalFailure, InvalidArgument, LeaseLost, QuotaExceeded, RetryAfter, TaskFinished } from "../errors.js";
+import {
+  FinalFailure,
+  InvalidArgument,
+  LeaseLost,
+  QuotaExceeded,
+  RetryAfter,
+  TaskFinished,
+} from "../errors.js";
 import { asError, describe, warn } from "../failures.js";
 import { Latch } from "../latch.js";
 import type { pb } from "../protocol/index.js";

@@ -34,6 +34,10 @@ tests:
       - {series: 'caxton_state_memory_bytes{job="caxton-13", instance="n1"}', values: 50x60 90x70}
       - {series: 'caxton_state_memory_bytes_max{job="caxton-13", instance="n1"}', values: 200x130}
       - {series: 'caxton_state_memory_bytes_max{job="caxton-13", instance="n2"}', values: 100x130}
+      - {series: 'caxton_quota_usage{job="caxton-quota", fleet="a", quota="stored_bytes"}', values: 50x60 90x70}
+      - {series: 'caxton_quota_limit{job="caxton-quota", fleet="a", quota="stored_bytes"}', values: 100x130}
+      - {series: 'caxton_quota_usage{job="caxton-quota", fleet="unlimited", quota="stored_bytes"}', values: 90x130}
+      - {series: 'caxton_quota_limit{job="caxton-quota", fleet="unlimited", quota="stored_bytes"}', values: 0x130}
       - {series: 'caxton_clock_disagreement_millis{job="caxton-14"}', values: 5x60 -2000x70}
       - {series: 'caxton_leading{job="caxton-14"}', values: 1x130}
       - {series: 'caxton_certificate_expiry_seconds{job="caxton-15"}', values: 2000000x60 1000000x70}
@@ -78,6 +82,7 @@ tests:
           - {labels: '{alertname="CaxtonDiskHangs", job="caxton-11"}', value: 15}
           - {labels: '{alertname="CaxtonSnapshotFailed", job="caxton-12"}', value: 30}
           - {labels: '{alertname="CaxtonMemoryLow", job="caxton-13"}', value: 25}
+          - {labels: '{alertname="CaxtonQuotaNearlyFull", job="caxton-quota"}', value: 25}
           - {labels: '{alertname="CaxtonClockOff", job="caxton-14"}', value: 25}
           - {labels: '{alertname="CaxtonCertificateEnds", job="caxton-15"}', value: 30}
           - {labels: '{alertname="CaxtonQueueStuck", job="caxton-16"}', value: 16}

@@ -76,6 +76,7 @@ final class NodeFaults {
                     fault(this::replaySlowly, "CaxtonRecoveriesSlow", "CaxtonAgentMissedObjective"),
                     fault(() -> ask.submit("waits", "nobody"), "CaxtonQueueStuck"),
                     fault(this::lowerABudgetBelowACharge, "CaxtonChargeNeverFits"),
+                    fault(this::fillAQuota, "CaxtonQuotaNearlyFull"),
                     fault(this::failInANewQueue, "CaxtonDeadLetters"),
                     fault(this::failACompensation, "CaxtonCompensationHeld"),
                     fault(this::dieOfAnEvent, "CaxtonAgentQuarantined", "CaxtonRecoveriesFail"),
@@ -136,6 +137,11 @@ final class NodeFaults {
             "--tls-certificate=" + certificates.certificate(),
             "--tls-key=" + certificates.key());
     Cli.run(Stream.concat(Stream.of(arguments), connection).toList()).succeeded();
+  }
+
+  private void fillAQuota() {
+    cli("quota", "set", "--fleet=full", "--waiting-tasks=1");
+    cli("task", "submit", "x", "--fleet=full", "--delay=30d");
   }
 
   private void lowerABudgetBelowACharge() {

@@ -29,7 +29,7 @@ class QuotasTest {
 
   @Test
   void shouldRejectOneFleetUntilItHasRoom() {
-    caxton("quota set --stored-bytes 10GB --waiting-tasks 100000 --requests-per-second 500")
+    caxton("quota set --stored-bytes 10GiB --waiting-tasks 100000 --requests-per-second 500")
         .succeeded();
     client.quotas().set(SetQuotaRequest.newBuilder().setWaitingTasks(1).build()).join();
     NewTask task = NewTask.getDefaultInstance();
@@ -43,7 +43,7 @@ class QuotasTest {
                     .isEqualTo("waiting_tasks 1/1"));
     client.fleet("other").tasks().submit(task).join();
     assertThat(shared.json("quota", "get").getAsJsonObject("quota").get("stored_bytes").getAsLong())
-        .isEqualTo(10_000_000_000L);
+        .isEqualTo(10L << 30);
     assertThat(caxton("quota list").output()).contains("other", "none", "500");
 
     caxton("queue purge default --yes").succeeded();

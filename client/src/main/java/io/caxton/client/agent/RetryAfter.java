@@ -1,6 +1,5 @@
 package io.caxton.client.agent;
 
-import io.caxton.client.QuotaExceeded;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 public final class RetryAfter extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final Duration DELAY_MAX = Duration.ofDays(365);
-  private static final Duration QUOTA_DELAY = Duration.ofSeconds(5);
   private static final int CAUSES_MAX = 10;
 
   private final Duration delay;
@@ -42,18 +40,10 @@ public final class RetryAfter extends RuntimeException {
     return new RetryAfter(delay, reason, false);
   }
 
-  /**
-   * Finds the request in an exception or among its causes. A {@link QuotaExceeded} counts as a
-   * release.
-   */
+  /** Finds the request in an exception or among its causes. */
   public static Optional<RetryAfter> in(Throwable thrown) {
     return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
         .limit(CAUSES_MAX)
-        .map(
-            cause ->
-                cause instanceof QuotaExceeded quota
-                    ? release(quota.retryDelay().orElse(QUOTA_DELAY), quota.getMessage())
-                    : cause)
         .filter(RetryAfter.class::isInstance)
         .map(RetryAfter.class::cast)
         .findFirst();

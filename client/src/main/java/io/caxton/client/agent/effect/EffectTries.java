@@ -6,7 +6,6 @@ import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.EffectUnknown;
-import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.v1.BeginEffect;
@@ -253,11 +252,11 @@ final class EffectTries {
     if (started && Causes.leaveDoubt(thrown, policy, repeated)) {
       return unknown(end, thrown);
     }
-    RetryAfter.in(thrown).ifPresent(retry -> run.abort(parent, retry));
+    RetryRequests.in(thrown).ifPresent(retry -> run.abort(parent, retry));
     List<Throwable> causes = Causes.of(thrown);
     if (scope.incomplete
         || scope.doubtful
-        || RetryAfter.in(thrown).isPresent()
+        || RetryRequests.in(thrown).isPresent()
         || causes.stream().anyMatch(Suspended.class::isInstance)) {
       return unfinished(end, scope);
     }

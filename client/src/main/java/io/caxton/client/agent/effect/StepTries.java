@@ -135,7 +135,7 @@ final class StepTries {
     if (thrown instanceof FinalFailure) {
       return false;
     }
-    Optional<RetryAfter> later = RetryAfter.in(thrown);
+    Optional<RetryAfter> later = RetryRequests.in(thrown);
     if (later.isPresent()) {
       throw later.get();
     }

@@ -8,6 +8,7 @@ import io.caxton.client.agent.Run;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.RetryRequests;
 import io.caxton.client.store.References;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.v1.DocumentWrite;
@@ -138,7 +139,7 @@ public final class RunningTask implements TaskContext {
     if (thrown instanceof FinalFailure) {
       return new HandlerOutcome.Failed(message, true);
     }
-    Optional<RetryAfter> retry = RetryAfter.in(thrown);
+    Optional<RetryAfter> retry = RetryRequests.in(thrown);
     return retry.isPresent() && !retry.get().charged()
         ? new HandlerOutcome.GivenBack(message, retry.get().delay())
         : new HandlerOutcome.Failed(message, false, retry.map(RetryAfter::delay));

@@ -6,6 +6,7 @@ import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Suspended;
+import io.caxton.client.agent.effect.RetryRequests;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.TaskReport;
 import io.caxton.client.agent.state.RunMessageHandler;
@@ -185,7 +186,7 @@ final class MessageWorker<S> implements Runnable {
       inbox.giveBack(message, delay(message), Inbox.Failed.NOT);
       return;
     }
-    Optional<RetryAfter> retry = RetryAfter.in(failure);
+    Optional<RetryAfter> retry = RetryRequests.in(failure);
     Duration delay = retry.map(asked -> limited(asked.delay(), message)).orElse(delay(message));
     if (retry.isPresent() && !retry.get().charged()) {
       inbox.giveBack(message, delay, Inbox.Failed.NOT);
