@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +34,20 @@ class ServerFlagsTest {
         .contains("-Xms448m", "-Xmx960m", "-Xmn160m", "-XX:+UseG1GC");
     assertThat(flags(Map.of("CAXTON_SERVER_HEAP", "4g"))).contains("-Xmx4096m", "-Xmn160m");
     assertThat(flags(Map.of("CAXTON_SERVER_HEAP", "240m"))).contains("-Xms112m", "-Xmn40m");
+  }
+
+  @Test
+  void shouldFitTheHeapIntoTheMemoryThatJvmOptionsAllow() throws Exception {
+    assertThat(flags(Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=536870912"))).contains("-Xmx224m");
+    assertThat(flags(Map.of("CAXTON_OPTS", "-XX:MaxRAM=512m -XX:MaxRAMPercentage=50.0")))
+        .contains("-Xmx256m");
+    assertThat(root.resolve("errors")).content().doesNotContain("warning");
+  }
+
+  @Test
+  void shouldWarnOfAHeapThatDoesNotFit() throws Exception {
+    flags(Map.of("CAXTON_OPTS", "-XX:MaxRAM=1g -Xmx2g"));
+    assertThat(root.resolve("errors")).content().contains("a heap of 2048 MiB", "the 1024 MiB");
   }
 
   @Test
@@ -80,7 +93,8 @@ class ServerFlagsTest {
       script(root.resolve("jdk/bin/javac"), "");
     }
     ProcessBuilder builder =
-        new ProcessBuilder("bash", launcher.toString(), command).redirectError(Redirect.DISCARD);
+        new ProcessBuilder("bash", launcher.toString(), command)
+            .redirectError(root.resolve("errors").toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("CAXTON_"));
     builder.environment().put("CAXTON_JAVA", root.resolve("jdk").toString());
     builder.environment().put("CAXTON_BUILD", "never");
