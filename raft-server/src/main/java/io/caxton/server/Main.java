@@ -1,5 +1,6 @@
 package io.caxton.server;
 
+import io.caxton.net.DnsCache;
 import io.caxton.server.command.ServerProcess;
 import io.caxton.server.command.Subcommands;
 import io.caxton.server.config.Config;
@@ -22,6 +23,7 @@ public final class Main {
   public static void main(String[] args) throws IOException {
     // What a server accepts and says is the same on every machine.
     Locale.setDefault(Locale.ROOT);
+    DnsCache.shorten();
     List<String> words = List.of(args);
     if (words.equals(List.of("train"))) {
       System.exit(Training.run());

@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -36,6 +37,9 @@ public final class Channels implements AutoCloseable {
   private static final int KEEP_ALIVE_SECONDS = 10;
 
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 3;
+
+  /** A node's former address may drop packets, and its name is resolved only for a new attempt. */
+  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
   private final EventLoopGroup network;
   private final Class<? extends Channel> type;
@@ -77,6 +81,7 @@ public final class Channels implements AutoCloseable {
             credentials)
         .eventLoopGroup(network)
         .channelType(type)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
         .directExecutor()
         .offloadExecutor(blocking)
         .disableRetry()

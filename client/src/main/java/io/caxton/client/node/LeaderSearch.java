@@ -108,7 +108,11 @@ final class LeaderSearch {
         connections.atLevel(answer.getFeatureLevel());
         finder.found(LeaderSearch.this, node, answer.getTerm());
       } else if (!answer.getLeaderClientAddress().isEmpty()) {
-        connections.nodes().at(answer.getLeaderClientAddress());
+        Node leader = connections.nodes().at(answer.getLeaderClientAddress());
+        if (leader == node && answer.getRole() != NodeRole.NODE_ROLE_LEADER) {
+          // A stale DNS record for the leader's name led to this other node.
+          connections.later(0, node::resolveAgain);
+        }
         askAll();
       }
     }

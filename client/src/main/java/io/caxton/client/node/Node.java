@@ -9,6 +9,8 @@ public final class Node {
   /** Sooner attempts at a killed leader would only take CPU time from the election. */
   private static final long RECONNECT_NANOS = 250_000_000;
 
+  private static final long RESOLVE_NANOS = 2_000_000_000;
+
   private final String address;
   private final Connections connections;
   private final AtomicInteger shortTries = new AtomicInteger();
@@ -17,6 +19,7 @@ public final class Node {
   private final MultiplexedCalls multiplexed;
   private volatile ManagedChannel channel;
   private boolean closed;
+  private volatile long openedNanos;
 
   /** When this node last answered anything, or was first owed an answer. */
   private volatile long heardNanos;
@@ -28,6 +31,11 @@ public final class Node {
     this.address = address;
     this.connections = connections;
     multiplexed = new MultiplexedCalls(this, connections.timer(), connections.channels().token());
+    open();
+  }
+
+  private void open() {
+    openedNanos = connections.timer().nanoTime();
     channel = connections.channels().open(address);
   }
 
@@ -92,11 +100,22 @@ public final class Node {
       connections.later(
           RECONNECT_NANOS,
           () -> {
+            if (warm.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+              resolveAgain();
+            }
             warm.resetConnectBackoff();
             keepWarm(warm);
           });
     } else {
       warm.notifyWhenStateChanged(state, () -> keepWarm(warm));
+    }
+  }
+
+  /** Replaces the channel, which keeps a host name's address for 30 seconds or while connected. */
+  void resolveAgain() {
+    boolean literal = address.startsWith("[") || address.matches("[0-9.:]+");
+    if (!literal && connections.timer().nanoTime() - openedNanos > RESOLVE_NANOS) {
+      reset();
     }
   }
 
@@ -107,7 +126,7 @@ public final class Node {
       return;
     }
     ManagedChannel old = channel;
-    channel = connections.channels().open(address);
+    open();
     heard();
     keepWarm();
     old.shutdownNow();

@@ -48,6 +48,7 @@ public final class ServerProcess {
     endInDeadlock();
     CountDownLatch stop = new CountDownLatch(1);
     try {
+      ListenAddresses.awaitResolution(config);
       NodeServer node = NodeServer.start(config);
       Thread closing = new Thread(node::close, "caxton-close");
       Runtime.getRuntime().addShutdownHook(closing);

@@ -147,8 +147,13 @@ public final class MemberFinder implements AutoCloseable {
   private void findNow(NodeAddress member) {
     String id = member.getNodeId();
     for (NodeAddress place : places.of(member)) {
-      Optional<GetIdentityResponse> answer = ask(place).filter(response -> isFrom(id, response));
+      Optional<GetIdentityResponse> answer = ask(place);
       if (answer.isEmpty()) {
+        continue;
+      }
+      if (!isFrom(id, answer.get())) {
+        // A stale DNS record led to another node, and an open connection is never resolved again.
+        channels.redial(place.getClientAddress());
         continue;
       }
       if (id.equals(self.getNodeId()) && answer.get().getProcess() != process) {

@@ -9,6 +9,7 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,9 @@ public final class PeerChannels implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
   private static final long KEEP_ALIVE_SECONDS = 10;
   private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 3;
+
+  /** A peer's former address may drop packets, and its name is resolved only for a new attempt. */
+  private static final int CONNECT_TIMEOUT_MILLIS = 2_500;
 
   /** One that is younger is not dialled anew: the peer itself may be slow. */
   static final long YOUNG_NANOS = 1_500_000_000;
@@ -60,6 +64,7 @@ public final class PeerChannels implements AutoCloseable {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget("dns:///" + address, credentials)
             .directExecutor()
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
             .intercept(PeerChannels::callOfNobody)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

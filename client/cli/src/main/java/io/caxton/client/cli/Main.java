@@ -27,6 +27,7 @@ import io.caxton.client.cli.task.TaskCommand;
 import io.caxton.client.cli.value.ConflictCommand;
 import io.caxton.client.cli.value.ValueCommand;
 import io.caxton.client.console.StandardOutput;
+import io.caxton.net.DnsCache;
 import io.caxton.text.LiteralArguments;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -161,6 +162,7 @@ public final class Main {
   public static void main(String[] args) throws InterruptedException {
     // What a command prints and takes is the same on every machine.
     Locale.setDefault(Locale.ROOT);
+    DnsCache.shorten();
     Thread setup = LibrarySetup.start(args);
     CommandLine commands =
         commandLineFor(args)

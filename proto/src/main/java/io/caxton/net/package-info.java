@@ -1,0 +1,2 @@
+/** Network settings that the server and the command line share. */
+package io.caxton.net;
