@@ -2,39 +2,74 @@ package io.caxton.jepsen.bench.workflow;
 
 import com.google.protobuf.ByteString;
 import com.rabbitmq.client.Connection;
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.ClientBuilder;
 import io.caxton.client.console.Json;
 import io.caxton.client.durable.Workflow;
 import io.caxton.jepsen.bench.run.BenchHome;
+import io.caxton.v1.FleetRole;
+import io.caxton.v1.Identity;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /** Caxton with a worker process that has no tuning flags. The callers share one client. */
-final class CaxtonSystem implements WorkflowSystem {
+final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final BenchHome home;
   private final LoggedProcess worker;
   private final WorkerSdk sdk;
+  private final CaxtonClient callers;
+  private final List<Long> serverPids;
+  private final boolean accessControl;
   private int caseNumber;
 
-  CaxtonSystem(BenchHome home, WorkerSdk sdk, RivalPrograms programs)
+  CaxtonSystem(BenchHome home, WorkerSdk sdk, RivalPrograms programs, boolean accessControl)
       throws IOException, InterruptedException {
     this.home = home;
     this.sdk = sdk;
+    this.accessControl = accessControl;
+    serverPids = home.pids();
+    Map<String, String> environment = new HashMap<>();
+    ClientBuilder builder = home.newClient();
+    if (accessControl) {
+      environment.put("CAXTON_TOKEN", token("worker", FleetRole.FLEET_ROLE_WORKER));
+      builder.token(token("caller", FleetRole.FLEET_ROLE_SUBMITTER));
+      try (CaxtonClient operator =
+          home.newClient().token(token("admin", FleetRole.FLEET_ROLE_ADMIN)).build()) {
+        operator.access().enable().join();
+      }
+    }
+    callers = builder.build();
     worker =
         sdk.isJava()
-            ? startJava(home)
+            ? startJava(home, environment)
             : sdk.start(programs, home.own(), "caxton", home.cluster().addresses());
   }
 
-  private static LoggedProcess startJava(BenchHome home) throws IOException {
+  private String token(String name, FleetRole role) {
+    Identity.Builder identity =
+        Identity.newBuilder().setName(name).setOperator(role == FleetRole.FLEET_ROLE_ADMIN);
+    identity.addRolesBuilder().setFleet("default").setRole(role);
+    home.client().access().putIdentity(identity.build()).join();
+    return home.client().access().createToken(name).join().secret();
+  }
+
+  @Override
+  public void close() {
+    callers.close();
+  }
+
+  private static LoggedProcess startJava(BenchHome home, Map<String, String> environment)
+      throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -43,7 +78,9 @@ final class CaxtonSystem implements WorkflowSystem {
                 System.getProperty("java.class.path"),
                 CaxtonWorkerProcess.class.getName()));
     command.addAll(home.cluster().addresses());
-    return LoggedProcess.start(home.own(), "caxton-worker", new ProcessBuilder(command));
+    ProcessBuilder process = new ProcessBuilder(command);
+    process.environment().putAll(environment);
+    return LoggedProcess.start(home.own(), "caxton-worker", process);
   }
 
   @Override
@@ -57,6 +94,8 @@ final class CaxtonSystem implements WorkflowSystem {
     return Json.object(
         "sdk",
         sdk.language(),
+        "access_control",
+        accessControl,
         "api",
         work.api().name().toLowerCase(Locale.ROOT),
         "worker_connections",
@@ -72,14 +111,14 @@ final class CaxtonSystem implements WorkflowSystem {
     Workflow<String, String> workflow = CaxtonWorkerProcess.workflow(queue());
     return sdk.isJava() && work.api() == WorkflowCase.Api.EFFECT
         ? this::submitThenAwait
-        : input -> workflow.submit(home.client(), input).result(TIMEOUT);
+        : input -> workflow.submit(callers, input).result(TIMEOUT);
   }
 
   private String submitThenAwait(String input) {
     NewTask task =
         NewTask.newBuilder().setQueue(queue()).setPayload(ByteString.copyFromUtf8(input)).build();
-    String id = home.client().tasks().submit(task).join().getTaskId();
-    Task ended = home.client().tasks().await(id, TIMEOUT).join();
+    String id = callers.tasks().submit(task).join().getTaskId();
+    Task ended = callers.tasks().await(id, TIMEOUT).join();
     if (ended.getState() != TaskState.TASK_STATE_COMPLETED) {
       throw new IllegalStateException("task " + id + " is in " + ended.getState());
     }
@@ -88,7 +127,7 @@ final class CaxtonSystem implements WorkflowSystem {
 
   @Override
   public List<Long> serverPids() {
-    return home.pids();
+    return serverPids;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.caxton.jepsen.bench.workflow;
 
 import io.caxton.client.cluster.TemporaryCluster;
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
 import io.caxton.jepsen.bench.run.Bench;
 import io.caxton.jepsen.bench.run.BenchHome;
@@ -55,6 +57,12 @@ public final class WorkflowsBench extends Bench {
               + " dbos have one node (default: ${DEFAULT-VALUE}).")
   private List<SystemName> systems;
 
+  @Option(
+      names = "--access-control",
+      description =
+          "Turn on Caxton's access control, with a token each for the callers and the Java worker.")
+  private boolean accessControl;
+
   @Mixin private WorkflowMatrix matrix;
   @Mixin private SequentialLoad load;
   @Mixin private RivalPrograms programs;
@@ -67,6 +75,10 @@ public final class WorkflowsBench extends Bench {
     options.checkOwnCluster();
     matrix.check();
     load.check();
+    if (accessControl && !sdk.isJava()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--access-control measures only the Java worker", "Omit --sdk.");
+    }
     sdk.install(programs);
     if (systems.contains(SystemName.DBOS)) {
       DbosSystem.install(programs);
@@ -87,12 +99,9 @@ public final class WorkflowsBench extends Bench {
   }
 
   private void onCaxton(int nodes) throws IOException, InterruptedException {
-    try (BenchHome home = BenchHome.open(options, nodes)) {
-      measure(
-          SystemComparison.CAXTON,
-          nodes,
-          new CaxtonSystem(home, sdk, programs),
-          matrix.caxtonCases(nodes));
+    try (BenchHome home = BenchHome.open(options, nodes);
+        CaxtonSystem caxton = new CaxtonSystem(home, sdk, programs, accessControl)) {
+      measure(SystemComparison.CAXTON, nodes, caxton, matrix.caxtonCases(nodes));
     }
   }
 
