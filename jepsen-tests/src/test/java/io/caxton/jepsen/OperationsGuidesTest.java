@@ -78,6 +78,14 @@ class OperationsGuidesTest {
     assertThat(transcript.of("task await")).contains("HELLO");
   }
 
+  @Test
+  void shouldLetOnlyTheApproverAnswer() throws Exception {
+    killAfterTest("access-example/.caxton");
+    Transcript transcript = run("access-control.md");
+    assertThat(transcript.of("question ask")).contains("is not allowed to call AnswerQuestion");
+    assertThat(transcript.of("audit list")).contains("on-call", "invoice-17");
+  }
+
   private record Transcript(List<String> blocks, List<String> outputs) {
     /** Returns the output of the first block that contains the command. */
     String of(String command) {

@@ -147,12 +147,15 @@ public final class Principal {
   public Metadata forwardingHeaders() {
     Metadata headers = new Metadata();
     headers.put(FORWARDED, "true");
+    if (resolve().identity().isEmpty() && configuredOperator.isEmpty()) {
+      return headers;
+    }
     if (secret.isPresent()) {
       // gRPC would log a header value that it cannot send.
       secret
           .filter(HEADER_VALUE.asMatchPredicate())
           .ifPresent(token -> headers.put(AUTHORIZATION, "Bearer " + token));
-    } else if (resolve().identity().isPresent()) {
+    } else {
       certificateNames.forEach(
           name -> headers.put(FORWARDED_NAME, name.getBytes(StandardCharsets.UTF_8)));
     }

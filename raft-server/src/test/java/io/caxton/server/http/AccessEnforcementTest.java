@@ -213,6 +213,28 @@ class AccessEnforcementTest {
     assertEnds(watch, "expired at");
   }
 
+  @Test
+  void shouldHideIncidentsAndPagesOfOtherFleets() throws IOException {
+    node.post(
+            "operator",
+            "access/put-identity",
+            "{'identity': {'name': 'outsider', 'roles': [{'fleet': 'other', 'role': 'ADMIN'}]}}")
+        .expect(200);
+    node.createToken("outsider", 0);
+    register("lost-1");
+    register("lost-2");
+    String page =
+        node.post("viewer", "agents/list?fleet=own&page.size=1", "{}").at("next_page_token");
+    node.post("outsider", "agents/list?fleet=other&page.token=" + page, "{}").expect(400);
+
+    node.post("operator", "cluster/advance-clock", "{'millis': 70000, 'expire_leases': true}")
+        .expect(200);
+    Awaitility.await()
+        .until(() -> node.post("viewer", "incidents/list", "{}").body().contains("own/"));
+    assertThat(node.post("outsider", "incidents/list", "{}").expect(200).body())
+        .doesNotContain("own/");
+  }
+
   private static long register(String agent) throws IOException {
     return Long.parseLong(
         node.post("worker", "agents/register?fleet=own&lease_millis=60000&agent_id=" + agent, "{}")
