@@ -86,6 +86,20 @@ class OperationsGuidesTest {
     assertThat(transcript.of("audit list")).contains("on-call", "invoice-17");
   }
 
+  @Test
+  void shouldAuditWhoAnsweredAQuestion() throws Exception {
+    killAfterTest("audit-example/.caxton");
+
+    Transcript transcript = run("audit.md");
+
+    assertThat(transcript.of("--action"))
+        .containsPattern("alice .* ok +answer=yes asked_by=refund-agent")
+        .containsPattern("ops .* PERMISSION_DENIED");
+    assertThat(transcript.of("--all-fleets"))
+        .contains("CreateToken", "EnableAccess")
+        .doesNotContain("caxton_");
+  }
+
   private record Transcript(List<String> blocks, List<String> outputs) {
     /** Returns the output of the first block that contains the command. */
     String of(String command) {
