@@ -169,8 +169,7 @@ class AccessStateTest {
     assertThat(view().enabled()).isTrue();
     assertThat(view().token(secret("root"))).isPresent();
     Identity alice = view().identityOfCertificate(List.of("other", "desk")).orElseThrow();
-    assertThat(AccessView.hasRole(alice, "default", FleetRole.FLEET_ROLE_WORKER)).isTrue();
-    assertThat(AccessView.hasRole(alice, "billing", FleetRole.FLEET_ROLE_WORKER)).isFalse();
+    assertThat(alice.getRolesList()).extracting(RoleBinding::getFleet).containsExactly("default");
     replica.apply(delete("alice"));
     assertThat(replica.machine.freeze().fleet(Fleets.CLUSTER).rows(FleetTable.AUDIT).values())
         .extracting(AuditEntry::getSequence)

@@ -17,9 +17,7 @@ import io.caxton.state.snapshot.Pin;
 import io.caxton.state.view.State;
 import io.caxton.v1.Record;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -58,8 +56,6 @@ public final class Engine implements Replicated {
   private volatile BodyReader bodies;
   private volatile AccessView access = AccessView.EMPTY;
 
-  private final List<Runnable> accessListeners = new CopyOnWriteArrayList<>();
-
   /**
    * @param stateLock held by whoever touches the state machine; the snapshots' too
    */
@@ -94,11 +90,6 @@ public final class Engine implements Replicated {
   /** Identities and tokens, as this node has applied them. Takes no lock. */
   public AccessView access() {
     return access;
-  }
-
-  /** The listener runs under the state lock, so it must hand any work to another thread. */
-  public void onAccessChanged(Runnable listener) {
-    accessListeners.add(listener);
   }
 
   public Feed feed() {
@@ -350,10 +341,7 @@ public final class Engine implements Replicated {
   private void showTime() {
     position = machine.position();
     featureLevel = machine.featureLevel();
-    if (access != machine.access()) {
-      access = machine.access();
-      accessListeners.forEach(Runnable::run);
-    }
+    access = machine.access();
     try {
       live.applied(machine);
     } catch (UncheckedIOException damaged) {

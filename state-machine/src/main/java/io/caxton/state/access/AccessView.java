@@ -1,9 +1,6 @@
 package io.caxton.state.access;
 
-import io.caxton.state.fleet.Fleets;
-import io.caxton.v1.FleetRole;
 import io.caxton.v1.Identity;
-import io.caxton.v1.RoleBinding;
 import io.caxton.v1.StoredToken;
 import io.caxton.v1.Token;
 import java.nio.charset.StandardCharsets;
@@ -60,8 +57,7 @@ public final class AccessView {
         .map(StoredToken::getToken);
   }
 
-  /** An id is not secret, so this is only for a caller that has already been authenticated. */
-  public Optional<Token> tokenById(String id) {
+  Optional<Token> tokenById(String id) {
     return Optional.ofNullable(tokens.get(id)).map(StoredToken::getToken);
   }
 
@@ -76,18 +72,6 @@ public final class AccessView {
   /** The identity of the first name that has one. */
   public Optional<Identity> identityOfCertificate(Collection<String> lowerCaseNames) {
     return lowerCaseNames.stream().map(byCertificateName::get).filter(Objects::nonNull).findFirst();
-  }
-
-  /** Whether exactly this role was given for the fleet, or for all fleets. */
-  public static boolean hasRole(Identity identity, String fleet, FleetRole role) {
-    String name = Fleets.nameOf(fleet);
-    for (RoleBinding binding : identity.getRolesList()) {
-      if (binding.getRole() == role
-          && (binding.getFleet().equals(name) || binding.getFleet().equals(ALL_FLEETS))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   public static byte[] sha256(String secret) {

@@ -23,6 +23,11 @@ final class OpenSession {
   Reply apply(OpenSessionRequest request) {
     long tick = replica.progress().tick();
     int sessionsMax = replica.limits().sessionsMax();
+    // One client that leaks sessions must not lock out the other teams and the operators.
+    if (replica.progress().accessEnabled()
+        && sessions.ownedBy(replica.progress().caller()) >= sessionsMax / 2) {
+      return Refusals.reply(Refusals.limit("sessions of an identity", sessionsMax / 2));
+    }
     while (sessions.counted(replica.progress().featureLevel()) >= sessionsMax) {
       if (!sessions.expireFirst(tick)) {
         return Refusals.reply(Refusals.limit("sessions", sessionsMax));

@@ -17,9 +17,6 @@ import java.util.Map;
 
 /** The sessions and the outcomes that their clients may still ask for. */
 public final class Sessions {
-  /** The identity of a node, which may keep or close any session. */
-  public static final String NODE = "system:node";
-
   // What one takes of the heap beside its content, as it was measured.
   private static final int SESSION_BYTES = 320;
   private static final int OUTCOME_BYTES = 400;
@@ -35,6 +32,7 @@ public final class Sessions {
   /** The number of sessions that each idempotency key has. */
   private final Map<OutcomeKey, Integer> keySessions = new HashMap<>();
 
+  private final Map<String, Integer> countByOwner = new HashMap<>();
   private final Progress progress;
   private final KeyedOutcomes keyed;
 
@@ -60,7 +58,12 @@ public final class Sessions {
     return keySessions.containsKey(key);
   }
 
-  private void countKey(SessionState session, int change) {
+  int ownedBy(String identity) {
+    return countByOwner.getOrDefault(identity, 0);
+  }
+
+  private void count(SessionState session, int change) {
+    countByOwner.merge(session.owner, change, (a, b) -> a + b == 0 ? null : a + b);
     if (session.isKey()) {
       keys += change;
       keySessions.merge(session.key(), change, (a, b) -> a + b == 0 ? null : a + b);
@@ -88,7 +91,7 @@ public final class Sessions {
 
   private void add(SessionState session) {
     states.put(session.id(), session);
-    countKey(session, 1);
+    count(session, 1);
   }
 
   /** Null if it is unknown. */
@@ -111,9 +114,9 @@ public final class Sessions {
       return null;
     }
     if (!caller.isEmpty()) {
-      countKey(session, -1);
+      count(session, -1);
       session.owner = caller;
-      countKey(session, 1);
+      count(session, 1);
       touch(session);
     }
     return session;
@@ -121,7 +124,7 @@ public final class Sessions {
 
   /** The same for keeping or closing a session, which the cluster itself may also do. */
   SessionState acquireForUpkeep(long id) {
-    return progress.caller().isEmpty() || progress.caller().equals(NODE) ? get(id) : acquire(id);
+    return progress.caller().isEmpty() ? get(id) : acquire(id);
   }
 
   void open(Session session, long tick) {
@@ -135,7 +138,7 @@ public final class Sessions {
   void close(SessionState session) {
     trim(session, session.highestSequence + 1);
     states.remove(session.id());
-    countKey(session, -1);
+    count(session, -1);
     expiries.clear(session);
     touch(session);
   }

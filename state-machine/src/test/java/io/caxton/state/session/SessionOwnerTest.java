@@ -4,9 +4,11 @@ import static io.caxton.state.testing.TestAccess.as;
 import static io.caxton.state.testing.TestAccess.enable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.StateMachine;
 import io.caxton.state.limit.IdempotencyKeys;
 import io.caxton.state.result.Result;
 import io.caxton.state.testing.TestReplica;
+import io.caxton.state.testing.history.RandomHistory;
 import io.caxton.state.view.OutcomeKey;
 import io.caxton.v1.Call;
 import io.caxton.v1.CloseSessionRequest;
@@ -17,7 +19,9 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.Session;
 import io.caxton.v1.SubmitTasksRequest;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,7 +88,7 @@ class SessionOwnerTest {
 
     assertThat(replica.machine.freeze().sessions()).isEqualTo(before);
     assertThat(submit("alice", call)).isEqualTo("replayed");
-    close(Sessions.NODE, call);
+    close("", call);
     assertThat(replica.machine.freeze().sessions()).isEmpty();
   }
 
@@ -102,6 +106,19 @@ class SessionOwnerTest {
     assertThat(submit("alice", adopted)).isEqualTo("replayed");
     replica.apply(as("root").setDisableAccess(DisableAccessRequest.getDefaultInstance()));
     assertThat(submit("", adopted)).isEqualTo("replayed");
+  }
+
+  @Test
+  void shouldLeaveHalfOfTheSessionsToOtherIdentities() {
+    replica.machine = new StateMachine(RandomHistory.LIMITS);
+    replica.raiseLevel();
+    enable(replica);
+    List<Call> calls = Stream.generate(() -> open("alice", "")).limit(9).toList();
+
+    assertThat(replica.machine.freeze().sessions()).hasSize(RandomHistory.LIMITS.sessionsMax() / 2);
+    assertThat(submit("bob", open("bob", ""))).isEqualTo("applied");
+    close("alice", calls.getFirst());
+    assertThat(submit("alice", open("alice", ""))).isEqualTo("applied");
   }
 
   @Test
