@@ -3,6 +3,7 @@ import { checkOptions } from "./options.js";
 import { Schedules } from "./schedules.js";
 import { type Duration, millis } from "./time.js";
 import { secureContext, type Tls } from "./tls.js";
+import { type TokenSettings, tokenSettings } from "./transport/token.js";
 import { Transport } from "./transport/transport.js";
 
 export interface ClientOptions {
@@ -11,6 +12,10 @@ export interface ClientOptions {
   /** The namespace. The default is CAXTON_FLEET, or "default". */
   fleet?: string;
   tls?: Tls;
+  /** An API token, which needs `tls` except on loopback. The default is CAXTON_TOKEN. */
+  token?: string;
+  /** A file with the token, which can be replaced while in use. The default is CAXTON_TOKEN_FILE. */
+  tokenFile?: string;
   /** Limits a call with all its retries. The default is 30 seconds. */
   timeout?: Duration;
 }
@@ -20,18 +25,20 @@ export class Client {
   readonly documents: Documents = new Documents(this);
   readonly schedules: Schedules = new Schedules(this);
   readonly #tls?: Tls;
+  readonly #token?: TokenSettings;
   readonly #timeout: number;
   #addresses?: string[];
   #fleet?: string;
   #transport?: Transport;
 
   constructor(options: ClientOptions = {}) {
-    checkOptions(options, ["addresses", "fleet", "tls", "timeout"]);
+    checkOptions(options, ["addresses", "fleet", "tls", "token", "tokenFile", "timeout"]);
     if (options.tls) secureContext(options.tls);
     if (options.addresses !== undefined)
       this.#addresses = parseAddresses(String(options.addresses));
     this.#fleet = options.fleet;
     this.#tls = options.tls;
+    this.#token = tokenSettings(options.token, options.tokenFile);
     this.#timeout = millis(options.timeout ?? "30s");
   }
 
@@ -48,10 +55,13 @@ export class Client {
     if (!this.#transport) {
       this.#addresses = this.addresses;
       this.#fleet = this.fleet;
+      const { CAXTON_TOKEN, CAXTON_TOKEN_FILE } = process.env;
       this.#transport = new Transport({
         addresses: this.#addresses,
         fleet: this.#fleet,
         tls: this.#tls,
+        token:
+          this.#token ?? tokenSettings(CAXTON_TOKEN || undefined, CAXTON_TOKEN_FILE || undefined),
         timeout: this.#timeout,
       });
     }

@@ -37,8 +37,10 @@ export class NotFound extends CaxtonError {}
 export class AlreadyExists extends CaxtonError {}
 /** The resource has changed since it was read. */
 export class RevisionMismatch extends CaxtonError {}
-/** The client's certificate does not allow the call. */
+/** The client's roles or certificate do not allow the call. */
 export class PermissionDenied extends CaxtonError {}
+/** The client has no credentials, or its token is unknown, expired or revoked. */
+export class Unauthenticated extends PermissionDenied {}
 /** The call would exceed one of the cluster's limits. */
 export class LimitReached extends CaxtonError {}
 /** The worker no longer holds the task, or its registration has ended. */

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { test } from "node:test";
-import { App, Client, type Tls } from "caxton-sdk";
+import { test, type TestContext } from "node:test";
+import { inspect, promisify } from "node:util";
+import { App, Client, PermissionDenied, type Tls, Unauthenticated } from "caxton-sdk";
 import { freeAddress } from "./listen.js";
 import { until } from "./until.js";
 
@@ -16,7 +17,7 @@ function certificate(path: string) {
   return { ca: cert, cert, key };
 }
 
-test("a worker uses mutual TLS and survives an outage longer than its lease", async (t) => {
+async function startNode(t: TestContext, ...more: string[]) {
   const folder = await mkdtemp(`${tmpdir()}/caxton-tls-`);
   const tls = certificate(`${folder}/node`);
   const [addresses, raft, admin] = await Promise.all([freeAddress(), freeAddress(), freeAddress()]);
@@ -33,6 +34,7 @@ test("a worker uses mutual TLS and survives an outage longer than its lease", as
     `--tls-ca=${tls.ca}`,
     `--tls-certificate=${tls.cert}`,
     `--tls-key=${tls.key}`,
+    ...more,
   ];
   const node = spawn(process.env.CAXTON_COMMAND ?? "caxton", ["server", ...options], {
     env: { ...process.env, CAXTON_SERVER_OPTS: "-Xmx384m -XX:TieredStopAtLevel=1" },
@@ -46,6 +48,11 @@ test("a worker uses mutual TLS and survives an outage longer than its lease", as
   });
   const submit = (tls?: Tls) => new App(new Client({ addresses, tls })).remote("other").submit(1);
   await until(() => submit(tls).catch(() => false));
+  return { folder, tls, addresses, node, submit };
+}
+
+test("a worker uses mutual TLS and survives an outage longer than its lease", async (t) => {
+  const { folder, tls, addresses, node, submit } = await startNode(t);
   await assert.rejects(submit({ ...tls, ca: certificate(`${folder}/other`).ca }), /certificate/);
   await assert.rejects(submit({ ca: tls.ca }), /TLS settings/);
   await assert.rejects(submit(), /TLS settings/);
@@ -61,4 +68,56 @@ test("a worker uses mutual TLS and survives an outage longer than its lease", as
   });
   const worker = await app.start({ lease: "2s" });
   assert.equal(await f.call().finally(() => worker.stop()), "resumed");
+});
+
+test("an approval works with one role each, through token rotation, until revocation", async (t) => {
+  const { folder, tls, addresses } = await startNode(t, "--tls-node-names=n1");
+  const connection = `--addresses=${addresses} --tls-ca=${tls.ca} --tls-certificate=${tls.cert} --tls-key=${tls.key}`;
+  const caxton = (command: string) =>
+    promisify(execFile)(
+      process.env.CAXTON_COMMAND ?? "caxton",
+      `${command} --timeout=2m ${connection}`.split(" "),
+    );
+  const issue = (name: string) =>
+    caxton(`token create ${name} --replace --output=${folder}/${name}`);
+  const member = async (name: string, role: string) => {
+    await caxton(`identity create ${name} --fleet=billing --role=${role}`);
+    await issue(name);
+    return new App(
+      new Client({
+        addresses,
+        fleet: "billing",
+        tls: { ca: tls.ca },
+        tokenFile: `${folder}/${name}`,
+      }),
+    );
+  };
+  const [app, shop, finance, support] = await Promise.all([
+    member("worker", "worker"),
+    member("shop", "submitter"),
+    member("finance", "approver"),
+    member("support", "approver --operator"),
+  ]);
+  await caxton(`access enable --token-file=${folder}/support`);
+  const old = (await readFile(`${folder}/worker`, "utf8")).trim();
+  app.task("refund", async (run) => {
+    assert(!inspect(run, { depth: null }).includes(old));
+    return (await run.ask("pay", "Refund?", { approvers: ["finance"] })).by;
+  });
+  const worker = await app.start();
+  t.after(() => worker.stop());
+
+  const handle = await shop.remote("refund").submit(null);
+  await handle.question("pay");
+  const answer = (who: App) =>
+    who.remote("refund").handle(handle.id).answer("pay", true, { by: "manager" });
+  for (const other of [app, shop, support]) await assert.rejects(answer(other), PermissionDenied);
+  await issue("worker");
+  await caxton(`token revoke ${old}`);
+  await answer(finance);
+  assert.equal(await handle.result(), "finance");
+
+  await caxton("identity delete worker");
+  await assert.rejects(worker.wait(), /CAXTON_TOKEN/);
+  await assert.rejects(app.start(), Unauthenticated);
 });

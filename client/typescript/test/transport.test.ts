@@ -65,3 +65,21 @@ test("without a server, the error says how to start one", async (t) => {
     mayHaveTakenEffect: false,
   });
 });
+
+test("token mistakes are rejected without quoting the token", async () => {
+  const token = `caxton_${"s".repeat(43)}`;
+  for (const options of [
+    { token: "" },
+    { token: `Bearer ${token}` },
+    { tokenFile: token },
+    { token, tokenFile: "file" },
+  ])
+    assert.throws(
+      () => new Client(options),
+      ({ message }: Error) => message.includes("token") && !message.includes(token),
+    );
+  // Closing checks the settings and opens no connection.
+  assert.throws(() => new Client({ addresses: "127.0.0.1.invalid", token }).close(), /without TLS/);
+  await new Client({ addresses: "localhost,[::1]", token }).close();
+  await new Client({ addresses: "node.invalid", token, tls: {} }).close();
+});

@@ -30,6 +30,7 @@ from caxton.errors import (
     SignalTimeout,
     StepFailed,
     TaskFinished,
+    Unauthenticated,
     Unavailable,
     WaitCancelled,
 )
@@ -105,6 +106,7 @@ __all__ = [
     "TaskFinished",
     "Tls",
     "Turn",
+    "Unauthenticated",
     "Unavailable",
     "WaitCancelled",
     "Worker",

@@ -9,6 +9,7 @@ from typing import Any
 from caxton import _codec
 from caxton._runtime import blocking, io_loop
 from caxton._time import Duration, seconds
+from caxton._transport.token import Token
 from caxton._transport.transport import Transport
 from caxton.budgets import Budgets
 from caxton.documents import Documents
@@ -25,6 +26,9 @@ class Client:
     `addresses` are the gRPC addresses of any nodes, and `fleet` is the namespace. They default to
     CAXTON_ADDRESSES and CAXTON_FLEET. `timeout` limits a call with all its retries. Values of more
     than `store_above` bytes go to `store`, if there is one.
+
+    `token` or `token_file` authenticates the client. They default to CAXTON_TOKEN and
+    CAXTON_TOKEN_FILE, and need `tls` unless the addresses are loopback addresses.
     """
 
     def __init__(
@@ -33,6 +37,8 @@ class Client:
         *,
         fleet: str | None = None,
         tls: Tls | None = None,
+        token: str | None = None,
+        token_file: str | os.PathLike[str] | None = None,
         store: ObjectStore | str | os.PathLike[str] | None = None,
         store_above: int = 65_536,
         timeout: Duration = 30,
@@ -40,6 +46,8 @@ class Client:
         self._addresses = None if addresses is None else _parse(addresses)
         self._fleet = fleet
         self._tls = tls
+        has_token = token is not None or token_file is not None
+        self._token = Token(token, token_file, bool(tls)) if has_token else None
         self._timeout = seconds(timeout)
         self._references = References(store, store_above)
         self._transports: dict[object, Transport] = {}
@@ -88,7 +96,10 @@ class Client:
         loop = io_loop()
         if loop not in self._transports:
             self._addresses, self._fleet = self.addresses, self.fleet
-            transport = Transport(self._addresses, self._fleet, self._tls, self._timeout)
+            self._token = self._token or Token.from_environment(bool(self._tls))
+            transport = Transport(
+                self._addresses, self._fleet, self._tls, self._token, self._timeout
+            )
             self._transports.setdefault(loop, transport)
             weakref.finalize(self, transport.close).atexit = False
         return self._transports[loop]

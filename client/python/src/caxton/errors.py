@@ -57,7 +57,11 @@ class RevisionMismatch(CaxtonError):
 
 
 class PermissionDenied(CaxtonError):
-    """The client's certificate does not allow the call."""
+    """The client's roles or certificate do not allow the call."""
+
+
+class Unauthenticated(PermissionDenied):
+    """The client has no credentials, or its token is unknown, expired or revoked."""
 
 
 class LimitReached(CaxtonError):

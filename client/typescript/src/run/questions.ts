@@ -7,6 +7,8 @@ export interface QuestionOptions {
   /** Without choices, the answer is any text. */
   choices?: readonly string[];
   to?: string;
+  /** Only these identities can answer. They also need the approver role. */
+  approvers?: readonly string[];
   /** The call that an answer permits. If this value changes, the run asks again. */
   permits?: unknown;
   timeout?: Duration;
@@ -40,6 +42,7 @@ export function newQuestion(text: string, options: QuestionOptions): Init<pb.New
   checkOptions(options, [
     "choices",
     "to",
+    "approvers",
     "permits",
     "timeout",
     "default",
@@ -48,12 +51,15 @@ export function newQuestion(text: string, options: QuestionOptions): Init<pb.New
     "escalateTo",
     "noticeQueue",
   ]);
-  const { choices, to, timeout, escalateTo, noticeQueue } = options;
+  const { choices = [], to, approvers, timeout, escalateTo, noticeQueue } = options;
   if (typeof choices === "string") throw new TypeError("choices must be an array of strings");
+  if (approvers !== undefined && !(Array.isArray(approvers) && approvers.length))
+    throw new TypeError("approvers must be an array of at least one identity");
   return {
     text,
     choices,
     to,
+    approvers,
     escalateTo,
     noticeQueue,
     permits: encode(options.permits ?? undefined, "permits").toString(),
@@ -63,6 +69,15 @@ export function newQuestion(text: string, options: QuestionOptions): Init<pb.New
     remindEveryMillis: millis(options.remindEvery),
     escalateAfterMillis: millis(options.escalateAfter),
   };
+}
+
+/** If this is false, the cluster decides whether the recorded answer still holds. */
+export function sameTerms(recorded: pb.NewQuestion, asked: Init<pb.NewQuestion> = {}): boolean {
+  if (!asked.approvers?.length) return recorded.permits === (asked.permits ?? "");
+  return Object.entries(asked).every(
+    ([name, value]) =>
+      JSON.stringify(value ?? "") === JSON.stringify(recorded[name as keyof pb.NewQuestion]),
+  );
 }
 
 export function readAnswer({ question }: pb.RecordedEffect): Answer {

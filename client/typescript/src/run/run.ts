@@ -13,7 +13,7 @@ import { type LiveRun, newToken } from "./live.js";
 import { checkMembers, join, Local, type Pending, race, Remote } from "./pending.js";
 import { mustBeAwaited } from "./awaited.js";
 import * as plans from "./plans.js";
-import type { Answer, QuestionOptions } from "./questions.js";
+import { type Answer, type QuestionOptions, sameTerms } from "./questions.js";
 import { Operation } from "./scope.js";
 import { record, Step } from "./steps.js";
 import type { StepCall, StepOptions } from "./tries.js";
@@ -334,7 +334,7 @@ export class Run {
       return this.#begin(given, kind).run(async (operation) => {
         const { key, live } = operation;
         const known = live.history.entries.get(key);
-        if (known?.question.asked.permits !== (item.question?.permits ?? "")) {
+        if (!known || !sameTerms(known.question.asked, item.question)) {
           live.history.entries.delete(key);
           await (waits ? wait(operation, { ...item, key }) : live.write({ ...item, key }));
         }

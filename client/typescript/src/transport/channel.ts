@@ -10,7 +10,7 @@ const MULTIPLEXER = method("StreamCalls");
 
 /** Unary calls to one node, on the Multiplexer stream if it accepts the method. */
 export class Channel extends Connection {
-  readonly #replies = new Map<number, (outcome: Buffer | Error) => void>();
+  readonly #replies = new Map<number, (outcome?: Buffer | Error) => void>();
   #shared?: Call;
   #sharedMethods = new Set<string>();
   #shareAfter = 0;
@@ -61,11 +61,17 @@ export class Channel extends Connection {
   }
 
   #streamFor(path: string): Call | undefined {
+    if (this.#shared?.tokenReplaced) {
+      this.#shared.end(noResponse("the token was replaced"));
+      this.#shareAfter = 0;
+    }
     if (!this.#shared && now() >= this.#shareAfter) {
       this.#shared = this.open(MULTIPLEXER.path, {
         onMessage: (data) => {
           const { id, status, response, methods } = MULTIPLEXER.response.decode(data);
-          this.#replies.get(id)?.(status.length ? fromStatus(status) : response);
+          this.#replies.get(id)?.(
+            status.length ? this.#shared?.interpret(fromStatus(status)) : response,
+          );
           if (methods.length) this.#sharedMethods = new Set(methods);
         },
         onEnd: (error) => {

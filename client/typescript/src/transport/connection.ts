@@ -3,6 +3,7 @@ import { type CaxtonError, Unavailable } from "../errors.js";
 import { asError } from "../failures.js";
 import { secureContext, type Tls } from "../tls.js";
 import { fromTrailers, noResponse } from "./status.js";
+import type { Token } from "./token.js";
 
 const WINDOW_BYTES = 4 << 20;
 const PREFIX_BYTES = 5;
@@ -18,12 +19,15 @@ export class Call {
   #incoming: Buffer[] = [];
   #missing = PREFIX_BYTES;
   #last = false;
+  readonly #secret?: string;
 
   constructor(
     private readonly connection: Connection,
     readonly stream: http2.ClientHttp2Stream,
     private readonly listener: Listener,
+    secret?: string,
   ) {
+    this.#secret = secret;
     let status: CaxtonError | undefined | null = null;
     const onHeaders = (headers: http2.IncomingHttpHeaders) => {
       try {
@@ -61,7 +65,16 @@ export class Call {
   end(error?: CaxtonError): void {
     if (!this.connection.calls.delete(this)) return;
     this.stream.resume().close(http2.constants.NGHTTP2_CANCEL);
-    this.listener.onEnd(error);
+    this.listener.onEnd(error && this.interpret(error));
+  }
+
+  get tokenReplaced(): boolean {
+    return this.#secret !== this.connection.token?.secret();
+  }
+
+  interpret(error: CaxtonError): CaxtonError {
+    const { token, address } = this.connection;
+    return token?.interpret(error, address, this.#secret) ?? error;
   }
 
   readonly #flush = () => {
@@ -99,6 +112,7 @@ export class Connection {
   constructor(
     readonly address: string,
     tls?: Tls,
+    readonly token?: Token,
   ) {
     const session = http2.connect(`${tls ? "https" : "http"}://${address}`, {
       secureContext: tls && secureContext(tls),
@@ -126,6 +140,9 @@ export class Connection {
 
   open(path: string, listener: Listener, headers?: http2.OutgoingHttpHeaders): Call {
     try {
+      const secret = this.token?.secret();
+      if (secret && !this.token?.objection(this.address))
+        headers = { ...headers, authorization: `Bearer ${secret}` };
       const stream = this.#session.request({
         ":method": "POST",
         ":path": `/${path}`,
@@ -133,7 +150,7 @@ export class Connection {
         te: "trailers",
         ...headers,
       });
-      const call = new Call(this, stream, listener);
+      const call = new Call(this, stream, listener, secret);
       this.calls.add(call);
       return call;
     } catch (error) {

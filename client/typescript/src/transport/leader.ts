@@ -5,6 +5,7 @@ import { EMPTY, method, pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import type { Tls } from "../tls.js";
 import { Channel } from "./channel.js";
+import type { Token } from "./token.js";
 
 // With this header, a node responds when it becomes the leader, or after 200 ms.
 const LONG_POLL = { "caxton-await-leadership": "true" };
@@ -35,6 +36,7 @@ export class LeaderFinder {
   constructor(
     addresses: readonly string[],
     private readonly tls?: Tls,
+    private readonly token?: Token,
   ) {
     this.addresses = new Set(addresses);
   }
@@ -176,7 +178,7 @@ export class LeaderFinder {
   #connect(address: string): Channel {
     let channel = this.#channels.get(address);
     if (!channel || channel.closed) {
-      channel = new Channel(address, this.tls);
+      channel = new Channel(address, this.tls, this.token);
       this.#channels.set(address, channel);
     }
     return channel;

@@ -12,6 +12,7 @@ const TYPES: Record<string, typeof CaxtonError> = {
   ALREADY_EXISTS: errors.AlreadyExists,
   REVISION_MISMATCH: errors.RevisionMismatch,
   PERMISSION_DENIED: errors.PermissionDenied,
+  UNAUTHENTICATED: errors.Unauthenticated,
   LIMIT_REACHED: errors.LimitReached,
   QUOTA_EXCEEDED: errors.QuotaExceeded,
   RATE_LIMITED: errors.QuotaExceeded,
@@ -29,7 +30,7 @@ for (const reason of [...NO_LEADER, "OVERLOADED", "DISK_LOW", "MEMORY_LOW"])
 const BARE_CODES: Record<number, string> = {
   7: "PERMISSION_DENIED",
   12: "UNSUPPORTED",
-  16: "PERMISSION_DENIED",
+  16: "UNAUTHENTICATED",
 };
 
 export function errorFor(
@@ -87,7 +88,11 @@ export function fromStatus(data: Buffer): CaxtonError {
       field = new MessageType<pb.RpcBadRequest>("RpcBadRequest").decode(value).violations[0]?.field;
     }
   }
-  return errorFor(reason, status.message, details, field);
+  const advice =
+    reason === "UNAUTHENTICATED"
+      ? ". Set CAXTON_TOKEN or CAXTON_TOKEN_FILE to a token from 'caxton token create'"
+      : "";
+  return errorFor(reason, status.message + advice, details, field);
 }
 
 export function fromTrailers(trailers: IncomingHttpHeaders): CaxtonError | undefined {

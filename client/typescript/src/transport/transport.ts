@@ -18,6 +18,7 @@ import { LeaderFinder } from "./leader.js";
 import { Session } from "./session.js";
 import { errorFor, hasReason, NO_LEADER } from "./status.js";
 import { Stream } from "./stream.js";
+import { Token, type TokenSettings } from "./token.js";
 
 const REQUEST_BYTES_MAX = 2 << 20;
 const TRY_MILLIS = 2000;
@@ -41,6 +42,7 @@ export interface Settings {
   addresses: string[];
   fleet: string;
   tls?: Tls;
+  token?: TokenSettings;
   timeout: number;
 }
 
@@ -56,11 +58,21 @@ export class Transport {
   readonly cancellations = new Batcher((taskIds: string[]) =>
     this.call("CancelTasks", { taskIds }),
   );
+  readonly #settings: Settings;
   #session?: Session;
   #opening?: Promise<void>;
 
-  constructor(readonly settings: Settings) {
-    this.leader = new LeaderFinder(settings.addresses, settings.tls);
+  constructor(settings: Settings) {
+    const token = settings.token && new Token(settings.token, Boolean(settings.tls));
+    const objection = settings.addresses.map((address) => token?.objection(address)).find(Boolean);
+    if (objection) throw new TypeError(objection);
+    this.#settings = settings;
+    this.leader = new LeaderFinder(settings.addresses, settings.tls, token);
+  }
+
+  /** A getter keeps the token out of logged objects. */
+  get settings(): Settings {
+    return this.#settings;
   }
 
   /** Fills in the fleet and the session. The server may hold the call for `wait` milliseconds. */

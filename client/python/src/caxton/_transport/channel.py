@@ -6,6 +6,7 @@ import time
 from caxton._protocol import Message, Method, method, pb
 from caxton._transport.connection import Call, Connection, Headers
 from caxton._transport.status import from_status, no_response
+from caxton._transport.token import Token
 from caxton.errors import CaxtonError
 
 _Reply = asyncio.Future[bytes | CaxtonError | None]
@@ -21,8 +22,8 @@ def _settle(reply: _Reply, outcome: bytes | CaxtonError | None) -> None:
 
 
 class Channel(Connection):
-    def __init__(self, address: str, secure: bool) -> None:
-        super().__init__(address, secure)
+    def __init__(self, address: str, secure: bool, token: Token | None) -> None:
+        super().__init__(address, secure, token)
         self._shared: Call | None = None
         self._shared_methods: frozenset[str] = frozenset()
         self._share_after = 0.0
@@ -72,6 +73,10 @@ class Channel(Connection):
         return rpc.response.FromString(outcome)
 
     def _stream_for(self, rpc: Method) -> Call | None:
+        if self._shared and self._token and self._shared.secret != self._token.secret():
+            self._shared.close()
+            self._on_end(CaxtonError("the token was replaced"))
+            self._share_after = 0.0
         if self._shared is None and time.monotonic() >= self._share_after:
             self._shared = self.open(method("StreamCalls").path, self._on_response, self._on_end)
         usable = rpc.path in self._shared_methods and len(self._replies) < _SHARED_CALLS_MAX
@@ -80,10 +85,11 @@ class Channel(Connection):
     def _on_response(self, data: bytes) -> None:
         response = pb.StreamCallsResponse.FromString(data)
         if reply := self._replies.get(response.id):
-            status = response.status
-            _settle(
-                reply, from_status(pb.RpcStatus.FromString(status)) if status else response.response
-            )
+            if response.status and self._shared:
+                error = from_status(pb.RpcStatus.FromString(response.status))
+                _settle(reply, self._interpret(error, self._shared))
+            else:
+                _settle(reply, response.response)
         elif response.methods:
             self._shared_methods = frozenset(response.methods)
 

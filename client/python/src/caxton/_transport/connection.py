@@ -18,6 +18,7 @@ from h2.exceptions import H2Error
 from h2.settings import SettingCodes
 
 from caxton._transport.status import from_trailers, no_response
+from caxton._transport.token import Token
 from caxton.errors import CaxtonError, Unavailable
 
 Headers = Sequence[tuple[str, str]]
@@ -41,6 +42,7 @@ class Call:
         self.id = id
         self.on_message = on_message
         self.on_end = on_end
+        self.secret = ""
         self.headers: dict[bytes, bytes] = {}
         self.outgoing = bytearray()
         self.last = False
@@ -81,7 +83,8 @@ class Call:
 
 
 class Connection(asyncio.Protocol):
-    def __init__(self, address: str, secure: bool) -> None:
+    def __init__(self, address: str, secure: bool, token: Token | None) -> None:
+        self._token = token
         self.address = address
         self.calls: dict[int, Call] = {}
         self.unsent: dict[int, Call] = {}
@@ -119,6 +122,9 @@ class Connection(asyncio.Protocol):
     ) -> Call:
         if len(self.calls) >= self._h2.remote_settings.max_concurrent_streams:
             raise Unavailable(f"{self.address}: too many concurrent calls", "OVERLOADED")
+        secret = self._token.secret() if self._token else ""
+        if self._token and not self._token.objection(self.address):
+            headers = [*headers, ("authorization", f"Bearer {secret}")]
         if not self.closed:
             try:
                 id = self._h2.get_next_available_stream_id()
@@ -139,6 +145,7 @@ class Connection(asyncio.Protocol):
         if self.closed:
             raise Unavailable(self.closed)
         call = self.calls[id] = Call(self, id, on_message, on_end)
+        call.secret = secret
         self.flush_soon()
         return call
 
@@ -180,10 +187,13 @@ class Connection(asyncio.Protocol):
                 call.headers.update(event.headers)
         elif isinstance(event, events.StreamEnded | events.StreamReset):
             if call := self.calls.get(event.stream_id):
-                call.on_end(from_trailers(call.headers))
+                call.on_end(self._interpret(from_trailers(call.headers), call))
                 call.close()
         elif isinstance(event, events.ConnectionTerminated):
             self.close("the server is shutting down")
+
+    def _interpret(self, error: CaxtonError | None, call: Call) -> CaxtonError | None:
+        return self._token.interpret(error, self.address, call.secret) if self._token else error
 
     def flush_soon(self) -> None:
         if not self._flushing:

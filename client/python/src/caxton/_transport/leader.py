@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from caxton._protocol import Message, method, pb
 from caxton._runtime import Job, Promise, start_io
 from caxton._transport.channel import Channel
+from caxton._transport.token import Token
 from caxton.errors import CaxtonError, Unavailable
 from caxton.tls import Tls
 
@@ -26,11 +27,12 @@ _DEAD_CONNECTION_SECONDS = 5
 class LeaderFinder:
     """Runs one search on behalf of all calls, so that they do not flood an election."""
 
-    def __init__(self, addresses: Sequence[str], tls: Tls | None) -> None:
+    def __init__(self, addresses: Sequence[str], tls: Tls | None, token: Token | None) -> None:
         self.urgent_calls = 0
         self.reached = False
         self._addresses = list(addresses)
         self._tls = tls
+        self._token = token
         self._channels: dict[str, Channel] = {}
         self._problems: dict[str, str] = {}
         self._leader: Channel | None = None
@@ -166,7 +168,10 @@ class LeaderFinder:
         try:
             context = self._tls._context() if self._tls else None
             connecting = asyncio.get_running_loop().create_connection(
-                lambda: Channel(address, bool(context)), host.strip("[]"), int(port), ssl=context
+                lambda: Channel(address, bool(context), self._token),
+                host.strip("[]"),
+                int(port),
+                ssl=context,
             )
             _, channel = await asyncio.wait_for(connecting, _DEAD_CONNECTION_SECONDS)
         except (OSError, ValueError, asyncio.TimeoutError) as error:

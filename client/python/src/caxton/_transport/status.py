@@ -15,6 +15,7 @@ _TYPES: dict[str, type[CaxtonError]] = {
     "ALREADY_EXISTS": errors.AlreadyExists,
     "REVISION_MISMATCH": errors.RevisionMismatch,
     "PERMISSION_DENIED": errors.PermissionDenied,
+    "UNAUTHENTICATED": errors.Unauthenticated,
     "LIMIT_REACHED": errors.LimitReached,
     "TASK_FINISHED": errors.TaskFinished,
     **dict.fromkeys(("QUOTA_EXCEEDED", "RATE_LIMITED"), errors.QuotaExceeded),
@@ -24,12 +25,14 @@ _TYPES: dict[str, type[CaxtonError]] = {
 }
 
 # The reasons for status codes that come from gRPC itself or from a proxy.
-_BARE_CODES = {7: "PERMISSION_DENIED", 12: "UNSUPPORTED", 16: "PERMISSION_DENIED"}
+_BARE_CODES = {7: "PERMISSION_DENIED", 12: "UNSUPPORTED", 16: "UNAUTHENTICATED"}
 
 
 def _error(reason: str, message: str, details: dict[str, str], field: str) -> CaxtonError:
     kind = _TYPES.get(reason, CaxtonError)
     unknown = kind is errors.OutcomeUnknown or details.get("definite") == "false"
+    if kind is errors.Unauthenticated:
+        message += ". Set CAXTON_TOKEN or CAXTON_TOKEN_FILE to a token from 'caxton token create'"
     return kind(message, reason, unknown, details, field)
 
 

@@ -13,6 +13,7 @@ from caxton._transport.leader import LeaderFinder
 from caxton._transport.sessions import Sessions
 from caxton._transport.status import NO_LEADER
 from caxton._transport.stream import Stream
+from caxton._transport.token import Token
 from caxton.errors import CaxtonError, InvalidArgument, OutcomeUnknown, Unavailable
 from caxton.tls import Tls
 
@@ -51,9 +52,17 @@ class Transport:
     """The public methods work on any thread. A transport belongs to one process."""
 
     def __init__(
-        self, addresses: Sequence[str], fleet: str, tls: Tls | None, timeout: float
+        self,
+        addresses: Sequence[str],
+        fleet: str,
+        tls: Tls | None,
+        token: Token | None,
+        timeout: float,
     ) -> None:
-        self.leader = LeaderFinder(addresses, tls)
+        for address in addresses:
+            if token and (objection := token.objection(address)):
+                raise ValueError(objection)
+        self.leader = LeaderFinder(addresses, tls, token)
         self._loop = io_loop()
         self._fleet = fleet
         self._timeout = timeout

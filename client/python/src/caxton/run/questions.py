@@ -12,6 +12,7 @@ from caxton.errors import FinalFailure
 
 class QuestionOptions(TypedDict, total=False):
     to: str
+    approvers: Sequence[str]
     permits: Any
     timeout: Duration | None
     default: str
@@ -48,11 +49,15 @@ def new_question(text: str, choices: Sequence[str], options: QuestionOptions) ->
         )
     if isinstance(choices, str):
         raise TypeError("choices must be a list of strings")
+    approvers = options.get("approvers")
+    if "approvers" in options and (isinstance(approvers, str) or not approvers):
+        raise TypeError("approvers must be a list of at least one identity")
     permits, timeout = options.get("permits"), options.get("timeout")
     return pb.NewQuestion(
         text=text,
         choices=choices,
         to=options.get("to"),
+        approvers=approvers,
         permits="" if permits is None else _codec.encode(permits, what="permits").decode(),
         # The cluster reads 0 as no deadline, and its shortest deadline is a second.
         within_millis=0 if timeout is None else max(1000, millis(timeout)),
@@ -62,6 +67,11 @@ def new_question(text: str, choices: Sequence[str], options: QuestionOptions) ->
         escalate_to=options.get("escalate_to"),
         notice_queue=options.get("notice_queue"),
     )
+
+
+def same_terms(recorded: Message, asked: Message) -> bool:
+    """If this is false, the cluster decides whether the recorded answer still holds."""
+    return bool(recorded == asked if asked.approvers else recorded.permits == asked.permits)
 
 
 async def read_answer(entry: Message) -> Answer:

@@ -20,7 +20,14 @@ from caxton.run.context import RunContext
 from caxton.run.effects import Effect, EffectCall, EffectOptions
 from caxton.run.held_keys import find_deadlock
 from caxton.run.pending import Local, Pending, Remote
-from caxton.run.questions import Answer, Approval, QuestionOptions, new_question, read_answer
+from caxton.run.questions import (
+    Answer,
+    Approval,
+    QuestionOptions,
+    new_question,
+    read_answer,
+    same_terms,
+)
 from caxton.run.scope import Operation, current
 from caxton.run.tries import StepOptions, Tries
 
@@ -384,7 +391,7 @@ class Run(RunContext):
             item.key = operation.key
             entries = self._live.history.entries
             known = entries.get(item.key)
-            if not known or known.question.asked.permits != item.question.permits:
+            if not known or not same_terms(known.question.asked, item.question):
                 entries.pop(item.key, None)
                 await (waits.wait(operation, item) if wait else self._live.write(item))
             return Remote(operation, outcome)
