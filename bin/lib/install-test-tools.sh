@@ -27,7 +27,7 @@ unpack_programs() {
   shift
   has "$1" || (cd "$(mktemp -d)" && apt_get download "$package" &&
     dpkg-deb --fsys-tarfile "$package"_*.deb |
-    tar -x -C /usr/local/bin --no-same-owner --strip-components=3 "${@/#/./usr/bin/}" &&
+    tar -x -C /usr/local/bin --no-same-owner --strip-components=3 --wildcards "${@/#/./usr/*bin/}" &&
     rm -r "$PWD") || say "could not install $package"
 }
 
@@ -52,6 +52,7 @@ install_test_tools() {
       install_packages ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs losetup:mount \
         systemctl:systemd chromium:chromium curl:curl jq:jq zsh:zsh fish:fish git:git
       unpack_programs etcd-server etcd
+      unpack_programs nginx nginx
     fi
   else
     say "not installing system packages, because that needs root on Debian or Ubuntu"
@@ -70,6 +71,8 @@ install_test_tools() {
     # Debian's rclone is too old to serve a bucket. MinIO adds Object Lock, policies and STS.
     install_conda rclone 'rclone>=1.65'
     install_conda minio minio-server
+    install_conda helm kubernetes-helm
+    install_conda docker-compose docker-compose
     install_conda node 'nodejs=22'
     mkdir -p target/test-tools/walkthrough
     cp docs/examples/{package.json,.npmrc} target/test-tools/walkthrough/

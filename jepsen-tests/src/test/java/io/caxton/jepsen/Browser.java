@@ -145,6 +145,10 @@ final class Browser implements AutoCloseable {
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
   }
 
+  void acceptTestCertificates() {
+    ask("Security.setIgnoreCertificateErrors", Map.of("ignore", true));
+  }
+
   void open(String address) {
     ask("Page.navigate", Map.of("url", address));
   }

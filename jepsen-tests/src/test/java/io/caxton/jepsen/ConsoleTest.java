@@ -43,6 +43,8 @@ class ConsoleTest extends ConsoleTestBase {
   /** Where pictures go, if there shall be some. */
   private static final String PICTURES = "caxton.pictures";
 
+  private List<String> credentials = List.of();
+
   /** One of everything, with the script in it. */
   private void fill() {
     CaxtonException.join(client.tasks().submit(task("dies", "work").build()));
@@ -106,6 +108,19 @@ class ConsoleTest extends ConsoleTestBase {
   @Test
   void shouldShowEveryPageWhileLeadersAreKilled() throws Exception {
     start(3);
+    showEveryPageWhileLeadersAreKilled();
+  }
+
+  @Test
+  void shouldShowEveryPageBehindNginxWithAccessControl() throws Exception {
+    String token = startBehindNginx(3);
+    credentials =
+        List.of("--token-file=" + Files.writeString(clusters.folder().resolve("token"), token));
+    signIn(token, "Sign out");
+    showEveryPageWhileLeadersAreKilled();
+  }
+
+  private void showEveryPageWhileLeadersAreKilled() {
     fill();
 
     go("overview", "japanese", "1 task is in the dead-letter queue");
@@ -137,6 +152,7 @@ class ConsoleTest extends ConsoleTestBase {
     go("saga?id=trip", SCRIPT, "trip/1");
     go("recoveries", "No agent recoveries found.");
     go("dead", "dies", SCRIPT);
+    go("audit", "Audit log of the cluster");
 
     TestNode other =
         cluster.nodes().stream().filter(node -> node != home).findFirst().orElseThrow();
@@ -174,6 +190,7 @@ class ConsoleTest extends ConsoleTestBase {
     List<String> command =
         new ArrayList<>(List.of(noun, "list", "--json", "--addresses", addresses));
     command.addAll(states);
+    command.addAll(credentials);
     JsonObject json =
         JsonParser.parseString(Cli.run(command).succeeded().output()).getAsJsonObject();
     return json.getAsJsonArray(noun + "s").asList().stream()

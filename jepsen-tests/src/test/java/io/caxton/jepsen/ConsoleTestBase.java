@@ -1,5 +1,6 @@
 package io.caxton.jepsen;
 
+import static io.caxton.client.CaxtonException.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonPrimitive;
@@ -9,6 +10,8 @@ import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
+import io.caxton.v1.FleetRole;
+import io.caxton.v1.Identity;
 import io.caxton.v1.Label;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RegisterAgentRequest;
@@ -18,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,6 +37,7 @@ abstract class ConsoleTestBase {
   CaxtonClient client;
   TestNode home;
   Browser browser;
+  String origin;
 
   void start(int nodes) throws IOException, InterruptedException {
     if (!Browser.isInstalled()) {
@@ -42,6 +47,42 @@ abstract class ConsoleTestBase {
     client = clusters.closing(cluster.client());
     home = nodes == 1 ? cluster.awaitLeader() : cluster.anyFollower();
     browser = clusters.closing(Browser.start(clusters.folder()));
+    origin = "http://" + home.addresses().admin();
+  }
+
+  /** Starts with access control on, and returns the token of the client, an admin and operator. */
+  String startBehindNginx(int nodes) throws IOException, InterruptedException {
+    Needs.programs("chromium", "nginx", "openssl");
+    cluster = clusters.of(nodes);
+    home = cluster.nodes().getFirst();
+    origin =
+        clusters
+            .closing(new NginxProxy(clusters.folder().resolve("nginx"), home.addresses().admin()))
+            .origin();
+    home.set("admin-public-origins", origin);
+    client = clusters.closing(cluster.start().client());
+    String token = tokenFor("admin", "*", FleetRole.FLEET_ROLE_ADMIN);
+    join(client.access().updateIdentity("admin", admin -> admin.setOperator(true)));
+    client = clusters.closing(cluster.client(builder -> builder.token(token)));
+    join(client.access().enable());
+    browser = clusters.closing(Browser.start(clusters.folder()));
+    browser.acceptTestCertificates();
+    browser.open(origin);
+    return token;
+  }
+
+  String tokenFor(String name, String fleet, FleetRole role) {
+    join(client.access().putIdentity(Identity.newBuilder().setName(name).build()));
+    join(client.access().grant(name, fleet, role));
+    return join(client.access().createToken(name)).secret();
+  }
+
+  void signIn(String token, String shown) {
+    browser.awaitTrue("the sign-in form", element("#token"));
+    browser.eval(
+        "Object.assign(%s, {value: %s}).form.requestSubmit()"
+            .formatted(element("#token"), quoted(token)));
+    browser.awaitTrue(shown, "document.body.innerText.includes(" + quoted(shown) + ")");
   }
 
   static NewTask.Builder task(String id, String queue) {
@@ -70,7 +111,7 @@ abstract class ConsoleTestBase {
   }
 
   void go(String page, String... shown) {
-    browser.open("http://" + home.addresses().admin() + "/#/" + page);
+    browser.open(origin + "/#/" + page);
     browser.awaitTrue(page, "document.querySelector('main')?.dataset.page === '#/" + page + "'");
     for (String text : shown) {
       browser.awaitTrue(
@@ -173,7 +214,12 @@ abstract class ConsoleTestBase {
     TestNode leader = cluster.awaitLeader();
     if (leader == home) {
       TestNode other = cluster.anyFollower();
-      cluster.transferLeadershipTo(other);
+      Awaitility.await()
+          .ignoreExceptions()
+          .until(
+              () ->
+                  join(client.cluster().transferLeadership(Optional.of(other.id())))
+                      .equals(other.id()));
       leader = other;
     }
     leader.kill();

@@ -10,6 +10,9 @@ export class Refused extends Error {
   }
 }
 
+/** The token is kept for this tab only. Unlike a cookie, it is never sent with another site's request. */
+export const TOKEN_KEY = 'caxton-token';
+
 /** What this node has: cheap, and there while a leader is elected. Each page says how old it is. */
 export const HERE = {consistency: 'STALE'};
 
@@ -83,6 +86,8 @@ export function askAnew() {
 
 async function send(address, request, key) {
   const headers = {'Content-Type': 'application/json'};
+  const token = sessionStorage.getItem(TOKEN_KEY);
+  if (token) headers.Authorization = 'Bearer ' + token;
   if (key) headers['Idempotency-Key'] = key;
   const post = () => fetch('v1/' + address, {method: 'POST', headers, body: JSON.stringify(request)});
   // A browser drops its connections whenever the machine's network changes. A refusal of the second
@@ -90,5 +95,8 @@ async function send(address, request, key) {
   const again = lost => post().then(second => second.ok ? second : Promise.reject(lost));
   const response = await (key ? post().catch(again) : post());
   if (response.ok) return response;
-  throw new Refused(await response.json());
+  // A reverse proxy reports its own errors as HTML.
+  const error = await response.json().catch(() => Promise.reject(new Error('HTTP status ' + response.status)));
+  if (error.reason === 'UNAUTHENTICATED') window.dispatchEvent(new CustomEvent('unauthenticated', {detail: error.message}));
+  throw new Refused(error);
 }

@@ -1,6 +1,7 @@
 import {Refused} from './api.js';
 import {address, h} from './dom.js';
 import {count, duration} from './format.js';
+import {homeFleet, identity, loadIdentity, showIdentity, showSignIn} from './identity.js';
 import {refusal} from './parts.js';
 
 /**
@@ -46,12 +47,17 @@ function mark(name, query) {
     else entry.removeAttribute('aria-current');
   });
   fleet.elements['fleet'].value = query.fleet ?? '';
+  showIdentity(query.fleet);
 }
 
 async function open() {
   const mine = ++visit;
   loadMillis = Infinity;
+  await loadIdentity();
+  if (mine !== visit) return;
   const {name, query} = place();
+  if (!query.fleet && homeFleet()) return location.replace(address(name, {...query, fleet: homeFleet()}));
+  if (!location.hash && identity?.operator && identity.roles.length === 0) return location.replace('#/audit');
   mark(name, query);
   main.ariaBusy = 'true';
   document.title = [query.id, name, 'Caxton'].filter(Boolean).join(' – ');
@@ -78,7 +84,7 @@ async function follow(mine, page, query, first) {
     first = false;
   } catch (e) {
     if (mine !== visit) return;
-    if (first || e.reason === 'NOT_FOUND') main.replaceChildren(refusal(e));
+    if (first || e.reason === 'NOT_FOUND' || e.reason === 'PERMISSION_DENIED') main.replaceChildren(refusal(e));
     status.className = 'bad';
     status.replaceChildren(e instanceof Refused ? e.message : 'The node is not responding. This page may be out of date.');
     if (e.reason === 'PAGE_EXPIRED') location.hash = address(place().name, {...query, token: ''});
@@ -144,6 +150,11 @@ document.addEventListener('keydown', event => {
   }
 });
 
+window.addEventListener('unauthenticated', event => {
+  visit++;
+  window.removeEventListener('hashchange', open);
+  showSignIn(/** @type {CustomEvent} */ (event).detail);
+}, {once: true});
 window.addEventListener('answered', () => again());
 window.addEventListener('hashchange', open);
 open();

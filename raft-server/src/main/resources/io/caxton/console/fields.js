@@ -1,6 +1,7 @@
 // The controls of forms in dialogs.
 import {rejection} from './dialog.js';
 import {h} from './dom.js';
+import {identity} from './identity.js';
 
 /** @typedef {Record<string, string | number | boolean | ((event: Event) => unknown)>} Attributes */
 
@@ -22,10 +23,12 @@ export function select(name, options, selected) {
 /** One option of a decision that has no default. @param {string} name @param {string} value @param {string} label */
 export const radio = (name, value, label) => h('label.choice', {}, h('input', {type: 'radio', name, value, required: true}), label);
 
-export const authorField = () => field('Your name (recorded, not verified)', input('by', {placeholder: 'console'}));
+export const authorField = () => identity
+  ? h('p.soft', {}, `This is recorded under your identity, ${identity.name}.`)
+  : field('Your name (recorded, not verified)', input('by', {placeholder: 'console'}));
 
 /** @param {Record<string, string>} values of a form with an authorField */
-export const author = values => values.by || 'console';
+export const author = values => identity?.name ?? (values.by || 'console');
 
 /**
  * An editor for JSON or text. Read its value with payloadText.

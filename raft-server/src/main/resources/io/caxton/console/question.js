@@ -4,6 +4,7 @@ import {dialogButton} from './dialog.js';
 import {facts, h, link} from './dom.js';
 import {author, authorField, field, input, radio, select, textarea} from './fields.js';
 import {labels, time} from './format.js';
+import {identity, mayAnswer} from './identity.js';
 import {textBlock} from './payload.js';
 
 /** @import {FormField, Question} from './types.js' */
@@ -14,6 +15,9 @@ const FIELD_PREFIX = 'form:';
 /** @param {Question} question */
 export const isOpen = question => question.state === 'QUESTION_STATE_OPEN';
 
+/** @param {Question} question */
+export const addressee = question => question.debtor || question.asked.approvers.join(', ') || 'anyone';
+
 /** Links to the timeline of the run that asked, if there is one. @param {string} fleet @param {Question} question */
 export function askerLink(fleet, {subject, run_id}) {
   if (!run_id) return null;
@@ -22,10 +26,10 @@ export function askerLink(fleet, {subject, run_id}) {
 }
 
 /** @param {Question} question */
-export function answerSummary({state, answer, answered_by}) {
+export function answerSummary({state, answer, answered_by, authenticated}) {
   if (state === 'QUESTION_STATE_EXPIRED') return answer ? `Expired with the default answer “${answer}”` : 'Expired';
   if (state === 'QUESTION_STATE_WITHDRAWN') return 'Withdrawn';
-  return 'Answered' + (answer && ` “${answer}”`) + (answered_by && ` by ${answered_by}`);
+  return 'Answered' + (answer && ` “${answer}”`) + (answered_by && ` by ${answered_by}` + (identity && !authenticated ? ' (not verified)' : ''));
 }
 
 /** @param {Question} question */
@@ -36,9 +40,12 @@ export function questionDetails(question) {
     h('p.question', {}, text),
     permits ? [h('h3', {}, 'The call that an approval permits'), textBlock(permits)] : null,
     facts([
-      ['Addressed to', question.debtor || 'anyone'],
+      ['Addressed to', addressee(question)],
+      ['Approvers', question.asked.approvers.join(', ')],
+      ['Asked by', question.asked_by],
       ['Deadline', time(deadline)],
       ['Outcome', !isOpen(question) && answerSummary(question)],
+      ['Name given (not verified)', question.claimed_by],
       ['Values', question.values.length > 0 && labels(question.values)],
       ['Note', question.note],
     ]));
@@ -55,10 +62,10 @@ function formControl({name, type, may_be_missing}) {
 
 /** @param {string} fleet @param {string} id */
 export function answerButton(fleet, id) {
-  return dialogButton('Answer', async () => {
+  return dialogButton(mayAnswer(fleet) ? 'Answer' : 'Details', async () => {
     /** @type {{question: Question}} */
     const {question} = await call('questions/get', {fleet, question_id: id, read: HERE});
-    if (!isOpen(question)) return {content: [questionDetails(question)]};
+    if (!isOpen(question) || !mayAnswer(fleet)) return {content: [questionDetails(question)]};
     const {choices, form} = question.asked;
     return {
       content: [

@@ -73,7 +73,7 @@
 /**
  * @typedef {object} Question
  * @property {string} id
- * @property {{text: string, choices: string[], form: FormField[], permits: string, within_millis: Int64}} asked
+ * @property {{text: string, choices: string[], approvers: string[], form: FormField[], permits: string, within_millis: Int64}} asked
  * @property {string} state
  * @property {string} debtor
  * @property {string} permits_sha256
@@ -82,8 +82,22 @@
  * @property {{key: string, value: string}[]} values
  * @property {string} note
  * @property {string} answered_by
+ * @property {boolean} authenticated
+ * @property {string} claimed_by
+ * @property {string} asked_by
  * @property {string} run_id
  * @property {string} subject
+ */
+
+/**
+ * @typedef {object} AuditEntry
+ * @property {Int64} wall_millis
+ * @property {string} identity
+ * @property {string} action
+ * @property {string} fleet
+ * @property {string} target
+ * @property {{key: string, value: string}[]} details
+ * @property {string} error
  */
 
 export {};

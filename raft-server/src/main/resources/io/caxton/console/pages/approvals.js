@@ -3,7 +3,7 @@ import {dialogButton} from '../dialog.js';
 import {h, table} from '../dom.js';
 import {ago} from '../format.js';
 import {filter, heading, pages} from '../parts.js';
-import {answerButton, answerSummary, askerLink, isOpen, questionDetails} from '../question.js';
+import {addressee, answerButton, answerSummary, askerLink, isOpen, questionDetails} from '../question.js';
 
 /** @import {Query, Question} from '../types.js' */
 
@@ -17,7 +17,7 @@ function row(fleet, question) {
   return [
     askerLink(fleet, question) ?? question.id,
     [h('div.clamped', {}, question.asked.text), h('code.clamped.soft', {}, question.asked.permits)],
-    question.debtor || 'anyone',
+    addressee(question),
     open ? h('span.state.wait', {}, 'open') : h('div.clamped', {}, answerSummary(question)),
     ago(question.asked_wall_millis),
     open ? answerButton(fleet, question.id) : dialogButton('Details', () => ({content: [questionDetails(question)]})),

@@ -3,9 +3,10 @@ import {change} from '../ask.js';
 import {address, facts, h, link, table} from '../dom.js';
 import {area} from '../draw.js';
 import {ago, count, duration, plural, state} from '../format.js';
+import {identity, mayAnswer} from '../identity.js';
 import {heading} from '../parts.js';
 import {look, rate} from '../past.js';
-import {answerButton, askerLink} from '../question.js';
+import {addressee, answerButton, askerLink} from '../question.js';
 import {isStuck, kind, reasons, told} from '../why.js';
 
 const TROUBLED = ['LOST', 'QUARANTINED', 'RECOVERING'];
@@ -74,17 +75,17 @@ async function stuck(fleet) {
 
 /** A choice is a button; a text or a form opens a dialog. */
 function answers({id, asked, permits_sha256: hash}, fleet) {
-  if (asked.choices.length === 0 || asked.form.length > 0) return answerButton(fleet, id);
+  if (asked.choices.length === 0 || asked.form.length > 0 || !mayAnswer(fleet)) return answerButton(fleet, id);
   return asked.choices.flatMap(answer => [
     change(answer, 'Answer “' + asked.text + '” with “' + answer + '”. The answer cannot be changed.' + (asked.permits && ' Action to approve: ' + asked.permits),
-      'questions/answer', {fleet, question_id: id, answer, by: 'console', permits_sha256: hash}, () => id + ' is answered'), ' ']);
+      'questions/answer', {fleet, question_id: id, answer, by: identity?.name ?? 'console', permits_sha256: hash}, () => id + ' is answered'), ' ']);
 }
 
 function needs({agents, members, questions, queues, stuck}, fleet) {
   return [
     ...members.flatMap(member => troubles(member).map(cause => [h('b', {}, member.id), cause, ''])),
     ...questions.map(question => [askerLink(fleet, question) ?? h('b', {}, question.id),
-      ['Question for ' + (question.debtor || 'anyone') + ': ' + question.asked.text + ' ', answers(question, fleet)], ago(question.asked_wall_millis)]),
+      ['Question for ' + addressee(question) + ': ' + question.asked.text + ' ', answers(question, fleet)], ago(question.asked_wall_millis)]),
     ...stuck.map(({id, since, remark}) => [link('task', {fleet, id}, id), told(fleet, remark), ago(since)]),
     ...agents.map(agent => [link('agent', {fleet, id: agent.id}, agent.id), ['The agent is ', state('AGENT_STATE', agent.state)],
       ago(Number(agent.ended_wall_millis) || agent.registered_wall_millis)]),
