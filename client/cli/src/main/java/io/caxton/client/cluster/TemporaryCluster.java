@@ -6,8 +6,10 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.UUID;
 
 /**
  * A cluster in a temporary folder that leaves nothing behind: its servers end with this process,
@@ -52,6 +54,17 @@ public final class TemporaryCluster implements AutoCloseable {
 
   public LocalCluster cluster() {
     return cluster;
+  }
+
+  /** Returns a secret that the servers accept as an operator's token. Call it before they start. */
+  public String newOperatorToken() throws IOException {
+    String secret = UUID.randomUUID().toString();
+    List<String> options = new ArrayList<>(cluster.options());
+    options.add(
+        "--operator-token-file="
+            + Files.writeString(Files.createTempFile(dir, "operator", ".token"), secret));
+    cluster.setValidOptions(options);
+    return secret;
   }
 
   /** Further processes that end with this cluster. */

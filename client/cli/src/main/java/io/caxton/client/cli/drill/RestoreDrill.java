@@ -92,8 +92,12 @@ final class RestoreDrill extends Drill {
     long beganWallMillis = System.currentTimeMillis();
     try (Backups backups = place.open();
         TemporaryCluster trial = new TemporaryCluster("drill", 1, false, List.of());
+        // The backup may have access control, and be older than this command's token.
         CaxtonClient restored =
-            CaxtonClient.builder().addresses(trial.cluster().addresses()).build()) {
+            CaxtonClient.builder()
+                .addresses(trial.cluster().addresses())
+                .token(trial.newOperatorToken())
+                .build()) {
       fetch(backups, trial);
       long fetchMillis = (System.nanoTime() - began) / 1_000_000;
       trial.start(trial.cluster()::startAll);
