@@ -156,8 +156,13 @@ public final class AccessRules {
     if (!request.hasExpectedRevision() || wanted.getRetentionMillis() != WORKER_RETENTION_MILLIS) {
       return false;
     }
+    // Revision 0 can match later, if the queue is deleted first.
     Queue now =
-        state.get().queue(request.getFleet(), wanted.getName()).orElse(Queue.getDefaultInstance());
+        state
+            .get()
+            .queue(request.getFleet(), wanted.getName())
+            .filter(queue -> request.getExpectedRevision() != 0)
+            .orElse(Queue.getDefaultInstance());
     if (request.getExpectedRevision() != now.getRevision()) {
       // Another worker was faster, so this request will fail with REVISION_MISMATCH.
       return request.getExpectedRevision() < now.getRevision();

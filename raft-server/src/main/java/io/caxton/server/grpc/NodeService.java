@@ -11,6 +11,7 @@ import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
+import io.caxton.server.grpc.gate.ClusterAudit;
 import io.caxton.server.peer.SnapshotFiles;
 import io.caxton.state.body.BodyReader;
 import io.caxton.state.body.DamagedBodyException;
@@ -269,6 +270,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
                 "the audit log needs feature level " + FeatureLevel.TENANTS);
           }
           AuditEntry entry = request.getEntry();
+          ClusterAudit.check(entry);
           return writes
               .proposeInternal(
                   Command.newBuilder()

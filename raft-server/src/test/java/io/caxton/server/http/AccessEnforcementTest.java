@@ -3,8 +3,11 @@ package io.caxton.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.caxton.v1.AccessGrpc;
 import io.caxton.v1.Call;
 import io.caxton.v1.ExecuteTaskRequest;
+import io.caxton.v1.GetCallerRequest;
+import io.caxton.v1.GetCallerResponse;
 import io.caxton.v1.MultiplexerGrpc;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.OpenGrants;
@@ -13,10 +16,15 @@ import io.caxton.v1.TasksGrpc;
 import io.caxton.v1.WatchRequest;
 import io.caxton.v1.WatchResponse;
 import io.caxton.v1.WatchesGrpc;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -121,6 +129,7 @@ class AccessEnforcementTest {
     node.post("submitter", put, defaults).expect(403);
     node.post("worker", put, defaults).expect(200);
     node.post("worker", put, defaults).expect(409);
+    node.post("worker", put.replace("revision=" + revision, "revision=0"), defaults).expect(403);
   }
 
   @Test
@@ -202,6 +211,37 @@ class AccessEnforcementTest {
                                 "Authorization: Bearer " + AccessNode.secret("operator"))
                             .body())
                     .containsPattern("(?m)^caxton_\\w*streams\\w* 0"));
+  }
+
+  @Test
+  void shouldNotRunARequestThatEndsAfterTheRevocation() throws Exception {
+    node.setRole("slow", "submitter");
+    String token = node.createToken("slow", 0);
+    ClientCall<GetCallerRequest, GetCallerResponse> call =
+        node.as("slow")
+            .newCall(
+                AccessGrpc.getGetCallerMethod().toBuilder()
+                    .setType(io.grpc.MethodDescriptor.MethodType.CLIENT_STREAMING)
+                    .build(),
+                CallOptions.DEFAULT);
+    CompletableFuture<Status> ended = new CompletableFuture<>();
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            ended.complete(status);
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(GetCallerRequest.getDefaultInstance());
+    // A round trip on the same connection lets the message arrive first.
+    AccessGrpc.newBlockingStub(node.as("slow")).getCaller(GetCallerRequest.getDefaultInstance());
+
+    node.post("operator", "access/revoke-token?token_id=" + token, "{}").expect(200);
+    call.halfClose();
+
+    assertThat(ended.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
   }
 
   @Test

@@ -28,6 +28,11 @@ import javax.net.ssl.SSLSession;
 
 /** The access check of every call, whether it came over gRPC, a multiplexed stream or HTTP. */
 public final class AccessGate implements ServerInterceptor {
+  private static final String NEEDS_NODE_NAMES =
+      "access control needs tls-node-names on every node, because any client certificate could"
+          + " otherwise act as a node";
+  private static final Set<String> WITHOUT_DATA = Set.of("GetTerm", "GetIdentity");
+
   private final AccessPolicy policy;
   private final Supplier<State> state;
   private final boolean tls;
@@ -64,6 +69,12 @@ public final class AccessGate implements ServerInterceptor {
     SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     Rule rule = kind.get().rule();
     if (rule.permission() == Permission.NODE) {
+      if (tls
+          && !policy.callers().areToldApart()
+          && policy.isOn()
+          && !WITHOUT_DATA.contains(rule.call())) {
+        return deny(call, NEEDS_NODE_NAMES);
+      }
       return policy.callers().isNode(session)
               && (!tls || Callers.certificateNames(session).isPresent())
           ? inner.interceptCall(call, headers, next)
@@ -82,8 +93,12 @@ public final class AccessGate implements ServerInterceptor {
 
   Optional<RefusedException> check(
       ServerCall<?, ?> call, Principal caller, Rule rule, Requirement needed) {
+    // The switch may change during the check.
+    boolean wasOn = policy.isOn();
     Optional<RefusedException> refusal = policy.check(caller, rule.call(), needed);
-    if (refusal.isPresent() || needed.permission() != Permission.OPERATE || policy.isOn()) {
+    if (refusal.isPresent()
+        || needed.permission() != Permission.OPERATE
+        || (wasOn && policy.isOn())) {
       return refusal;
     }
     return checkOperatorCertificate(rule, call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
@@ -93,9 +108,7 @@ public final class AccessGate implements ServerInterceptor {
   /** Without access control, only the settings say who an operator is. */
   private Optional<String> checkOperatorCertificate(Rule rule, SSLSession session) {
     if (tls && rule.call().equals("EnableAccess") && !policy.callers().areToldApart()) {
-      return Optional.of(
-          "access control needs tls-node-names on every node, because any client certificate"
-              + " could otherwise act as a node");
+      return Optional.of(NEEDS_NODE_NAMES);
     }
     // Without access control every client can read all fleets, and so their references too.
     return policy.callers().isOperator(session) || rule.call().equals("ListReferences")

@@ -2,6 +2,7 @@ package io.caxton.server.grpc.gate;
 
 import io.caxton.server.access.Principal;
 import io.caxton.server.consensus.Consensus;
+import io.caxton.server.error.RefusedException;
 import io.caxton.v1.AuditEntry;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ClusterGrpc;
@@ -35,6 +36,7 @@ public record ClusterAudit(
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
   private static final long WAIT_SECONDS = 2;
   private static final int TARGET_LENGTH_MAX = 200;
+  private static final int ENTRY_BYTES_MAX = 2_048;
   private static final Set<String> ON_LEADER =
       Set.of("TransferLeadership", "ChangeMembers", "RaiseFeatureLevel");
   private static final Set<String> ON_ANY_NODE =
@@ -67,6 +69,15 @@ public record ClusterAudit(
         }
       }
     };
+  }
+
+  /** Rejects an entry from another node that this class would not have made. */
+  public static void check(AuditEntry entry) {
+    if ((!ON_LEADER.contains(entry.getAction()) && !ON_ANY_NODE.contains(entry.getAction()))
+        || entry.getSerializedSize() > ENTRY_BYTES_MAX) {
+      throw RefusedException.invalid(
+          "entry", "must describe a cluster operation in at most " + ENTRY_BYTES_MAX + " bytes");
+    }
   }
 
   private boolean runsHere(String action) {

@@ -156,6 +156,8 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   }
 
   private final class Requests extends SimpleForwardingServerCallListener<Q> {
+    private boolean submits;
+
     Requests(Listener<Q> service) {
       super(service);
     }
@@ -167,7 +169,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (!isPermitted()) {
           return;
         }
-        submitted = request instanceof ExecuteTaskRequest;
+        submits = request instanceof ExecuteTaskRequest;
       }
       super.onMessage(request);
     }
@@ -175,7 +177,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** The method of a call with one request runs here. */
     @Override
     public void onHalfClose() {
-      if (!rejected) {
+      // A client can delay the end of its request until after a revocation.
+      if (isPermitted()) {
+        submitted = submits;
         caller.run(super::onHalfClose);
       }
     }

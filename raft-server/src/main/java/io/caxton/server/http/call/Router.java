@@ -41,6 +41,8 @@ public final class Router {
           ErrorReason.NOT_READY,
           ErrorReason.OVERLOADED,
           ErrorReason.RATE_LIMITED,
+          ErrorReason.UNAUTHENTICATED,
+          ErrorReason.PERMISSION_DENIED,
           ErrorReason.DISK_LOW,
           ErrorReason.MEMORY_LOW,
           ErrorReason.SESSION_EXPIRED);
