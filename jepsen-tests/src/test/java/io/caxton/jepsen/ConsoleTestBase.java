@@ -145,7 +145,7 @@ abstract class ConsoleTestBase {
   /** Submits the open dialog, and checks the notice or error that follows. */
   void confirm(String outcome) {
     browser.awaitTrue("the dialog", element("dialog .main:enabled"));
-    browser.eval(element("#told") + ".replaceChildren()");
+    browser.eval(element("#told") + "?.replaceChildren()");
     // What is told goes away by itself, so it is noted as it comes.
     browser.eval(
         """
@@ -202,7 +202,7 @@ abstract class ConsoleTestBase {
       return;
     }
     browser.size(1_280, 800);
-    browser.eval(element("#told") + ".replaceChildren()");
+    browser.eval(element("#told") + "?.replaceChildren()");
     try {
       browser.picture(Files.createDirectories(Path.of(folder)).resolve(name + ".png"));
     } catch (IOException e) {
