@@ -36,6 +36,8 @@ final class NodeAccess implements AutoCloseable {
   private final AccessGate gate;
   private final Timer timer = new Timer("caxton-access");
 
+  private boolean warned;
+
   NodeAccess(
       Config config,
       Callers callers,
@@ -92,8 +94,22 @@ final class NodeAccess implements AutoCloseable {
     try {
       freshness.refresh();
       gate.recheck();
+      warnIfNodesAreUnprotected();
     } catch (RuntimeException e) {
       LOG.warn("could not recheck the open calls, will try again: {}", e.toString());
+    }
+  }
+
+  private void warnIfNodesAreUnprotected() {
+    if (!warned && policy.isOn() && !policy.callers().areToldApart()) {
+      warned = true;
+      if (gate.lacksNodeNames()) {
+        LOG.error(AccessGate.NEEDS_NODE_NAMES);
+      } else {
+        LOG.warn(
+            "access control is on without TLS, so anyone who can reach the client or Raft port"
+                + " can bypass it by acting as a node");
+      }
     }
   }
 

@@ -28,9 +28,9 @@ import javax.net.ssl.SSLSession;
 
 /** The access check of every call, whether it came over gRPC, a multiplexed stream or HTTP. */
 public final class AccessGate implements ServerInterceptor {
-  private static final String NEEDS_NODE_NAMES =
-      "access control needs tls-node-names on every node, because any client certificate could"
-          + " otherwise act as a node";
+  public static final String NEEDS_NODE_NAMES =
+      "access control needs tls-node-names on every node, because any client certificate"
+          + " could otherwise act as a node";
   private static final Set<String> WITHOUT_DATA = Set.of("GetTerm", "GetIdentity");
 
   private final AccessPolicy policy;
@@ -69,10 +69,7 @@ public final class AccessGate implements ServerInterceptor {
     SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     Rule rule = kind.get().rule();
     if (rule.permission() == Permission.NODE) {
-      if (tls
-          && !policy.callers().areToldApart()
-          && policy.isOn()
-          && !WITHOUT_DATA.contains(rule.call())) {
+      if (lacksNodeNames() && policy.isOn() && !WITHOUT_DATA.contains(rule.call())) {
         return deny(call, NEEDS_NODE_NAMES);
       }
       return policy.callers().isNode(session)
@@ -93,7 +90,6 @@ public final class AccessGate implements ServerInterceptor {
 
   Optional<RefusedException> check(
       ServerCall<?, ?> call, Principal caller, Rule rule, Requirement needed) {
-    // The switch may change during the check.
     boolean wasOn = policy.isOn();
     Optional<RefusedException> refusal = policy.check(caller, rule.call(), needed);
     if (refusal.isPresent()
@@ -107,7 +103,7 @@ public final class AccessGate implements ServerInterceptor {
 
   /** Without access control, only the settings say who an operator is. */
   private Optional<String> checkOperatorCertificate(Rule rule, SSLSession session) {
-    if (tls && rule.call().equals("EnableAccess") && !policy.callers().areToldApart()) {
+    if (lacksNodeNames() && rule.call().equals("EnableAccess")) {
       return Optional.of(NEEDS_NODE_NAMES);
     }
     // Without access control every client can read all fleets, and so their references too.
@@ -116,6 +112,10 @@ public final class AccessGate implements ServerInterceptor {
         : Optional.of(
             restricted(
                 rule, session, "operators and nodes", "tls-operator-names or tls-node-names"));
+  }
+
+  public boolean lacksNodeNames() {
+    return tls && !policy.callers().areToldApart();
   }
 
   Supplier<State> state() {
