@@ -93,7 +93,7 @@ class OperationsGuidesTest {
     Transcript transcript = run("audit.md");
 
     assertThat(transcript.of("--action"))
-        .containsPattern("alice .* ok +answer=yes asked_by=refund-agent")
+        .containsPattern("finance .* ok +answer=yes asked_by=refund-agent")
         .containsPattern("ops .* PERMISSION_DENIED");
     assertThat(transcript.of("--all-fleets"))
         .contains("CreateToken", "EnableAccess")
