@@ -45,8 +45,11 @@ public final class FeatureLevel {
   /** Identities, tokens, the audit log, fleet quotas and fair scheduling exist. */
   public static final int TENANTS = 11;
 
+  /** Every command has a work limit, and accepted work is neither stranded nor discarded. */
+  public static final int SAFEGUARDS = 12;
+
   /** The highest that this build knows. */
-  public static final int NEWEST = TENANTS;
+  public static final int NEWEST = SAFEGUARDS;
 
   private FeatureLevel() {}
 
