@@ -8,6 +8,9 @@ import io.caxton.state.frame.Priority;
 import io.caxton.v1.Call;
 import io.caxton.v1.Command;
 import io.caxton.v1.Refusal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** What can be said of a command without a state, as its kind declares it; any thread. */
@@ -22,8 +25,12 @@ public final class Commands {
 
   private Commands() {}
 
+  public static List<CommandKind<?, ?>> kinds() {
+    return Arrays.stream(KINDS).filter(Objects::nonNull).toList();
+  }
+
   /** Null for one that this version does not know. */
-  static CommandKind<?, ?> kind(Command command) {
+  public static CommandKind<?, ?> kind(Command command) {
     return KINDS[command.getRequestCase().getNumber()];
   }
 

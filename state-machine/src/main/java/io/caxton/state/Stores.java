@@ -60,7 +60,7 @@ final class Stores {
   Stores(Limits limits) {
     replica = new Replica(limits);
     sessions = new Sessions(replica);
-    quotas = new QuotaRoom(replica);
+    quotas = new QuotaRoom(replica, Commands.kinds());
     queues = new QueueStore(replica);
     tasks = new TaskStore(replica, queues);
     conversations = new ConversationStore(replica);
@@ -83,7 +83,7 @@ final class Stores {
     values = new ValueStore(replica, conflicts);
     documents = new DocumentStore(replica);
     access = new AccessStore(replica);
-    audit = new AuditLog(replica);
+    audit = new AuditLog(replica, Commands::kind);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
     questions.onEnded(runs::questionEnded);
     inboxes.onDeliveryEnded(runs::deliveryEnded);

@@ -1,99 +1,31 @@
 package io.caxton.server.access;
 
 import com.google.protobuf.Descriptors;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.caxton.state.frame.RequestPolicy;
 import io.caxton.state.queue.QueueChecks;
 import io.caxton.state.view.State;
-import io.caxton.v1.BeginRecoveryRequest;
+import io.caxton.v1.CallPolicy;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.CloseConversationRequest;
 import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.ListAuditEntriesRequest;
+import io.caxton.v1.Policies;
 import io.caxton.v1.PutQueueRequest;
 import io.caxton.v1.Queue;
-import io.caxton.v1.StreamGrantsRequest;
-import io.caxton.v1.StreamMessagesRequest;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The permission that each call needs. A call that is not listed here is denied. */
+/** The permission that each request needs: that of its call's policy, with a few exceptions. */
 public final class AccessRules {
   private static final long WORKER_RETENTION_MILLIS = Duration.ofDays(7).toMillis();
-  private static final Map<String, Permission> BY_CALL = new HashMap<>();
-
-  static {
-    require(Permission.PUBLIC, "GetNode");
-    require(
-        Permission.NODE,
-        """
-        GetTerm GetIdentity ReadSnapshotFile ReadBodies GetTakenDigest CopyKept MergeKept
-        RecordAudit
-        """);
-    require(
-        Permission.AUTHENTICATED,
-        """
-        GetCaller GetStatus ListIncidents OpenSession KeepSession CloseSession StreamCalls
-        """);
-    require(
-        Permission.VIEW,
-        """
-        GetAgent ListAgents ListBudgets LoadCheckpoint ListCheckpoints ListConflicts GetConflict
-        GetConversation ListConversations ReadHistory ListObligations ListDeadMessages
-        GetDocuments ListDocuments GetGroup ReadEvents GetJournal GetQuestion ListQuestions
-        ExplainRecovery GetRoute ResolveRoute ListRoutes ExplainRoute ListEffects GetRun
-        PreviewFork ReadParts GetSaga ListSagas GetSchedule ListSchedules GetTask ReadTasks
-        ExplainTask ListTasks CountTasks AwaitTask GetQueue ListQueues GetQueueStats GetValue
-        ListValues Watch
-        """);
-    require(
-        Permission.SUBMIT,
-        """
-        SubmitTasks ExecuteTask CancelTasks SignalTasks SubmitGroup SubmitSaga CancelSaga
-        AskQuestion TriggerSchedule
-        """);
-    require(
-        Permission.WORK,
-        """
-        RegisterAgent RenewAgents DrainAgent DeregisterAgent ClaimTasks StreamGrants ExtendTasks
-        CompleteTasks FailTasks ReleaseTasks AdvanceRuns DiscardEffect Commit MergeSteps
-        AppendEvents TrimEvents BeginCheckpoint PutCheckpointChunk FinishCheckpoint BeginRecovery
-        ReportRecovery CommitRecovery OpenConversation SendMessages ReceiveMessages StreamMessages
-        AckMessages NackMessages CloseConversation WriteDocuments DeclareValue UpdateValues
-        ResolveConflict
-        """);
-    require(Permission.APPROVE, "AnswerQuestion");
-    require(
-        Permission.ADMINISTER,
-        """
-        PutQueue SteerQueue PurgeQueue DeleteQueue ChangeTasks RedriveTasks PurgeDeadTasks
-        SettleLateResult SettleEffect ForkRun ResolveCompensation PutSchedule DeleteSchedule
-        PauseSchedule ResumeSchedule PutBudget DeleteBudget PutRoute DeleteRoute DeleteAgent
-        ReleaseQuarantine DeleteCheckpoint PinCheckpoint DeleteConversation SettleDeadMessages
-        PurgeDocuments DeleteValue
-        """);
-    require(Permission.VIEW_OR_OPERATE, "GetQuota");
-    require(Permission.ADMINISTER_OR_OPERATE, "ListAuditEntries");
-    require(
-        Permission.OPERATE,
-        """
-        TransferLeadership TakeSnapshot GetDigest ChangeMembers RaiseFeatureLevel VerifyReplicas
-        VerifyFiles ExportSnapshot NoteBackup CutOff NoteDrill AdvanceClock ListReferences
-        EnableAccess DisableAccess GetAccess PutIdentity DeleteIdentity ListIdentities CreateToken
-        RevokeToken ListTokens SetQuota ListQuotas
-        """);
-  }
 
   /** What one request needs. The fleet matters only if a fleet role gives the permission. */
   public record Requirement(Permission permission, String fleet) {}
 
-  /**
-   * @param fleet the request's field; null if it has none at its top level
-   */
-  public record Rule(String call, Permission permission, FieldDescriptor fleet) {
+  /** What one call needs. */
+  public record Rule(String call, Permission permission, RequestPolicy policy) {
     /** The part that can be checked before a request arrives. */
     public Requirement toOpen() {
       return new Requirement(permission.isPerFleet() ? Permission.AUTHENTICATED : permission, "");
@@ -106,18 +38,10 @@ public final class AccessRules {
       if (!permission.isPerFleet()) {
         return earlier;
       }
-      return switch (request) {
-        case StreamGrantsRequest stream ->
-            stream.hasOpen() ? in(stream.getOpen().getFleet()) : earlier;
-        case StreamMessagesRequest stream ->
-            stream.hasOpen() ? in(stream.getOpen().getFleet()) : earlier;
-        case BeginRecoveryRequest begin -> in(begin.getRegistration().getFleet());
-        default -> new Requirement(byContent(request, state), (String) request.getField(fleet));
-      };
-    }
-
-    private Requirement in(String name) {
-      return new Requirement(permission, name);
+      return policy
+          .fleetOf(request)
+          .map(fleet -> new Requirement(byContent(request, state), fleet))
+          .orElse(earlier);
     }
 
     private Permission byContent(Message request, Supplier<State> state) {
@@ -134,20 +58,17 @@ public final class AccessRules {
 
   private AccessRules() {}
 
-  private static void require(Permission permission, String calls) {
-    for (String call : calls.strip().split("\\s+", -1)) {
-      if (BY_CALL.put(call, permission) != null) {
-        throw new IllegalStateException(call + " has two access rules");
-      }
-    }
-  }
-
+  /** Empty if the call declares no permission, or needs a fleet role but names no fleet. */
   public static Optional<Rule> of(Descriptors.MethodDescriptor method) {
-    return Optional.ofNullable(BY_CALL.get(method.getName()))
+    return Optional.of(method.getOptions().getExtension(Policies.policy).getNeeds())
+        .filter(needs -> needs != CallPolicy.Permission.PERMISSION_UNSPECIFIED)
         .map(
-            permission ->
+            needs ->
                 new Rule(
-                    method.getName(), permission, method.getInputType().findFieldByName("fleet")));
+                    method.getName(),
+                    Permission.valueOf(needs.name()),
+                    new RequestPolicy(method.getInputType())))
+        .filter(rule -> rule.policy().hasFleet() || !rule.permission().isPerFleet());
   }
 
   /** An SDK worker gives its queue a retention if the queue has none, and changes nothing else. */

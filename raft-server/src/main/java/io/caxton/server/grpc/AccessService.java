@@ -1,9 +1,11 @@
 package io.caxton.server.grpc;
 
 import io.caxton.server.access.Principal;
+import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.read.AnswerBudget;
+import io.caxton.state.Commands;
 import io.caxton.state.audit.AuditReads;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
@@ -109,8 +111,10 @@ final class AccessService extends AccessGrpc.AccessImplBase {
         call,
         request,
         request.getRead(),
-        (state, info) ->
-            AuditReads.list(state, request, new AnswerBudget()::takes).setInfo(info).build());
+        (state, info) -> {
+          RefusedException.throwIf(AuditReads.checkAction(request.getAction(), Commands.kinds()));
+          return AuditReads.list(state, request, new AnswerBudget()::takes).setInfo(info).build();
+        });
   }
 
   private static boolean matches(String filter, String name) {

@@ -7,7 +7,11 @@ import com.google.protobuf.ByteString;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
+import io.caxton.state.frame.Priority;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
@@ -46,24 +50,47 @@ public final class AccessRoom implements Room {
   public static final List<CommandKind<AccessRoom, ?>> COMMANDS =
       List.of(
           finishing(Command::getEnableAccess, EnableAccessRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.alwaysOf())
               .with(
                   (checks, request) -> CommonChecks.call(checks, request.getCall()),
                   room -> request -> room.enable()),
           finishing(Command::getDisableAccess, DisableAccessRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.alwaysOf())
               .with(
                   (checks, request) -> CommonChecks.call(checks, request.getCall()),
                   room -> request -> room.disable()),
           finishing(Command::getPutIdentity, PutIdentityRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demand::exempt,
+                  Audit.alwaysOf(
+                      "identity.name",
+                      "reply.identity.roles",
+                      "identity.operator",
+                      "identity.certificate_names"))
               .with(AccessChecks::check, room -> room::put),
           finishing(Command::getDeleteIdentity, DeleteIdentityRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demand::exempt,
+                  Audit.alwaysOf("name", "reply.revoked_tokens"))
               .with(AccessChecks::check, room -> room::delete),
           finishing(Command::getCreateToken, CreateTokenRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demand::exempt,
+                  Audit.alwaysOf("reply.token.id", "identity", "ttl_millis"))
               .with(AccessChecks::check, room -> room::create),
           finishing(Command::getRevokeToken, RevokeTokenRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demand::exempt,
+                  Audit.alwaysOf("token_id", "reply.token.identity"))
               .with(AccessChecks::check, room -> room::revoke),
           // Its only effect is the entry that AuditLog adds after the command.
           internal(
-              Command::getRecordAudit,
+              CommandKind.withoutCall(Priority.FINISHING, Command::getRecordAudit),
+              Audit.of("target"),
               room -> entry -> Reply.newBuilder().setRecordAudit(room.replica.applied()).build()));
 
   static final int IDENTITIES_MAX = 10_000;

@@ -9,7 +9,10 @@ import io.caxton.state.checkpoint.UploadStore;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.epoch.RecoveryStore;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
@@ -29,22 +32,27 @@ public final class AgentRoom implements Room {
   public static final List<CommandKind<AgentRoom, ?>> COMMANDS =
       List.of(
           ordinary(Command::getRegisterAgent, RegisterAgentRequest::getCall)
+              .policy(Footprint.SETUP, Demand::exempt, Audit.NONE)
               .with(
                   AgentChecks::check,
                   room -> new RegisterAgent(room.replica, room.newEpoch)::apply),
           finishing(Command::getRenewAgents, RenewAgentsRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.NONE)
               .with(
                   AgentChecks::check,
                   room -> new RenewAgents(room.replica, room.moves, room.overlaps)::apply),
           finishing(Command::getDrainAgent, DrainAgentRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("agent_id"))
               .with(AgentChecks::check, room -> new DrainAgent(room.replica, room.moves)::apply),
           finishing(Command::getDeregisterAgent, DeregisterAgentRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("agent_id"))
               .with(
                   AgentChecks::check,
                   room ->
                       new DeregisterAgent(room.replica, room.recoveries, room.moves, room.returns)
                           ::apply),
           ordinary(Command::getDeleteAgent, DeleteAgentRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("agent_id"))
               .with(
                   AgentChecks::check,
                   room ->

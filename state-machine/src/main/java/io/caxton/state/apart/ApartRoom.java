@@ -6,7 +6,10 @@ import static io.caxton.state.frame.CommandKind.ordinary;
 import io.caxton.state.commit.LateCommit;
 import io.caxton.state.conflict.ConflictStore;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.value.ValueStore;
@@ -23,6 +26,7 @@ public final class ApartRoom implements Room {
               room ->
                   new MergeCalls(room.replica, room.values, room.conflicts, room.commits)::apply),
           ordinary(Command::getResolveConflict, ResolveConflictRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("id", "side"))
               .with(
                   ResolveConflict::check,
                   room -> new ResolveConflict(room.replica, room.values, room.conflicts)::apply));

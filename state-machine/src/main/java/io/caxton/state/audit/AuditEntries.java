@@ -5,7 +5,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Audit;
+import io.caxton.state.frame.CommandKind;
 import io.caxton.v1.AuditEntry;
+import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.Command;
 import io.caxton.v1.Detail;
 import io.caxton.v1.MessageId;
@@ -18,26 +21,32 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Builds the audit entry of a command from the fields that {@link AuditedCommands} lists. */
+/** Builds the audit entry of a command from the fields that its {@link Audit} lists. */
 final class AuditEntries {
   private static final int CODE_POINTS_MAX = 1_000;
 
   private AuditEntries() {}
 
-  static AuditEntry.Builder describe(Command command, Reply reply, Fleets fleets) {
+  /** The name of the call that clients make for this command. */
+  static String action(CommandKind<?, ?> kind) {
+    return kind.requestType() == ChangeFoundTasks.getDescriptor()
+        ? "ChangeTasks"
+        : kind.requestType().getName().replace("Request", "");
+  }
+
+  static AuditEntry.Builder describe(
+      CommandKind<?, ?> kind, Command command, Reply reply, Fleets fleets) {
     int number = command.getRequestCase().getNumber();
-    Message request = (Message) command.getField(Command.getDescriptor().findFieldByNumber(number));
+    Message request = kind.request(command);
     Message response = (Message) reply.getField(Reply.getDescriptor().findFieldByNumber(number));
     AuditEntry.Builder entry =
-        AuditEntry.newBuilder()
-            .setAction(AuditedCommands.action(command.getRequestCase()))
-            .setError(reply.getRefusal().getReason());
+        AuditEntry.newBuilder().setAction(action(kind)).setError(reply.getRefusal().getReason());
     Map<String, String> details = new TreeMap<>();
-    List<String> paths = AuditedCommands.FIELDS.get(command.getRequestCase());
+    List<String> paths = kind.audit().paths();
     for (String path : paths) {
       List<String> values =
-          (path.startsWith(AuditedCommands.REPLY)
-                  ? values(response, path.substring(AuditedCommands.REPLY.length()))
+          (path.startsWith(Audit.REPLY)
+                  ? values(response, path.substring(Audit.REPLY.length()))
                   : values(request, path))
               .map(AuditEntries::text)
               .toList();
@@ -47,12 +56,11 @@ final class AuditEntries {
         details.put(path.substring(path.lastIndexOf('.') + 1), String.join(",", values));
       }
     }
-    FieldDescriptor fleet = request.getDescriptorForType().findFieldByName("fleet");
     if (request instanceof AuditEntry given) {
       entry.setAction(given.getAction()).setErrorValue(given.getErrorValue());
       given.getDetailsList().forEach(detail -> details.put(detail.getKey(), detail.getValue()));
-    } else if (fleet != null) {
-      entry.setFleet(Fleets.nameOf((String) request.getField(fleet)));
+    } else {
+      kind.fleetOf(request).ifPresent(entry::setFleet);
     }
     if (response.getDescriptorForType().findFieldByName("results") != null) {
       long rejected = values(response, "results.refusal").count();

@@ -2,6 +2,7 @@ package io.caxton.state.audit;
 
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.CommandKind;
 import io.caxton.state.index.AuditKeys;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
@@ -11,6 +12,7 @@ import io.caxton.v1.AuditEntry;
 import io.caxton.v1.AuditEntryOrBuilder;
 import io.caxton.v1.Command;
 import io.caxton.v1.Reply;
+import java.util.function.Function;
 
 /** Appends an entry atomically with each audited command, and deletes the oldest entries. */
 public final class AuditLog {
@@ -20,15 +22,21 @@ public final class AuditLog {
   private static final int ENTRIES_PER_IDENTITY_MAX = 100_000;
 
   private final Replica replica;
+  private final Function<Command, CommandKind<?, ?>> kinds;
   private final int entriesMax;
   private final int entriesPerIdentityMax;
 
-  public AuditLog(Replica replica) {
-    this(replica, ENTRIES_MAX, ENTRIES_PER_IDENTITY_MAX);
+  public AuditLog(Replica replica, Function<Command, CommandKind<?, ?>> kinds) {
+    this(replica, kinds, ENTRIES_MAX, ENTRIES_PER_IDENTITY_MAX);
   }
 
-  AuditLog(Replica replica, int entriesMax, int entriesPerIdentityMax) {
+  AuditLog(
+      Replica replica,
+      Function<Command, CommandKind<?, ?>> kinds,
+      int entriesMax,
+      int entriesPerIdentityMax) {
     this.replica = replica;
+    this.kinds = kinds;
     this.entriesMax = entriesMax;
     this.entriesPerIdentityMax = entriesPerIdentityMax;
   }
@@ -36,9 +44,10 @@ public final class AuditLog {
   /** To be called after every executed command, but not after a deduplicated retry. */
   public void record(Command command, Reply reply) {
     Progress now = replica.progress();
-    if (AuditedCommands.isAudited(command, now.accessEnabled() || !now.caller().isEmpty())) {
+    CommandKind<?, ?> kind = kinds.apply(command);
+    if (kind.audit().covers(command, now.accessEnabled() || !now.caller().isEmpty())) {
       append(
-          AuditEntries.describe(command, reply, replica.fleets())
+          AuditEntries.describe(kind, command, reply, replica.fleets())
               .setPosition(now.position())
               .setWallMillis(now.wallMillis())
               .setIdentity(now.caller()));

@@ -6,6 +6,8 @@ import io.caxton.state.check.PageChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Audit;
+import io.caxton.state.frame.CommandKind;
 import io.caxton.state.index.AuditKeys;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.view.State;
@@ -14,8 +16,10 @@ import io.caxton.v1.Command.RequestCase;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.ListAuditEntriesRequest;
 import io.caxton.v1.ListAuditEntriesResponse;
+import io.caxton.v1.Refusal;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,19 +32,6 @@ public final class AuditReads {
   /** Limits the work of a page whose filter few entries meet. */
   private static final int EXAMINED_ROWS_MAX = 10_000;
 
-  private static final List<String> ACTIONS =
-      Stream.concat(
-              AuditedCommands.FIELDS.keySet().stream()
-                  .filter(command -> command != RequestCase.RECORD_AUDIT)
-                  .map(AuditedCommands::action),
-              GetNodeRequest.getDescriptor()
-                  .getFile()
-                  .findServiceByName("Cluster")
-                  .getMethods()
-                  .stream()
-                  .map(MethodDescriptor::getName))
-          .toList();
-
   private AuditReads() {}
 
   public static void check(Checks checks, ListAuditEntriesRequest request) {
@@ -51,14 +42,6 @@ public final class AuditReads {
     PageChecks.position(checks, Path.ROOT, "after_position", request.getAfterPosition());
     checks.textMax(Path.ROOT, "identity", request.getIdentity(), 1_024);
     checks.textMax(Path.ROOT, "target", request.getTarget(), 1_024);
-    String action = request.getAction();
-    if (!action.isEmpty() && ACTIONS.stream().noneMatch(action::equalsIgnoreCase)) {
-      checks.fail(
-          Path.ROOT,
-          "action",
-          Checks.shown(action),
-          "it must name an audited call, such as AnswerQuestion, PurgeQueue or RevokeToken");
-    }
     String token = request.getPage().getToken();
     if (!token.matches("[0-9]{0,18}")) {
       checks.fail(
@@ -67,6 +50,32 @@ public final class AuditReads {
           Checks.shown(token),
           "it must be the next_page_token of the previous page");
     }
+  }
+
+  /** Rejects a filter for an action that neither a command nor a cluster operation records. */
+  public static Optional<Refusal> checkAction(String action, List<CommandKind<?, ?>> commands) {
+    Stream<String> actions =
+        Stream.concat(
+            commands.stream()
+                .filter(
+                    kind ->
+                        !kind.audit().equals(Audit.NONE) && kind.name() != RequestCase.RECORD_AUDIT)
+                .map(AuditEntries::action),
+            GetNodeRequest.getDescriptor()
+                .getFile()
+                .findServiceByName("Cluster")
+                .getMethods()
+                .stream()
+                .map(MethodDescriptor::getName));
+    Checks checks = new Checks();
+    if (!action.isEmpty() && actions.noneMatch(action::equalsIgnoreCase)) {
+      checks.fail(
+          Path.ROOT,
+          "action",
+          Checks.shown(action),
+          "it must name an audited call, such as AnswerQuestion, PurgeQueue or RevokeToken");
+    }
+    return checks.refusal();
   }
 
   /** The page ends when {@code fits} rejects an entry, which it must not do for the first. */

@@ -9,7 +9,10 @@ import io.caxton.state.check.Path;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
@@ -32,6 +35,10 @@ public final class BudgetRoom implements Room {
           ordinary(Command::getPutBudget, PutBudgetRequest::getCall)
               // A retry may reach a leader with another time zone database.
               .comparedAs(request -> request.toBuilder().clearZoneOffsets().build())
+              .policy(
+                  Footprint.SETUP,
+                  Demand::rateOnly,
+                  Audit.of("limit.key", "limit.unit", "limit.amount", "period_millis", "calendar"))
               .with(
                   BudgetRoom::check,
                   room ->
@@ -39,6 +46,7 @@ public final class BudgetRoom implements Room {
                           room.replica.inFleet(
                               request.getFleet(), fleet -> room.put(fleet, request))),
           ordinary(Command::getDeleteBudget, DeleteBudgetRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("key", "unit"))
               .with(BudgetRoom::check, room -> room::delete));
 
   private static final int BUDGETS_MAX = 100_000;

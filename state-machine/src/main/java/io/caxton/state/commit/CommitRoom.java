@@ -7,12 +7,15 @@ import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.conversation.ObligationStore;
 import io.caxton.state.document.DocumentStore;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.journal.JournalAppends;
 import io.caxton.state.message.SendRules;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.task.CompleteTasks;
 import io.caxton.state.task.SubmitTasks;
@@ -26,6 +29,7 @@ public final class CommitRoom implements Room {
   public static final List<CommandKind<CommitRoom, ?>> COMMANDS =
       List.of(
           finishing(Command::getCommit, CommitRequest::getCall)
+              .policy(CommitRoom::footprint, Demands::of, Audit.NONE)
               .with(CommitChecks::check, room -> room.commit::apply));
 
   private final Replica replica;
@@ -59,5 +63,9 @@ public final class CommitRoom implements Room {
 
   public LateCommit late() {
     return new LateCommit(replica.progress(), commit, completes);
+  }
+
+  private static Footprint footprint(CommitRequest request) {
+    return Demands.finishes(request) ? Footprint.RESULTS : Footprint.BODIES;
   }
 }

@@ -4,7 +4,10 @@ import static io.caxton.state.frame.CommandKind.internal;
 import static io.caxton.state.frame.CommandKind.newWork;
 import static io.caxton.state.frame.CommandKind.ordinary;
 
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.queue.PurgeQueue;
 import io.caxton.state.queue.QueueStore;
@@ -22,15 +25,24 @@ public final class DeadLetterRoom implements Room {
   public static final List<CommandKind<DeadLetterRoom, ?>> COMMANDS =
       List.of(
           newWork(Command::getRedriveTasks, RedriveTasksRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demand::rateOnly,
+                  Audit.of("reply.results.task_id", "selection.filter.queue"))
               .with(
                   DeadChecks::check,
                   room -> new RedriveTasks(room.replica, room.tasks, room.letters)::apply),
           ordinary(Command::getPurgeDeadTasks, PurgeDeadTasksRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demand::exempt,
+                  Audit.of("reply.results.task_id", "selection.filter.queue"))
               .with(
                   DeadChecks::check,
                   room -> new PurgeDeadTasks(room.replica, room.tasks, room.letters)::apply),
           internal(
               CommandKind.finishing(Command::getChangeFoundTasks, ChangeFoundTasks::getCall),
+              Audit.of("task_ids", "change", "priority", "reply.changed"),
               room ->
                   new ChangeFound(
                           room.replica, room.tasks, room.cancels, room.purges, room.redrives)

@@ -1,11 +1,11 @@
 package io.caxton.state.deadletter;
 
+import io.caxton.state.frame.Demand;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.TaskMaker;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.quota.Allowance;
-import io.caxton.state.quota.Demand;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;

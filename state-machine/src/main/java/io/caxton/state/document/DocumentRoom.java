@@ -3,11 +3,16 @@ package io.caxton.state.document;
 import static io.caxton.state.frame.CommandKind.ordinary;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
+import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.Command;
+import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.PurgeDocumentsRequest;
 import io.caxton.v1.PurgeDocumentsResponse;
 import io.caxton.v1.Reply;
@@ -20,8 +25,11 @@ public final class DocumentRoom implements Room {
   public static final List<CommandKind<DocumentRoom, ?>> COMMANDS =
       List.of(
           ordinary(Command::getWriteDocuments, WriteDocumentsRequest::getCall)
+              .policy(DocumentRoom::footprint, Demands::of, Audit.NONE)
               .with(DocumentChecks::check, room -> room::write),
           ordinary(Command::getPurgeDocuments, PurgeDocumentsRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY, Demand::exempt, Audit.of("prefix", "all", "reply.deleted"))
               .with(DocumentChecks::check, room -> room::purge));
 
   private final Replica replica;
@@ -70,5 +78,11 @@ public final class DocumentRoom implements Room {
   @Override
   public boolean sweepFirst() {
     return documents.sweepFirst();
+  }
+
+  private static Footprint footprint(WriteDocumentsRequest request) {
+    return request.getWritesList().stream().anyMatch(DocumentWrite::hasValue)
+        ? Footprint.BODIES
+        : Footprint.BY_PRIORITY;
   }
 }

@@ -5,15 +5,19 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.Path;
+import io.caxton.state.fleet.FleetRows;
 import io.caxton.v1.Call;
 import io.caxton.v1.Command;
 import io.caxton.v1.Command.RequestCase;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * One kind of command, declared by its noun: its request, its priority, its check, its handler.
+ * One kind of command, declared by its noun: its request, its priority, its policy, its check and
+ * its handler. A declaration that omits one of them does not compile.
  *
  * @param <R> the noun's room, which has what the handler uses
  * @param <Q> the request
@@ -27,12 +31,16 @@ public final class CommandKind<R, Q extends Message> {
           .orElseThrow();
 
   private final Request<Q> request;
+  private final Policy<Q> policy;
+  private final RequestPolicy rpc;
   private final BiConsumer<Checks, Q> check;
   private final Function<R, Handler<Q>> handler;
 
   private CommandKind(
-      Request<Q> request, BiConsumer<Checks, Q> check, Function<R, Handler<Q>> handler) {
-    this.request = request;
+      Policy<Q> policy, BiConsumer<Checks, Q> check, Function<R, Handler<Q>> handler) {
+    this.request = policy.request();
+    this.policy = policy;
+    this.rpc = new RequestPolicy(requestType());
     this.check = check;
     this.handler = handler;
   }
@@ -71,16 +79,18 @@ public final class CommandKind<R, Q extends Message> {
   /** A command that only the leader itself proposes. */
   public static <R, Q extends Message> CommandKind<R, Q> internal(
       Function<Command, Q> in, Function<R, Handler<Q>> handler) {
-    return internal(withoutCall(Priority.FINISHING, in), handler);
+    return internal(withoutCall(Priority.FINISHING, in), Audit.NONE, handler);
   }
 
-  /** The same for a command that the leader may propose with the call of a client. */
+  /** The same for a command that the leader proposes on behalf of a client. */
   public static <R, Q extends Message> CommandKind<R, Q> internal(
-      Request<Q> proposed, Function<R, Handler<Q>> handler) {
-    return proposed.with(
-        (checks, request) ->
-            checks.fail(Path.ROOT, "request", "internal", "clients cannot send this command"),
-        handler);
+      Request<Q> proposed, Audit audit, Function<R, Handler<Q>> handler) {
+    return proposed
+        .policy(Footprint.BY_PRIORITY, Demand::exempt, audit)
+        .with(
+            (checks, request) ->
+                checks.fail(Path.ROOT, "request", "internal", "clients cannot send this command"),
+            handler);
   }
 
   /**
@@ -100,6 +110,25 @@ public final class CommandKind<R, Q extends Message> {
       return new Request<>(priority, in, call, same);
     }
 
+    public Policy<Q> policy(
+        Footprint footprint, BiFunction<Q, FleetRows, Optional<Demand>> demand, Audit audit) {
+      return policy(request -> footprint, demand, audit);
+    }
+
+    public Policy<Q> policy(
+        Function<Q, Footprint> footprint,
+        BiFunction<Q, FleetRows, Optional<Demand>> demand,
+        Audit audit) {
+      return new Policy<>(this, footprint, demand, audit);
+    }
+  }
+
+  /** How admission control, quotas and the audit log treat a request. */
+  public record Policy<Q extends Message>(
+      Request<Q> request,
+      Function<Q, Footprint> footprint,
+      BiFunction<Q, FleetRows, Optional<Demand>> demand,
+      Audit audit) {
     /**
      * @param check looks at the format alone, before the command is appended
      * @param handler made once for each replica
@@ -112,7 +141,7 @@ public final class CommandKind<R, Q extends Message> {
 
   /** The field of the command that has the request: no two have requests of the same type. */
   public RequestCase name() {
-    Descriptor type = request.in().apply(Command.getDefaultInstance()).getDescriptorForType();
+    Descriptor type = requestType();
     for (FieldDescriptor field : Command.getDescriptor().getFields()) {
       if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
           && field.getMessageType() == type) {
@@ -124,6 +153,28 @@ public final class CommandKind<R, Q extends Message> {
 
   public Message request(Command command) {
     return request.in().apply(command);
+  }
+
+  public Descriptor requestType() {
+    return request(Command.getDefaultInstance()).getDescriptorForType();
+  }
+
+  public Optional<String> fleetOf(Message request) {
+    return rpc.fleetOf(request);
+  }
+
+  public Footprint footprint(Command command) {
+    return policy.footprint().apply(request.in().apply(command));
+  }
+
+  /** Empty if the request, which must be of this kind, is exempt from quotas. */
+  @SuppressWarnings("unchecked")
+  public Optional<Demand> demand(Message request, FleetRows fleet) {
+    return policy.demand().apply((Q) request, fleet);
+  }
+
+  public Audit audit() {
+    return policy.audit();
   }
 
   public Priority priority() {

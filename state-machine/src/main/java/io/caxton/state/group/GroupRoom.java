@@ -7,9 +7,12 @@ import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.TaskChecks;
@@ -29,6 +32,7 @@ public final class GroupRoom implements Room {
   public static final List<CommandKind<GroupRoom, ?>> COMMANDS =
       List.of(
           newWork(Command::getSubmitGroup, SubmitGroupRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demands::of, Audit.NONE)
               .with(
                   GroupRoom::check,
                   room ->

@@ -2,7 +2,10 @@ package io.caxton.state.incident;
 
 import static io.caxton.state.frame.CommandKind.internal;
 
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Replica;
@@ -20,6 +23,7 @@ public final class IncidentRoom implements Room {
           internal(Command::getRecordIncident, room -> room::record),
           internal(Command::getDegrade, room -> room::degrade),
           CommandKind.withoutCall(Priority.ORDINARY, Command::getNoteDrill)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("drill"))
               .with(NoteDrill::check, room -> new NoteDrill(room.replica, room.incidents)::apply));
 
   private final Replica replica;

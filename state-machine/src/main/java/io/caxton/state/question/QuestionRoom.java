@@ -6,10 +6,14 @@ import static io.caxton.state.frame.CommandKind.newWork;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.label.Labels;
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -30,6 +34,7 @@ public final class QuestionRoom implements Room {
   public static final List<CommandKind<QuestionRoom, ?>> COMMANDS =
       List.of(
           newWork(Command::getAskQuestion, AskQuestionRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demands::of, Audit.NONE)
               .with(
                   QuestionChecks::check,
                   room ->
@@ -37,6 +42,7 @@ public final class QuestionRoom implements Room {
                           room.replica.inFleet(
                               request.getFleet(), fleet -> room.ask(fleet, request))),
           finishing(Command::getAnswerQuestion, AnswerQuestionRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("question_id"))
               .with(QuestionChecks::check, room -> room::answer));
 
   private final Replica replica;

@@ -3,7 +3,10 @@ package io.caxton.state.queue;
 import static io.caxton.state.frame.CommandKind.ordinary;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Command;
@@ -19,14 +22,30 @@ public final class QueueRoom implements Room {
   public static final List<CommandKind<QueueRoom, ?>> COMMANDS =
       List.of(
           ordinary(Command::getPutQueue, PutQueueRequest::getCall)
+              .policy(
+                  Footprint.SETUP,
+                  Demand::rateOnly,
+                  Audit.of(
+                      "queue.name",
+                      "queue.retention_millis",
+                      "queue.retention_tasks",
+                      "queue.dead_retention_millis",
+                      "queue.dead_tasks_max",
+                      "queue.tasks_max",
+                      "queue.running_max",
+                      "queue.rate_tasks"))
               .with(QueueChecks::check, room -> new PutQueue(room.replica, room.queues)::apply),
           ordinary(Command::getSteerQueue, SteerQueueRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY, Demand::exempt, Audit.of("queue", "paused", "draining"))
               .with(QueueChecks::check, room -> new SteerQueue(room.replica, room.queues)::apply),
           ordinary(Command::getPurgeQueue, PurgeQueueRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("queue", "reply.purged"))
               .with(
                   QueueChecks::check,
                   room -> new PurgeQueue(room.replica, room.queues, room.tasks)::apply),
           ordinary(Command::getDeleteQueue, DeleteQueueRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("queue"))
               .with(
                   QueueChecks::check,
                   room -> new DeleteQueue(room.replica, room.queues, room.tasks)::apply));

@@ -2,6 +2,7 @@ package io.caxton.state.quota;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.frame.Demand;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;

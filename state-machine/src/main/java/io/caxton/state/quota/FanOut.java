@@ -48,7 +48,7 @@ public final class FanOut {
 
   /** A commit may always replace the work that it finishes, and add to that work's own queue. */
   public static Optional<Refusal> check(Fleet fleet, CommitRequest commit) {
-    if (!Demand.finishes(commit)
+    if (!Demands.finishes(commit)
         || commit.getTasksCount() <= commit.getCompletionsCount() + commit.getAcksCount()) {
       return Optional.empty();
     }

@@ -2,10 +2,14 @@ package io.caxton.state.quota;
 
 import static io.caxton.state.frame.CommandKind.ordinary;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Command;
@@ -15,6 +19,7 @@ import io.caxton.v1.Reply;
 import io.caxton.v1.SetQuotaRequest;
 import io.caxton.v1.SetQuotaResponse;
 import io.caxton.v1.SubmitTasksRequest;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +31,10 @@ public final class QuotaRoom implements Room {
   public static final List<CommandKind<QuotaRoom, ?>> COMMANDS =
       List.of(
           ordinary(Command::getSetQuota, SetQuotaRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demand::exempt,
+                  Audit.of("fleet", "stored_bytes", "waiting_tasks", "requests_per_second"))
               .with(
                   QuotaChecks::check,
                   room ->
@@ -34,10 +43,12 @@ public final class QuotaRoom implements Room {
                               request.getFleet(), fleet -> room.set(fleet, request))));
 
   private final Replica replica;
+  private final Map<Descriptor, CommandKind<?, ?>> kinds = new HashMap<>();
   private PersistentMap<String, Quota> byFleet = ExtensionsKt.persistentHashMapOf();
 
-  public QuotaRoom(Replica replica) {
+  public QuotaRoom(Replica replica, List<CommandKind<?, ?>> commands) {
     this.replica = replica;
+    commands.forEach(kind -> kinds.put(kind.requestType(), kind));
   }
 
   /** An immutable map of the fleets that have a quota. */
@@ -50,12 +61,13 @@ public final class QuotaRoom implements Room {
     if (byFleet.isEmpty() || request instanceof SubmitTasksRequest) {
       return Optional.empty();
     }
-    return Demand.fleetOf(request)
+    CommandKind<?, ?> kind = kinds.get(request.getDescriptorForType());
+    return kind.fleetOf(request)
         .filter(byFleet::containsKey)
         .map(replica.fleets()::get)
         .flatMap(
             fleet ->
-                Demand.of(request, fleet)
+                kind.demand(request, fleet)
                     .flatMap(demand -> new Allowance(replica, fleet).check(demand)));
   }
 

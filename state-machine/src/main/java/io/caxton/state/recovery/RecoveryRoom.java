@@ -11,7 +11,10 @@ import io.caxton.state.checkpoint.UploadStore;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.epoch.RecoveryStore;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
@@ -30,6 +33,7 @@ public final class RecoveryRoom implements Room {
       List.of(
           ordinary(Command::getBeginRecovery, BeginRecoveryRequest::getCall)
               .comparedAs(request -> request.toBuilder().clearWaitMillis().build())
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.NONE)
               .with(
                   RecoveryChecks::check,
                   room ->
@@ -37,14 +41,17 @@ public final class RecoveryRoom implements Room {
                               room.replica, room.recoveries, room.newEpoch, room.checkpoints)
                           ::apply),
           finishing(Command::getReportRecovery, ReportRecoveryRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.NONE)
               .with(
                   RecoveryChecks::check,
                   room -> new ReportRecovery(room.replica, room.recoveries)::apply),
           finishing(Command::getCommitRecovery, CommitRecoveryRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.NONE)
               .with(
                   RecoveryChecks::check,
                   room -> new CommitRecovery(room.replica, room.recoveries, room.moves)::apply),
           ordinary(Command::getReleaseQuarantine, ReleaseQuarantineRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("agent_id", "action"))
               .with(
                   RecoveryChecks::check,
                   room ->

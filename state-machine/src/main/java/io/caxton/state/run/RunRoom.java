@@ -5,11 +5,15 @@ import static io.caxton.state.frame.CommandKind.newWork;
 import static io.caxton.state.frame.CommandKind.ordinary;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.AdvanceRunsRequest;
@@ -25,14 +29,22 @@ public final class RunRoom implements Room {
   public static final List<CommandKind<RunRoom, ?>> COMMANDS =
       List.of(
           finishing(Command::getAdvanceRuns, AdvanceRunsRequest::getCall)
+              .policy(RunRoom::footprint, Demand::exempt, Audit.NONE)
               .with(RunChecks::check, room -> room.advance::apply),
           finishing(Command::getDiscardEffect, DiscardEffectRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("subject", "key"))
               .with(RunChecks::discard, room -> room.discard::apply),
           ordinary(Command::getSignalTasks, SignalTasksRequest::getCall)
+              .policy(Footprint.BODIES, Demands::of, Audit.NONE)
               .with(HistoryChecks::signal, room -> room.signal::apply),
           finishing(Command::getSettleEffect, SettleEffectRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("subject", "key", "retry"))
               .with(HistoryChecks::settle, room -> room.settle::apply),
           newWork(Command::getForkRun, ForkRunRequest::getCall)
+              .policy(
+                  Footprint.BY_PRIORITY,
+                  Demands::of,
+                  Audit.of("task_id", "from_key", "reply.task_id"))
               .with(HistoryChecks::fork, room -> room.fork::apply));
 
   private final RunStore runs;
@@ -65,5 +77,11 @@ public final class RunRoom implements Room {
   @Override
   public boolean sweepFirst() {
     return runs.rows.sweepFirst(runs::due);
+  }
+
+  private static Footprint footprint(AdvanceRunsRequest request) {
+    return request.getItemsList().stream().allMatch(item -> item.hasEnd() || item.hasStep())
+        ? Footprint.RESULTS
+        : Footprint.RESULTS_AND_SETUP;
   }
 }

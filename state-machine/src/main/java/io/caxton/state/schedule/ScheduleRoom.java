@@ -5,10 +5,14 @@ import static io.caxton.state.frame.CommandKind.newWork;
 import static io.caxton.state.frame.CommandKind.ordinary;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.v1.Command;
@@ -25,22 +29,27 @@ public final class ScheduleRoom implements Room {
   public static final List<CommandKind<ScheduleRoom, ?>> COMMANDS =
       List.of(
           ordinary(Command::getPutSchedule, PutScheduleRequest::getCall)
+              .policy(Footprint.WORK_LATER, Demands::of, Audit.of("schedule.id"))
               .with(
                   ScheduleChecks::check,
                   room -> new PutSchedule(room.replica, room.schedules)::apply),
           ordinary(Command::getDeleteSchedule, DeleteScheduleRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("schedule_id"))
               .with(
                   ScheduleChecks::check,
                   room -> new DeleteSchedule(room.replica, room.schedules)::apply),
           ordinary(Command::getPauseSchedule, PauseScheduleRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("schedule_id"))
               .with(
                   ScheduleChecks::check,
                   room -> new PauseSchedule(room.replica, room.schedules)::apply),
           ordinary(Command::getResumeSchedule, ResumeScheduleRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("schedule_id"))
               .with(
                   ScheduleChecks::check,
                   room -> new ResumeSchedule(room.replica, room.schedules)::apply),
           newWork(Command::getTriggerSchedule, TriggerScheduleRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demands::of, Audit.of("schedule_id", "reply.task_id"))
               .with(
                   ScheduleChecks::check,
                   room -> new TriggerSchedule(room.replica, room.schedules, room.tasks)::apply),

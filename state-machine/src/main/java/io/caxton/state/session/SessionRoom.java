@@ -2,7 +2,10 @@ package io.caxton.state.session;
 
 import static io.caxton.state.frame.CommandKind.withoutCall;
 
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Replica;
@@ -14,14 +17,17 @@ public final class SessionRoom implements Room {
   public static final List<CommandKind<SessionRoom, ?>> COMMANDS =
       List.of(
           withoutCall(Priority.ORDINARY, Command::getOpenSession)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.NONE)
               .with(
                   SessionChecks::check,
                   room -> new OpenSession(room.replica, room.sessions)::apply),
           withoutCall(Priority.FINISHING, Command::getKeepSession)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.NONE)
               .with(
                   SessionChecks::check,
                   room -> new KeepSession(room.replica, room.sessions)::apply),
           withoutCall(Priority.FINISHING, Command::getCloseSession)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.NONE)
               .with(
                   SessionChecks::check,
                   room -> new CloseSession(room.replica, room.sessions)::apply));

@@ -6,9 +6,13 @@ import static io.caxton.state.frame.CommandKind.withoutCall;
 
 import io.caxton.state.conflict.ConflictStore;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetRows;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Audit;
 import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.frame.Room;
 import io.caxton.state.replica.Replica;
@@ -38,10 +42,13 @@ public final class ValueRoom implements Room {
   public static final List<CommandKind<ValueRoom, ?>> COMMANDS =
       List.of(
           newWork(Command::getDeclareValue, DeclareValueRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, ValueRoom::demand, Audit.of("name"))
               .with(ValueChecks::check, room -> room::declare),
           withoutCall(Priority.NEW_WORK, Command::getUpdateValues)
+              .policy(Footprint.BY_PRIORITY, ValueRoom::demand, Audit.NONE)
               .with(ValueChecks::check, room -> room::update),
           ordinary(Command::getDeleteValue, DeleteValueRequest::getCall)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("name"))
               .with(ValueChecks::check, room -> room::delete));
 
   private static final int VALUES_MAX = 100_000;
@@ -164,5 +171,20 @@ public final class ValueRoom implements Room {
   @Override
   public boolean sweepFirst() {
     return values.writers().rows.sweepFirst(values.writers().rows::remove);
+  }
+
+  private static Optional<Demand> demand(DeclareValueRequest request, FleetRows fleet) {
+    boolean exists = fleet.row(FleetTable.VALUES, request.getName()) != null;
+    return Demand.adding(0, exists ? 0 : request.getSerializedSize(), false);
+  }
+
+  private static Optional<Demand> demand(UpdateValuesRequest request, FleetRows fleet) {
+    boolean onlyRemoves =
+        request.getUpdatesList().stream()
+            .flatMap(update -> update.getChangesList().stream())
+            .allMatch(change -> change.hasRemove() || change.hasClear());
+    return onlyRemoves || Writers.wasApplied(fleet, request.getWriter(), request.getNumber())
+        ? Optional.empty()
+        : Demand.adding(0, request.getSerializedSize(), false);
   }
 }

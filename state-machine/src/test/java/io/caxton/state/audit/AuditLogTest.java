@@ -10,9 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.caxton.state.Commands;
 import io.caxton.state.Inside;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.frame.Audit;
+import io.caxton.state.frame.CommandKind;
 import io.caxton.state.request.ReadChecks;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.view.OutcomeKey;
@@ -39,17 +42,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AuditLogTest {
-  /** Ordinary work of clients and agents, and the leader's own commands. */
-  private static final String NOT_AUDITED =
-      """
-      OPEN_SESSION KEEP_SESSION CLOSE_SESSION REGISTER_AGENT RENEW_AGENTS SUBMIT_TASKS CLAIM_TASKS
-      EXTEND_TASKS COMPLETE_TASKS FAIL_TASKS RELEASE_TASKS APPEND_EVENTS BEGIN_CHECKPOINT
-      PUT_CHECKPOINT_CHUNK FINISH_CHECKPOINT BEGIN_RECOVERY REPORT_RECOVERY COMMIT_RECOVERY
-      OPEN_CONVERSATION SEND_MESSAGES RECEIVE_MESSAGES ACK_MESSAGES NACK_MESSAGES COMMIT SUBMIT_SAGA
-      ADVANCE_RUNS ASK_QUESTION SUBMIT_GROUP SIGNAL_TASKS UPDATE_VALUES WRITE_DOCUMENTS
-      FIRE_SCHEDULE SWEEP NO_OP REDELIVER_GRANTS REDELIVER_MESSAGES RAISE_FEATURE_LEVEL TAKE_DIGEST
-      CONFIRM_DIGEST RECORD_INCIDENT DEGRADE MERGE_APART REQUEST_NOT_SET
-      """;
 
   private final TestReplica replica = new TestReplica();
 
@@ -94,38 +86,28 @@ class AuditLogTest {
         .position();
   }
 
-  @Test
-  void shouldDecideForEveryCommandWhetherItIsAudited() {
-    assertThat(
-            Stream.of(RequestCase.values())
-                .filter(command -> !AuditedCommands.FIELDS.containsKey(command))
-                .map(Enum::name))
-        .containsExactlyInAnyOrder(NOT_AUDITED.split("\\s+"));
-  }
-
   /** The text of other types either holds payloads or differs between protobuf versions. */
   @Test
   void shouldCopyOnlyNamesNumbersAndFlags() {
-    AuditedCommands.FIELDS.forEach(
-        (command, paths) ->
-            paths.forEach(
-                path -> {
-                  Descriptor root =
-                      path.startsWith(AuditedCommands.REPLY)
-                          ? Reply.getDescriptor()
-                          : Command.getDescriptor();
-                  FieldDescriptor field = root.findFieldByNumber(command.getNumber());
-                  for (String name : path.replace(AuditedCommands.REPLY, "").split("[.]", -1)) {
-                    field = field.getMessageType().findFieldByName(name);
-                    assertThat(field).as("%s %s", command, path).isNotNull();
-                  }
-                  assertThat(
-                          field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                              ? field.getMessageType().getName()
-                              : field.getJavaType().name())
-                      .as("%s %s", command, path)
-                      .isIn("STRING", "INT", "LONG", "BOOLEAN", "ENUM", "RoleBinding", "MessageId");
-                }));
+    for (CommandKind<?, ?> kind : Commands.kinds()) {
+      RequestCase command = kind.name();
+      for (String path : kind.audit().paths()) {
+
+        Descriptor root =
+            path.startsWith(Audit.REPLY) ? Reply.getDescriptor() : Command.getDescriptor();
+        FieldDescriptor field = root.findFieldByNumber(command.getNumber());
+        for (String name : path.replace(Audit.REPLY, "").split("[.]", -1)) {
+          field = field.getMessageType().findFieldByName(name);
+          assertThat(field).as("%s %s", command, path).isNotNull();
+        }
+        assertThat(
+                field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                    ? field.getMessageType().getName()
+                    : field.getJavaType().name())
+            .as("%s %s", command, path)
+            .isIn("STRING", "INT", "LONG", "BOOLEAN", "ENUM", "RoleBinding", "MessageId");
+      }
+    }
   }
 
   @Test
@@ -242,7 +224,7 @@ class AuditLogTest {
 
   @Test
   void shouldDeleteABusyIdentitysOwnEntriesFirst() {
-    AuditLog log = new AuditLog(Inside.replica(replica.machine), 4, 2);
+    AuditLog log = new AuditLog(Inside.replica(replica.machine), Commands::kind, 4, 2);
     String callers = "abbbbbcd";
     List<String> kept = new ArrayList<>();
     for (int i = 0; i < callers.length(); i++) {

@@ -4,9 +4,10 @@ import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.StateMemory;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.storage.FreeSpace;
+import io.caxton.state.Commands;
+import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Priority;
 import io.caxton.v1.Command;
-import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.ErrorReason;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -16,7 +17,6 @@ public final class Admission {
   private static final long DISK_RETRY_MILLIS = 5_000;
   private static final long STATE_RETRY_MILLIS = 5_000;
   private static final long MEMORY_RETRY_MILLIS = 100;
-  private static final int LARGE_RESULTS_BYTES = 64 << 10;
 
   private final FreeSpace freeSpace;
   private final StateMemory stateMemory;
@@ -41,16 +41,15 @@ public final class Admission {
 
   /** Throws DISK_LOW, MEMORY_LOW or OVERLOADED, all definite, if not. */
   void check(Command request, Priority priority) {
-    boolean fills = priority == Priority.NEW_WORK || (bringsBodies(request) && !ends(request));
-    boolean large =
-        bringsBodies(request)
-            || request.getCompleteTasks().getSerializedSize() > LARGE_RESULTS_BYTES;
+    Footprint footprint = Commands.kind(request).footprint(request);
+    boolean fills = priority == Priority.NEW_WORK || footprint == Footprint.BODIES;
+    boolean large = footprint.isLarge();
     if ((fills && freeSpace.isLow()) || (large && freeSpace.isExhausted())) {
       throw RefusedException.retryLater(
           ErrorReason.DISK_LOW, freeSpace.describe(), DISK_RETRY_MILLIS);
     }
-    if (((fills || bringsWorkLater(request)) && stateMemory.isFull())
-        || (helps(request) && !stateMemory.admitsHelp(request.getSerializedSize()))) {
+    if (((fills || footprint == Footprint.WORK_LATER) && stateMemory.isFull())
+        || (footprint.usesHeapReserve() && !stateMemory.admitsHelp(request.getSerializedSize()))) {
       throw RefusedException.retryLater(
           ErrorReason.MEMORY_LOW, stateMemory.describe(), STATE_RETRY_MILLIS);
     }
@@ -70,41 +69,5 @@ public final class Admission {
               + "more critical work",
           DISK_RETRY_MILLIS);
     }
-  }
-
-  /**
-   * True for commits that complete a task or ack a message, and for runs. They are accepted even
-   * when the disk is low: else work under way could never end.
-   */
-  private static boolean ends(Command request) {
-    return request.getCommit().getCompletionsCount() > 0
-        || request.getCommit().getAcksCount() > 0
-        || request.hasAdvanceRuns();
-  }
-
-  /** Schedules and checkpoints bring nothing themselves: tasks and chunks come after them. */
-  private static boolean bringsWorkLater(Command request) {
-    return request.hasPutSchedule() || request.hasBeginCheckpoint();
-  }
-
-  /** Agents, queues, routes and runs take memory, too, but without them nobody could free any. */
-  private static boolean helps(Command request) {
-    return request.hasRegisterAgent()
-        || request.hasPutQueue()
-        || request.hasPutRoute()
-        || request.hasPutBudget()
-        || request.getAdvanceRuns().getItemsList().stream()
-            .anyMatch(item -> !item.hasEnd() && !item.hasStep());
-  }
-
-  /** Events, messages, checkpoints and documents are kept in memory until a snapshot has them. */
-  private static boolean bringsBodies(Command request) {
-    return switch (request.getRequestCase()) {
-      case APPEND_EVENTS, SEND_MESSAGES, COMMIT, PUT_CHECKPOINT_CHUNK, ADVANCE_RUNS, SIGNAL_TASKS ->
-          true;
-      case WRITE_DOCUMENTS ->
-          request.getWriteDocuments().getWritesList().stream().anyMatch(DocumentWrite::hasValue);
-      default -> false;
-    };
   }
 }

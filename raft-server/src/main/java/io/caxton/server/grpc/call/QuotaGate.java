@@ -1,26 +1,21 @@
 package io.caxton.server.grpc.call;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
 import io.caxton.state.Commands;
 import io.caxton.state.fleet.AgentLoad;
 import io.caxton.state.fleet.FleetRows;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.frame.CommandKind;
+import io.caxton.state.frame.Demand;
+import io.caxton.state.frame.RequestPolicy;
 import io.caxton.state.quota.Allowance;
-import io.caxton.state.quota.Demand;
 import io.caxton.state.result.Result;
 import io.caxton.state.view.OutcomeKey;
 import io.caxton.state.view.State;
 import io.caxton.v1.Call;
 import io.caxton.v1.Command;
-import io.caxton.v1.GetAgentRequest;
-import io.caxton.v1.GetGroupRequest;
-import io.caxton.v1.GetJournalRequest;
-import io.caxton.v1.GetQuestionRequest;
-import io.caxton.v1.GetQuotaRequest;
-import io.caxton.v1.GetRunRequest;
-import io.caxton.v1.ListCheckpointsRequest;
-import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.Quota;
 import io.caxton.v1.Refusal;
 import java.util.Map;
@@ -38,17 +33,6 @@ import java.util.function.Supplier;
  * enforce its quota alike. Thread-safe.
  */
 public final class QuotaGate {
-  /** The reads with which a worker resumes its work, and the one that explains a rejection. */
-  private static final Set<Class<?>> EXEMPT_READS =
-      Set.of(
-          GetRunRequest.class,
-          ListEffectsRequest.class,
-          GetGroupRequest.class,
-          GetQuestionRequest.class,
-          GetAgentRequest.class,
-          GetJournalRequest.class,
-          ListCheckpointsRequest.class,
-          GetQuotaRequest.class);
 
   /**
    * @param bytesInFlight what proposed commands will add once they are applied
@@ -60,6 +44,7 @@ public final class QuotaGate {
   private final Supplier<CompletableFuture<State>> confirmed;
   private final LongSupplier nanoTime;
   private final Map<String, Load> loads = new ConcurrentHashMap<>();
+  private final Map<Descriptor, RequestPolicy> reads = new ConcurrentHashMap<>();
   private final Set<OutcomeKey> callsInFlight = ConcurrentHashMap.newKeySet();
 
   /**
@@ -79,9 +64,15 @@ public final class QuotaGate {
   /** Throws RATE_LIMITED if the fleet has no request left. */
   public void admitRead(Message request) {
     Map<String, Quota> all = quotas.get();
-    if (!all.isEmpty() && !EXEMPT_READS.contains(request.getClass())) {
+    if (all.isEmpty()) {
+      return;
+    }
+    RequestPolicy policy =
+        reads.computeIfAbsent(request.getDescriptorForType(), RequestPolicy::new);
+    if (!policy.isRateExempt()) {
       RefusedException.throwIf(
-          Demand.fleetOf(request)
+          policy
+              .fleetOf(request)
               .filter(all::containsKey)
               .flatMap(fleet -> load(fleet).rate().take(all.get(fleet).getRequestsPerSecond())));
     }
@@ -93,13 +84,14 @@ public final class QuotaGate {
     if (all.isEmpty()) {
       return propose.apply(command);
     }
-    Message request = Commands.request(command);
-    Optional<String> fleet = Demand.fleetOf(request).filter(all::containsKey);
+    CommandKind<?, ?> kind = Commands.kind(command);
+    Message request = kind.request(command);
+    Optional<String> fleet = kind.fleetOf(request).filter(all::containsKey);
     if (fleet.isEmpty()) {
       return propose.apply(command);
     }
     Quota quota = all.get(fleet.get());
-    Optional<Demand> demand = Demand.of(request, new NewestRows(fleet.get()));
+    Optional<Demand> demand = kind.demand(request, new NewestRows(fleet.get()));
     if (demand.isEmpty()) {
       return propose.apply(command);
     }
@@ -117,7 +109,7 @@ public final class QuotaGate {
         .thenCompose(
             state ->
                 state.hasOutcome(call, command.getIdentity())
-                        || Demand.of(request, state.fleet(fleet.get())).isEmpty()
+                        || kind.demand(request, state.fleet(fleet.get())).isEmpty()
                     ? admit.get()
                     : CompletableFuture.failedFuture(RefusedException.of(limited.get())));
   }

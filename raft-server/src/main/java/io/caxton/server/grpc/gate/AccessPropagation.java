@@ -1,18 +1,16 @@
 package io.caxton.server.grpc.gate;
 
+import io.caxton.server.access.CallPolicies;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.error.Fatal;
 import io.caxton.server.peer.PeerViews;
-import io.caxton.v1.AccessGrpc;
 import io.caxton.v1.NodeAddress;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -33,22 +31,11 @@ public record AccessPropagation(
     implements ServerInterceptor {
   private static final long WAIT_MILLIS = 1_000;
   private static final long POLL_NANOS = 20_000_000;
-  private static final Set<String> CHANGES =
-      Set.of(
-          "EnableAccess",
-          "DisableAccess",
-          "PutIdentity",
-          "DeleteIdentity",
-          "CreateToken",
-          "RevokeToken");
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    boolean changes =
-        AccessGrpc.SERVICE_NAME.equals(method.getServiceName())
-            && CHANGES.contains(method.getBareMethodName());
+    boolean changes = CallPolicies.of(call.getMethodDescriptor()).getChangesAccess();
     return inner.interceptCall(changes ? held(call) : call, headers, next);
   }
 

@@ -1,9 +1,11 @@
 package io.caxton.server.grpc.gate;
 
+import io.caxton.server.access.CallPolicies;
 import io.caxton.server.access.Principal;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.error.RefusedException;
 import io.caxton.v1.AuditEntry;
+import io.caxton.v1.CallPolicy;
 import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.CutOffRequest;
@@ -15,7 +17,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -37,16 +38,13 @@ public record ClusterAudit(
   private static final long WAIT_SECONDS = 2;
   private static final int TARGET_LENGTH_MAX = 200;
   private static final int ENTRY_BYTES_MAX = 2_048;
-  private static final Set<String> ON_LEADER =
-      Set.of("TransferLeadership", "ChangeMembers", "RaiseFeatureLevel");
-  private static final Set<String> ON_ANY_NODE =
-      Set.of("ExportSnapshot", "TakeSnapshot", "CutOff", "AdvanceClock");
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     ServerCall.Listener<Q> service = inner.interceptCall(call, headers, next);
-    if (!ClusterGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+    CallPolicy.Audit audit = CallPolicies.of(call.getMethodDescriptor()).getAudit();
+    if (audit == CallPolicy.Audit.AUDIT_UNSPECIFIED) {
       return service;
     }
     String action = call.getMethodDescriptor().getBareMethodName();
@@ -62,7 +60,7 @@ public record ClusterAudit(
       @Override
       public void onHalfClose() {
         String identity = Principal.current().name();
-        if (identity.isEmpty() || !runsHere(action)) {
+        if (identity.isEmpty() || !runsHere(audit)) {
           super.onHalfClose();
         } else {
           record(identity, action, target).thenRunAsync(service::onHalfClose, blocking);
@@ -73,16 +71,19 @@ public record ClusterAudit(
 
   /** Rejects an entry from another node that this class would not have made. */
   public static void check(AuditEntry entry) {
-    if ((!ON_LEADER.contains(entry.getAction()) && !ON_ANY_NODE.contains(entry.getAction()))
-        || entry.getSerializedSize() > ENTRY_BYTES_MAX) {
+    boolean audited =
+        ClusterGrpc.getServiceDescriptor().getMethods().stream()
+            .filter(call -> entry.getAction().equals(call.getBareMethodName()))
+            .anyMatch(
+                call -> CallPolicies.of(call).getAudit() != CallPolicy.Audit.AUDIT_UNSPECIFIED);
+    if (!audited || entry.getSerializedSize() > ENTRY_BYTES_MAX) {
       throw RefusedException.invalid(
           "entry", "must describe a cluster operation in at most " + ENTRY_BYTES_MAX + " bytes");
     }
   }
 
-  private boolean runsHere(String action) {
-    return ON_ANY_NODE.contains(action)
-        || (ON_LEADER.contains(action) && consensus.status().leaderReady());
+  private boolean runsHere(CallPolicy.Audit audit) {
+    return audit == CallPolicy.Audit.ON_ANY_NODE || consensus.status().leaderReady();
   }
 
   /** Never fails, because a missing quorum must not block repairs. */

@@ -1,13 +1,13 @@
 package io.caxton.server.grpc.gate;
 
 import com.google.protobuf.Message;
+import io.caxton.server.access.CallPolicies;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.error.ResponseWording;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.level.FeatureGate;
 import io.caxton.state.check.ResultLimits;
 import io.caxton.state.limit.FeatureLevel;
-import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Levels;
 import io.caxton.v1.MultiplexerGrpc;
@@ -22,7 +22,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
@@ -33,15 +32,6 @@ import java.util.function.IntSupplier;
 public final class LevelGate implements ServerInterceptor {
   private static final String OURS = "caxton.v1.";
   private static final long RETRY_MILLIS = 500;
-
-  /** What also a node with a wrong state answers. */
-  private static final Set<String> ALWAYS =
-      Set.of(
-          ClusterGrpc.getGetNodeMethod().getFullMethodName(),
-          ClusterGrpc.getGetStatusMethod().getFullMethodName(),
-          NodeGrpc.getGetTermMethod().getFullMethodName(),
-          NodeGrpc.getGetIdentityMethod().getFullMethodName(),
-          NodeGrpc.getGetTakenDigestMethod().getFullMethodName());
 
   private final IntSupplier level;
   private final IntSupplier risesTo;
@@ -68,7 +58,9 @@ public final class LevelGate implements ServerInterceptor {
       // Each call on the stream passes this gate separately.
       return next.startCall(call, headers);
     }
-    if (inDoubt.getAsBoolean() && name.startsWith(OURS) && !ALWAYS.contains(name)) {
+    if (inDoubt.getAsBoolean()
+        && name.startsWith(OURS)
+        && !CallPolicies.of(call.getMethodDescriptor()).getWhileDiverged()) {
       return refuse(
           call,
           RefusedException.retryLater(

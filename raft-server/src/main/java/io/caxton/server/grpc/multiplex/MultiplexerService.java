@@ -1,58 +1,25 @@
 package io.caxton.server.grpc.multiplex;
 
+import io.caxton.server.access.CallPolicies;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.CallThreads;
 import io.caxton.server.grpc.gate.RequestBound;
 import io.caxton.state.Commands;
 import io.caxton.state.check.Checks;
-import io.caxton.v1.CommitsGrpc;
-import io.caxton.v1.ConversationsGrpc;
-import io.caxton.v1.DocumentsGrpc;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.MultiplexerGrpc;
-import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.StreamCallsRequest;
-import io.caxton.v1.TasksGrpc;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Passes the requests of a {@link CallStream} to the handlers of the unary calls. */
 public final class MultiplexerService implements BindableService {
-  /**
-   * The frequent calls. Lease renewals are left out so that they never queue behind these, and
-   * claims because a single call on the stream cannot be cancelled.
-   */
-  private static final Set<String> METHODS =
-      Stream.of(
-              TasksGrpc.getSubmitTasksMethod(),
-              TasksGrpc.getCompleteTasksMethod(),
-              TasksGrpc.getFailTasksMethod(),
-              TasksGrpc.getReleaseTasksMethod(),
-              TasksGrpc.getAwaitTaskMethod(),
-              TasksGrpc.getExecuteTaskMethod(),
-              TasksGrpc.getGetTaskMethod(),
-              TasksGrpc.getReadTasksMethod(),
-              RunsGrpc.getAdvanceRunsMethod(),
-              RunsGrpc.getSignalTasksMethod(),
-              RunsGrpc.getGetRunMethod(),
-              CommitsGrpc.getCommitMethod(),
-              DocumentsGrpc.getWriteDocumentsMethod(),
-              DocumentsGrpc.getGetDocumentsMethod(),
-              DocumentsGrpc.getListDocumentsMethod(),
-              ConversationsGrpc.getSendMessagesMethod(),
-              ConversationsGrpc.getAckMessagesMethod())
-          .map(MethodDescriptor::getFullMethodName)
-          .collect(Collectors.toUnmodifiableSet());
 
   private final Map<String, ServerMethodDefinition<?, ?>> handlers = new LinkedHashMap<>();
   private final CallThreads threads;
@@ -64,8 +31,8 @@ public final class MultiplexerService implements BindableService {
     this.threads = threads;
     services.stream()
         .flatMap(service -> service.getMethods().stream())
+        .filter(method -> CallPolicies.of(method.getMethodDescriptor()).getMultiplexed())
         .forEach(method -> handlers.put(method.getMethodDescriptor().getFullMethodName(), method));
-    handlers.keySet().retainAll(METHODS);
   }
 
   @Override

@@ -8,13 +8,15 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.access.AccessRules;
+import io.caxton.server.access.CallPolicies;
 import io.caxton.server.engine.BodyMemory;
 import io.caxton.server.engine.StateMemory;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.storage.FreeSpace;
 import io.caxton.state.Commands;
 import io.caxton.state.fleet.FleetView;
-import io.caxton.state.quota.Demand;
+import io.caxton.state.frame.Audit;
+import io.caxton.v1.CallPolicy;
 import io.caxton.v1.Command;
 import io.caxton.v1.Quota;
 import io.grpc.MethodDescriptor;
@@ -77,7 +79,8 @@ class CallPolicyTableTest {
     return calls;
   }
 
-  private static String describe(MethodDescriptor<?, ?> call) throws Exception {
+  private static String describe(MethodDescriptor<?, ?> call) {
+    CallPolicy policy = CallPolicies.of(call);
     var schema = ((ProtoMethodDescriptorSupplier) call.getSchemaDescriptor()).getMethodDescriptor();
     AccessRules.Rule rule = AccessRules.of(schema).orElseThrow();
     Message request = filled((Message) call.parseRequest(InputStream.nullInputStream()), "");
@@ -86,35 +89,17 @@ class CallPolicyTableTest {
         + rule.permission()
         + when(!fleet.isEmpty(), "in=" + fleet)
         + when(isRateLimitedRead(request), "rate-limited")
-        + flags(call);
+        + when(policy.getMultiplexed(), "multiplexed")
+        + when(policy.getNetworkThread(), "network-thread")
+        + when(policy.getWhileDiverged(), "while-diverged")
+        + when(policy.getChangesAccess(), "changes-access")
+        + when(policy.getAuditValue() != 0, "audit=" + policy.getAudit());
   }
 
-  private static String flags(MethodDescriptor<?, ?> call) throws Exception {
-    String full = call.getFullMethodName();
-    String bare = call.getBareMethodName();
-    return when(lists("multiplex.MultiplexerService", "METHODS", full), "multiplexed")
-        + when(lists("call.CallThreads", "ON_NETWORK_THREAD", full), "network-thread")
-        + when(lists("gate.LevelGate", "ALWAYS", full), "while-diverged")
-        + when(lists("gate.AccessPropagation", "CHANGES", bare), "changes-access")
-        + when(lists("gate.ClusterAudit", "ON_LEADER", bare), "audit=ON_LEADER")
-        + when(lists("gate.ClusterAudit", "ON_ANY_NODE", bare), "audit=ON_ANY_NODE");
-  }
-
-  private static boolean lists(String type, String list, String call) throws Exception {
-    var field = Class.forName("io.caxton.server.grpc." + type).getDeclaredField(list);
-    field.setAccessible(true);
-    return ((java.util.Set<?>) field.get(null)).contains(call);
-  }
-
-  private static String audit(Command command) throws Exception {
-    Class<?> type = Class.forName("io.caxton.state.audit.AuditedCommands");
-    var fields = type.getDeclaredField("FIELDS");
-    var audited = type.getDeclaredMethod("isAudited", Command.class, boolean.class);
-    fields.setAccessible(true);
-    audited.setAccessible(true);
-    return (boolean) audited.invoke(null, command, true)
-        ? ((boolean) audited.invoke(null, command, false) ? "always" : "")
-            + ((Map<?, ?>) fields.get(null)).get(command.getRequestCase())
+  private static String audit(Command command) {
+    Audit audit = Commands.kind(command).audit();
+    return audit.covers(command, true)
+        ? (audit.covers(command, false) ? "always" : "") + audit.paths()
         : "no";
   }
 
@@ -167,7 +152,8 @@ class CallPolicyTableTest {
   }
 
   private static String quota(Command command) {
-    return Demand.of(Commands.request(command), FleetView.EMPTY)
+    return Commands.kind(command)
+        .demand(Commands.request(command), FleetView.EMPTY)
         .map(
             demand ->
                 "rate"
