@@ -63,7 +63,8 @@ public final class LeaderClock {
   /** So much time has passed at once, for the tick too; only where nobody is there to disagree. */
   public synchronized void moveOn(long millis) {
     tick += millis;
-    wallMillis = Math.max(wallMillis + millis, wallClock.getAsLong());
+    wallMillis += millis;
+    catchUp(wallClock.getAsLong());
   }
 
   /** Passes over the time since the last reading: no quorum saw it. */

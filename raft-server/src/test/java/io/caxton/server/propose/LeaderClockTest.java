@@ -19,6 +19,22 @@ class LeaderClockTest {
   }
 
   @Test
+  void shouldNotCountTheTimeBeforeAJumpTwice() {
+    long[] elapsedMillis = {0};
+    long[] skippedMillis = {0};
+    LeaderClock jumping =
+        new LeaderClock(
+            () -> elapsedMillis[0] * 1_000_000, () -> 1_000 + elapsedMillis[0] + skippedMillis[0]);
+    jumping.start(0, 0);
+    elapsedMillis[0] = 3;
+    skippedMillis[0] = 60_000;
+
+    jumping.moveOn(60_000);
+
+    assertThat(jumping.advance()).isEqualTo(new LeaderClock.Stamp(60_003, 61_003));
+  }
+
+  @Test
   void shouldGoOnFromTheLastAppliedTick() {
     pass(150);
     assertThat(clock.advance()).isEqualTo(new LeaderClock.Stamp(1_150, WALL + 150));

@@ -89,8 +89,12 @@ public final class TimeLapse {
         .build();
   }
 
+  /**
+   * The time that tests see. Timers fire by the leader's clock, which follows the monotonic clock
+   * and can be ahead of the node's. It is updated only when it is used, so it can also be behind.
+   */
   public long wallMillis() {
-    return wallClock.getAsLong();
+    return Math.max(wallClock.getAsLong(), clock.wallMillis());
   }
 
   private synchronized void run(Advance advance, BooleanSupplier cancelled) {
