@@ -219,6 +219,31 @@ groups:
             or rate limit, or no agent for the queue or capability.
           manual: docs/how-to/stuck-tasks.md
 
+      - alert: CaxtonDeadLettersDiscarded
+        # A node that restarts may briefly report an older total, which increase() would take for a reset.
+        expr: >-
+          max by (job, kind) (caxton_failed_work_discarded_total{kind!="compensated"})
+          > min_over_time((max by (job, kind) (max_over_time(caxton_failed_work_discarded_total[10m])))[1h:15s])
+        labels: {severity: page}
+        annotations:
+          summary: "Dead-lettered {{ $labels.kind }}s were deleted by a retention limit"
+          action: >-
+            Redrive or purge the remaining dead letters, which 'caxton dead list' and 'caxton conversation dead' show.
+            For tasks, caxton_tasks_discarded_total names the queue; raise its --dead-retention or --dead-tasks-max.
+          manual: docs/how-to/retention.md
+
+      - alert: CaxtonCompensatedWorkDiscarded
+        expr: >-
+          max by (job, kind) (caxton_failed_work_discarded_total{kind="compensated"})
+          > min_over_time((max by (job, kind) (max_over_time(caxton_failed_work_discarded_total[10m])))[1h:15s])
+        labels: {severity: ticket}
+        annotations:
+          summary: "Records of failed sagas or compensated tasks were deleted by a retention limit"
+          action: >-
+            Their compensations are not affected. Run 'caxton saga list' and 'caxton task list --state dead' to see
+            why work fails. Remove this alert if your application expects such failures.
+          manual: docs/how-to/retention.md
+
       - alert: CaxtonDeadLetters
         # The series of a new queue may begin with its dead letters, and then never rises.
         expr: >-

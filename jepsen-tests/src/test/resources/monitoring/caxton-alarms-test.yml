@@ -14,6 +14,7 @@ tests:
       - {series: 'caxton_tasks{job="caxton", queue="busy", state="ready"}', values: 9x130}
       - {series: 'caxton_tasks_granted_total{job="caxton", queue="busy"}', values: 5+5x130}
       - {series: 'caxton_tasks_dead_total{job="caxton", queue="busy"}', values: 3x130}
+      - {series: 'caxton_failed_work_discarded_total{job="caxton", kind="task"}', values: 7x70 2 7x58}
       - {series: 'caxton_agents{job="caxton", state="lost"}', values: 2x130}
       - {series: 'caxton_data_loss_events_total{job="caxton", cause="events_trimmed"}', values: 0x130}
       - {series: 'caxton_refused_calls_total{job="caxton", reason="NOT_LEADER"}', values: 0+9x130}
@@ -44,6 +45,9 @@ tests:
       - {series: 'caxton_tasks{job="caxton-16", queue="q", state="ready"}', values: 9x130}
       - {series: 'caxton_tasks_granted_total{job="caxton-16", queue="q"}', values: 0+5x60 300x70}
       - {series: 'caxton_tasks_dead_total{job="caxton-17", queue="q"}', values: 0x60 1x70}
+      - {series: 'caxton_failed_work_discarded_total{job="caxton-task", kind="task"}', values: 0x60 1x70}
+      - {series: 'caxton_failed_work_discarded_total{job="caxton-message", kind="message"}', values: 4x60 5x70}
+      - {series: 'caxton_failed_work_discarded_total{job="caxton-saga", kind="compensated"}', values: 0x60 1x70}
       - {series: 'caxton_stuck_tasks{job="caxton-18", cause="no_lease"}', values: 0x60 1x70}
       - {series: 'caxton_stuck_tasks{job="caxton-18", cause="queue_paused"}', values: 1x130}
       - {series: 'caxton_compensations_stuck{job="caxton-19"}', values: 0x60 1x70}
@@ -87,6 +91,9 @@ tests:
           - {labels: '{alertname="CaxtonCertificateEnds", job="caxton-15"}', value: 30}
           - {labels: '{alertname="CaxtonQueueStuck", job="caxton-16"}', value: 16}
           - {labels: '{alertname="CaxtonDeadLetters", job="caxton-17"}', value: 30}
+          - {labels: '{alertname="CaxtonDeadLettersDiscarded", job="caxton-task"}', value: 30}
+          - {labels: '{alertname="CaxtonDeadLettersDiscarded", job="caxton-message"}', value: 30}
+          - {labels: '{alertname="CaxtonCompensatedWorkDiscarded", job="caxton-saga"}', value: 30}
           - {labels: '{alertname="CaxtonTasksForgotten", job="caxton-18"}', value: 28}
           - {labels: '{alertname="CaxtonCompensationHeld", job="caxton-19"}', value: 29}
           - {labels: '{alertname="CaxtonAnswerOverdue", job="caxton-20"}', value: 30}

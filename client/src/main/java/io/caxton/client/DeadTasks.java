@@ -2,6 +2,9 @@ package io.caxton.client;
 
 import io.caxton.client.call.Calls;
 import io.caxton.v1.DeadSelection;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.ListTasksRequest;
+import io.caxton.v1.ListTasksResponse;
 import io.caxton.v1.PurgeDeadTasksRequest;
 import io.caxton.v1.PurgeDeadTasksResponse;
 import io.caxton.v1.RedriveTasksRequest;
@@ -11,11 +14,9 @@ import io.caxton.v1.SettleLateResultResponse;
 import io.caxton.v1.TaskState;
 import io.caxton.v1.TasksGrpc;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
-/**
- * The tasks of one fleet that did not end well: dead letters, and results that came too late. They
- * are listed and read as all tasks.
- */
+/** The tasks of one fleet that did not end well: dead letters, and results that came too late. */
 public final class DeadTasks {
   private final Calls calls;
   private final String fleet;
@@ -23,6 +24,35 @@ public final class DeadTasks {
   DeadTasks(Calls calls, String fleet) {
     this.calls = calls;
     this.fleet = fleet;
+  }
+
+  /**
+   * Returns one page of the dead letters that match the request's filter. Tasks that have been
+   * redriven or compensated are left out, unless the server is too old to filter them.
+   */
+  public CompletableFuture<ListTasksResponse> list(ListTasksRequest request) {
+    ListTasksRequest.Builder dead = request.toBuilder().setFleet(fleet);
+    if (request.getFilter().getStatesCount() == 0) {
+      dead.getFilterBuilder().addStates(TaskState.TASK_STATE_DEAD);
+    }
+    ListTasksRequest forOlderServers = dead.build();
+    dead.getFilterBuilder().setDeadLettersOnly(true);
+    return page(dead.build())
+        .exceptionallyCompose(
+            error ->
+                isUnsupported(error)
+                    ? page(forOlderServers)
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  private CompletableFuture<ListTasksResponse> page(ListTasksRequest request) {
+    return calls.read(TasksGrpc.getListTasksMethod(), request, request.getRead());
+  }
+
+  private static boolean isUnsupported(Throwable error) {
+    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+    return cause instanceof CaxtonException rejected
+        && rejected.reason() == ErrorReason.UNSUPPORTED;
   }
 
   /** Submits dead tasks again, each as a new task: one result each. */

@@ -167,6 +167,12 @@ class QueueCommandsTest {
     // then
     assertThat(shared.json("task", "get", redriven).get("redriven_from").getAsString())
         .isEqualTo("d1");
+    assertThat(shared.caxton("dead", "list", "--queue", "q", "--limit", "1").succeeded().output())
+        .contains("d2")
+        .doesNotContain("d1");
+    assertThat(shared.caxton("task", "count", "--queue", "q").succeeded().output())
+        .containsPattern("DEAD +2")
+        .containsPattern("REDRIVEN OR COMPENSATED +1");
     Cli.Result again = shared.caxton("dead", "redrive", "d1");
     assertThat(again.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(again.output()).contains("not in the dead-letter queue");

@@ -46,6 +46,7 @@ final class ReplicaRoom {
 
   private Reply raise(RaiseFeatureLevel command) {
     replica.progress().raiseFeatureLevel(command.getLevel());
+    upkeep.levelRaised();
     return Reply.newBuilder()
         .setRaiseFeatureLevel(
             RaisedFeatureLevel.newBuilder().setLevel(replica.progress().featureLevel()))

@@ -25,6 +25,12 @@ final class Upkeep {
     }
   }
 
+  void levelRaised() {
+    for (Fleet fleet : replica.fleets().all()) {
+      rooms.forEach(room -> room.levelRaised(fleet));
+    }
+  }
+
   /**
    * Ends what is due at the record's tick and wall time, then forgets what nothing needs. What was
    * renewed or finished meanwhile is not due any more.

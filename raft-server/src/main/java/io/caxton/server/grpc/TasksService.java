@@ -51,6 +51,7 @@ import io.caxton.v1.StreamGrantsResponse;
 import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskState;
 import io.caxton.v1.TasksGrpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -219,10 +220,16 @@ final class TasksService extends TasksGrpc.TasksImplBase {
         (state, info) -> {
           List<StateCount> byState =
               TaskReads.count(state, request.getFleet(), request.getFilter());
+          boolean hasDead =
+              byState.stream().anyMatch(count -> count.getState() == TaskState.TASK_STATE_DEAD);
           return CountTasksResponse.newBuilder()
               .setInfo(info)
               .setCount(byState.stream().mapToLong(StateCount::getCount).sum())
               .addAllByState(byState)
+              .setDeadLetters(
+                  hasDead
+                      ? TaskReads.countDeadLetters(state, request.getFleet(), request.getFilter())
+                      : 0)
               .build();
         });
   }

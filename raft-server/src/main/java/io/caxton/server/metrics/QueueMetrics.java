@@ -3,6 +3,7 @@ package io.caxton.server.metrics;
 import io.caxton.state.queue.QueueReads;
 import io.caxton.state.view.State;
 import io.caxton.v1.Queue;
+import io.caxton.v1.StateHeader.Discards;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -44,6 +45,7 @@ public final class QueueMetrics implements MultiCollector {
     TOTALS.put("retried", Queue::getRetriedTotal);
     TOTALS.put("cancelled", Queue::getCancelledTotal);
     TOTALS.put("dead", Queue::getDeadTotal);
+    TOTALS.put("discarded", Queue::getDiscardedTotal);
   }
 
   /** Asks a queue when the oldest of its next tasks was submitted; Long.MAX_VALUE for none. */
@@ -70,7 +72,27 @@ public final class QueueMetrics implements MultiCollector {
         series.add(fleet, queue);
       }
     }
-    return series.all();
+    return series.all().metricSnapshot(discards(state.header().getDiscards())).build();
+  }
+
+  /** These series exist from the start and cover every queue, so an alert sees each increase. */
+  private static CounterSnapshot discards(Discards totals) {
+    CounterSnapshot.Builder counter =
+        CounterSnapshot.builder()
+            .name("caxton_failed_work_discarded")
+            .help("Failed work that was deleted because of its age or a count limit");
+    Map.of(
+            "task",
+            totals.getTasks(),
+            "message",
+            totals.getMessages(),
+            "compensated",
+            totals.getCompensated())
+        .forEach(
+            (kind, total) ->
+                counter.dataPoint(
+                    new CounterDataPointSnapshot(total, Labels.of("kind", kind), null, 0)));
+    return counter.build();
   }
 
   /** Of one look. */
@@ -130,12 +152,12 @@ public final class QueueMetrics implements MultiCollector {
       return Math.max(0, wallClock.getAsLong() - since) / 1e3;
     }
 
-    MetricSnapshots all() {
+    MetricSnapshots.Builder all() {
       others.forEach((state, count) -> addTasks(OTHERS, OTHERS, state, count));
       MetricSnapshots.Builder all =
           MetricSnapshots.builder().metricSnapshot(tasks.build()).metricSnapshot(headAge.build());
       totals.values().forEach(total -> all.metricSnapshot(total.build()));
-      return all.build();
+      return all;
     }
   }
 }

@@ -3,19 +3,18 @@ import {action, change} from '../ask.js';
 import {h, link, table} from '../dom.js';
 import {ago, count, duration, labels, plural} from '../format.js';
 import {filter, heading, pages} from '../parts.js';
-import {isDeadLetter} from '../why.js';
 
 async function load({fleet, queue, prefix, token}) {
   const [{info, tasks, next_page_token}, mail] = await Promise.all([
-    call('tasks/list', {fleet, read: HERE, page: {size: 50, token}, filter: {queue, states: ['DEAD'], id_prefix: prefix}}),
+    call('tasks/list', {fleet, read: HERE, page: {size: 50, token}, filter: {queue, dead_letters_only: true, id_prefix: prefix}}),
     call('dead-messages/list', {fleet, read: HERE, page: {size: 50}}),
   ]);
-  return {info, tasks: tasks.filter(isDeadLetter), next_page_token, messages: mail.messages};
+  return {info, tasks, next_page_token, messages: mail.messages};
 }
 
 /** Does it to all dead letters of the filter, page by page. */
 function everyOne(name, done, kind, {fleet, queue, prefix}) {
-  const request = {fleet, change: kind, filter: {queue, states: ['DEAD'], id_prefix: prefix}};
+  const request = {fleet, change: kind, filter: {queue, states: ['DEAD'], dead_letters_only: true, id_prefix: prefix}};
   const preview = async () => {
     const {matching} = await call('tasks/change', {...request, preview: true, page: {size: 1}});
     return plural(matching, 'dead task') + ' will be ' + done + '.';

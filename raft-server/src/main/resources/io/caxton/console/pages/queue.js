@@ -63,7 +63,8 @@ function view({queue, seen, stats}, {fleet}) {
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'Totals since creation'), facts([
         ['Submitted', count(queue.submitted_total)], ['Leased to agents', count(queue.granted_total)], ['Completed', count(queue.completed_total)],
-        ['Retried', count(queue.retried_total)], ['Cancelled', count(queue.cancelled_total)], ['Dead-lettered', count(queue.dead_total)]])),
+        ['Retried', count(queue.retried_total)], ['Cancelled', count(queue.cancelled_total)], ['Dead-lettered', count(queue.dead_total)],
+        ['Dead letters discarded', count(queue.discarded_total)]])),
       h('section', {}, h('h2', {}, 'Settings'), facts([
         ['State', queue.paused ? state('', 'PAUSED') : queue.draining ? state('', 'DRAINING') : state('', 'OPEN')],
         ['Attempt limit', retry?.attempts_max || '5'], ['Lease', duration(queue.lease_millis || 30000)],

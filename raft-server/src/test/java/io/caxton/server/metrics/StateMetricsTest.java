@@ -3,6 +3,7 @@ package io.caxton.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.StateMachine;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.v1.Command;
 import io.caxton.v1.NewTask;
@@ -57,6 +58,25 @@ class StateMetricsTest {
             "caxton_queue_head_age_seconds{fleet=\"default\",queue=\"q\"} 5.0",
             "caxton_tasks_submitted_total{fleet=\"default\",queue=\"q\"} 3.0",
             "caxton_tasks_granted_total{fleet=\"default\",queue=\"q\"} 0.0");
+  }
+
+  @Test
+  void shouldCountDiscardedDeadLetters() throws IOException {
+    assertThat(lines(queues)).contains("caxton_failed_work_discarded_total{kind=\"task\"} 0.0");
+    Command.Builder command = Command.newBuilder();
+    command.getRaiseFeatureLevelBuilder().setLevel(FeatureLevel.SAFEGUARDS);
+    apply(NOW, command);
+    command.clear().getPutQueueBuilder().getQueueBuilder().setName("q").setDeadTasksMax(1);
+    apply(NOW, command);
+    NewTask.Builder late = NewTask.newBuilder().setQueue("q").setDeadlineWallMillis(NOW + 1);
+    submit(NOW, late, late, late);
+    command.clear().getSweepBuilder().setItemsMax(10);
+    apply(NOW + 2, command);
+
+    assertThat(lines(queues))
+        .contains(
+            "caxton_failed_work_discarded_total{kind=\"task\"} 2.0",
+            "caxton_tasks_discarded_total{fleet=\"default\",queue=\"q\"} 2.0");
   }
 
   @Test

@@ -20,7 +20,7 @@ public final class ConversationStore {
   /** Agents that a conversation prefers; the one that was set longest ago is forgotten first. */
   private static final int PROVIDERS_MAX = 64;
 
-  /** The content of a dead message stays until so many times the usual history came after it. */
+  /** Below feature level 12, a dead letter is deleted after this many times the usual history. */
   private static final int DEAD_HISTORIES_MAX = 10;
 
   private final Replica replica;
@@ -108,7 +108,10 @@ public final class ConversationStore {
     long historyMax = replica.limits().conversations().historyMessagesMax();
     long kept = seq - historyMax + 1;
     if (kept > before.getFirstSeq()) {
-      long dead = Math.max(entry.firstDead(), seq - DEAD_HISTORIES_MAX * historyMax + 1);
+      long dead =
+          replica.progress().keepsFailedWork()
+              ? entry.firstDead()
+              : Math.max(entry.firstDead(), seq - DEAD_HISTORIES_MAX * historyMax + 1);
       kept = Math.min(kept, Math.min(entry.firstUnacked(), dead));
     }
     long first = Math.max(before.getFirstSeq(), kept);

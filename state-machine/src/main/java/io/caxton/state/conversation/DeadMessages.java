@@ -17,7 +17,7 @@ public final class DeadMessages {
     this.conversations = conversations;
   }
 
-  /** It has left its inbox. An agent has as many dead ones as an inbox holds; the oldest go. */
+  /** It has left its inbox. Older feature levels limit the dead letters of an agent. */
   void add(ConversationEntry conversation, InboxMessage failed) {
     InboxMessage row =
         failed.toBuilder()
@@ -27,9 +27,25 @@ public final class DeadMessages {
             .build();
     conversations.addMessage(conversation, row);
     Mailbox box = FleetMail.of(conversation.fleet()).mailbox(row.getToAgent());
-    if (box.deadCount().get() > replica.limits().conversations().inboxMessagesMax()) {
+    if (!replica.progress().keepsFailedWork()
+        && box.deadCount().get() > replica.limits().conversations().inboxMessagesMax()) {
       drop(box.first(InboxKeys.DEAD));
     }
+  }
+
+  /** Deletes a dead letter whose retention has ended. */
+  void expire(MessageEntry entry) {
+    replica.progress().countDiscard(total -> total.setMessages(total.getMessages() + 1));
+    drop(entry);
+  }
+
+  /** Deletes up to {@code max} dead letters of the conversation, and returns how many are left. */
+  int dropSome(ConversationEntry conversation, int max) {
+    for (int i = 0; i < max && conversation.firstDead() != Long.MAX_VALUE; i++) {
+      drop(conversation.deadMessage(conversation.firstDead()));
+    }
+    byte[] prefix = InboxKeys.prefix(InboxKeys.DEAD_IN_CONVERSATION, conversation.id());
+    return (int) conversation.fleet().inbox().freeze().count(prefix);
   }
 
   /** Gone for good. */

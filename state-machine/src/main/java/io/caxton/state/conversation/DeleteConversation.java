@@ -34,6 +34,9 @@ final class DeleteConversation {
       return Refusals.reply(Refusals.inUse("conversation", id, "is open"));
     }
     int left = mailRouting.expireAll(conversation, MESSAGES_MAX);
+    if (left == 0 && replica.progress().keepsFailedWork()) {
+      left = conversations.deadMessages().dropSome(conversation, MESSAGES_MAX);
+    }
     if (left == 0) {
       conversations.forget(conversation);
     }

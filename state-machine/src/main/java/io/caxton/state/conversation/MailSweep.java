@@ -37,7 +37,7 @@ final class MailSweep {
   private void sweepMessage(Fleet fleet, InboxMessage row) {
     MessageEntry message = new MessageEntry(fleet, row);
     if (message.isDead()) {
-      conversations.deadMessages().drop(message);
+      conversations.deadMessages().expire(message);
     } else if (message.isExpired(replica.progress().tick())) {
       mailRouting.expire(message);
     } else {

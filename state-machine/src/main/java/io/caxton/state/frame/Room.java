@@ -15,6 +15,9 @@ public interface Room {
   /** The state was restored from a backup: ends what programs of before may still hold. */
   default void restored() {}
 
+  /** Updates derived state that depends on the feature level. */
+  default void levelRaised(Fleet fleet) {}
+
   /** Ends what was due first; false if nothing is. */
   default boolean sweepFirst() {
     return false;

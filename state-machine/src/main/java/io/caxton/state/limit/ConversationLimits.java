@@ -6,8 +6,8 @@ package io.caxton.state.limit;
  * @param conversationsMax in a fleet, closed ones that are not forgotten yet included
  * @param participantsMax agents named in one conversation's row, which is written with each message
  * @param inboxMessagesMax unacknowledged messages at which an agent gets no more by capability,
- *     messages that wait for a provider of one capability, and dead letters of one agent. A single
- *     command may have to move or delete this many
+ *     messages that wait for a provider of one capability, and (below feature level 12) dead
+ *     letters of one agent. A single command may have to move or delete this many
  * @param openObligationsMax answers that one agent is owed
  * @param conversationObligationsMax answers owed in one conversation: closing it ends all at once
  * @param historyMessagesMax newest messages whose content is kept in one conversation

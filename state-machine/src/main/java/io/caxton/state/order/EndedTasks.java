@@ -5,6 +5,7 @@ import io.caxton.state.table.DiskTable;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.IndexRange;
 import io.caxton.v1.Task;
+import java.util.function.BooleanSupplier;
 
 /** The finished tasks and dead letters that one queue retains, and which of them expires next. */
 public final class EndedTasks {
@@ -15,6 +16,7 @@ public final class EndedTasks {
     // Of the oldest task; the order is 0 until it has been read.
     long order;
     long tick;
+    boolean compensated;
 
     Retained(IndexRange<Task> range) {
       this.range = range;
@@ -26,6 +28,7 @@ public final class EndedTasks {
         TaskGlance glance = new TaskGlance().at(row.array(), row.from(), row.length());
         order = glance.order();
         tick = glance.finishedTick();
+        compensated = glance.isCompensated();
       }
       return this;
     }
@@ -44,11 +47,14 @@ public final class EndedTasks {
   private final String queue;
   private final Retained finished;
   private final Retained dead;
+  private final BooleanSupplier keepsFailedWork;
 
   /**
    * @param stored how many tasks of both kinds the table already has
    */
-  public EndedTasks(DiskTable<Task> tasks, String queue, long stored) {
+  public EndedTasks(
+      DiskTable<Task> tasks, String queue, long stored, BooleanSupplier keepsFailedWork) {
+    this.keepsFailedWork = keepsFailedWork;
     this.tasks = tasks;
     this.queue = queue;
     finished = new Retained(tasks.range(TaskKeys.inQueue(TaskKeys.FINISHED, queue).build()));
@@ -79,8 +85,12 @@ public final class EndedTasks {
     return finished.size == 0 && dead.size == 0;
   }
 
+  public int deadMax(QueuePolicy policy) {
+    return policy.deadTasksMax(keepsFailedWork.getAsBoolean());
+  }
+
   public boolean hasTooMany(QueuePolicy policy) {
-    return finished.size > policy.retentionTasks() || dead.size > policy.deadTasksMax();
+    return finished.size > policy.retentionTasks() || dead.size > deadMax(policy);
   }
 
   public boolean hasDead(long order) {
@@ -120,7 +130,12 @@ public final class EndedTasks {
   }
 
   private long deadForgottenAt(QueuePolicy policy) {
-    return dead.expiresAt(policy.deadTasksMax(), policy.deadRetentionMillis());
+    return dead.expiresAt(deadMax(policy), policy.deadRetentionMillis());
+  }
+
+  /** Whether a saga or compensation handled the failure of the oldest finished task. */
+  public boolean isFirstFinishedCompensated() {
+    return finished.oldest().compensated;
   }
 
   /** There must be one. */

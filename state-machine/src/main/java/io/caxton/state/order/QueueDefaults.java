@@ -6,7 +6,7 @@ public final class QueueDefaults {
   static final long RETENTION_MILLIS = 3_600_000;
   static final int RETENTION_TASKS = 100_000;
   static final long DEAD_RETENTION_MILLIS = 604_800_000;
-  static final int DEAD_TASKS_MAX = 10_000;
+  static final int LEGACY_DEAD_TASKS_MAX = 10_000;
   public static final int TASKS_MAX = 10_000_000;
 
   public static final int ATTEMPTS_MAX = 5;

@@ -47,8 +47,11 @@ public final class QueuePolicy {
     return millis == 0 ? QueueDefaults.DEAD_RETENTION_MILLIS : millis;
   }
 
-  public int deadTasksMax() {
-    return orBuiltIn(row.getDeadTasksMax(), QueueDefaults.DEAD_TASKS_MAX);
+  /** Integer.MAX_VALUE if there is no limit. */
+  public int deadTasksMax(boolean keepsFailedWork) {
+    return orBuiltIn(
+        row.getDeadTasksMax(),
+        keepsFailedWork ? Integer.MAX_VALUE : QueueDefaults.LEGACY_DEAD_TASKS_MAX);
   }
 
   public int tasksMax() {

@@ -24,6 +24,7 @@ public final class TaskGlance {
   private long finishedTick;
   private boolean plain;
   private boolean followed;
+  private boolean redriven;
   private String lastQueue = "";
   private byte[] lastQueueBytes = {};
 
@@ -42,6 +43,7 @@ public final class TaskGlance {
     finishedTick = 0;
     plain = true;
     followed = false;
+    redriven = false;
     int end = from + length;
     while (next < end) {
       field((int) varint());
@@ -67,9 +69,11 @@ public final class TaskGlance {
       case Task.SUBMITTED_POSITION_FIELD_NUMBER -> submittedPosition = varint();
       case Task.SUBMITTED_INDEX_FIELD_NUMBER -> submittedIndex = (int) varint();
       case Task.FINISHED_TICK_FIELD_NUMBER -> finishedTick = varint();
-      case Task.REDRIVEN_TO_FIELD_NUMBER,
-          Task.SAGA_ID_FIELD_NUMBER,
-          Task.COMPENSATION_TASK_ID_FIELD_NUMBER -> {
+      case Task.REDRIVEN_TO_FIELD_NUMBER -> {
+        redriven = true;
+        skip(tag);
+      }
+      case Task.SAGA_ID_FIELD_NUMBER, Task.COMPENSATION_TASK_ID_FIELD_NUMBER -> {
         int length = (int) varint();
         followed |= length != 0;
         next += length;
@@ -143,7 +147,17 @@ public final class TaskGlance {
 
   /** Whether it has finished and is not a dead letter. */
   public boolean isPackedEnded() {
-    return isFinished() && (followed || state != TaskState.TASK_STATE_DEAD_VALUE);
+    return isFinished() && !isDeadLetter();
+  }
+
+  /** See {@link TaskPhase#isDeadLetter}. */
+  public boolean isDeadLetter() {
+    return state == TaskState.TASK_STATE_DEAD_VALUE && !followed && !redriven;
+  }
+
+  /** Whether it is dead, and a saga or a compensation has handled its failure. */
+  boolean isCompensated() {
+    return state == TaskState.TASK_STATE_DEAD_VALUE && followed;
   }
 
   public long finishedTick() {

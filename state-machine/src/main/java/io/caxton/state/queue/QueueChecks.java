@@ -111,6 +111,7 @@ public final class QueueChecks {
         .clearDraining()
         .clearPurgedTotal()
         .clearRedrivenTotal()
+        .clearDiscardedTotal()
         .clearRevivedTotal()
         .clearDeadTasks()
         .clearReadyTasks()

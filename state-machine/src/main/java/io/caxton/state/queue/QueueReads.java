@@ -25,10 +25,7 @@ public final class QueueReads {
     TaskFilter filter = TaskFilter.newBuilder().setQueue(queue.getName()).build();
     long oldest =
         new TaskScan(
-                state,
-                fleet,
-                filter.toBuilder().addStates(TaskState.TASK_STATE_PENDING).build(),
-                false)
+                state, fleet, filter.toBuilder().addStates(TaskState.TASK_STATE_PENDING).build())
             .oldestSubmittedWallMillis();
     return QueueStats.newBuilder()
         .setQueue(queue)

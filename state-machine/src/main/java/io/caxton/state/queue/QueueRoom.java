@@ -66,6 +66,12 @@ public final class QueueRoom implements Room {
   }
 
   @Override
+  public void levelRaised(Fleet fleet) {
+    // A timer may be due only because of the previous level's limit on dead letters.
+    FleetQueues.of(fleet).all().forEach(queues::setRetention);
+  }
+
+  @Override
   public boolean forgetFirst(Fleet fleet, Sweep sweep) {
     return queues.sweepFirst(fleet, sweep.getIdleQueueMillis());
   }

@@ -64,7 +64,12 @@ public final class QueueState extends Timer {
     fair.setRunningMax(policy.runningMaxPerKey());
     ready = new ReadyTasks(fleet.tasks(), name, fair);
     lanes = new KeyLanes(fleet.tasks(), ready, stored.getBlockedTasks());
-    ended = new EndedTasks(fleet.tasks(), name, stored.getRetainedTasks() + stored.getDeadTasks());
+    ended =
+        new EndedTasks(
+            fleet.tasks(),
+            name,
+            stored.getRetainedTasks() + stored.getDeadTasks(),
+            progress::keepsFailedWork);
     touch();
   }
 
@@ -222,6 +227,19 @@ public final class QueueState extends Timer {
   /** The tick from which it is forgotten; 0 if there are too many of its kind. */
   long nextForgottenAt() {
     return ended.nextForgottenAt(policy);
+  }
+
+  /** Counts the task that expires next, if it is failed work. */
+  void countExpiry(Progress progress) {
+    if (!progress.keepsFailedWork()) {
+      return;
+    }
+    if (ended.isDeadNext(policy)) {
+      totals.discarded++;
+      progress.countDiscard(total -> total.setTasks(total.getTasks() + 1));
+    } else if (ended.isFirstFinishedCompensated()) {
+      progress.countDiscard(total -> total.setCompensated(total.getCompensated() + 1));
+    }
   }
 
   void touch() {

@@ -16,6 +16,7 @@ final class QueueTotals {
   long purged;
   long redriven;
   long revived;
+  long discarded;
 
   QueueTotals(Queue stored) {
     submitted = stored.getSubmittedTotal();
@@ -27,6 +28,7 @@ final class QueueTotals {
     purged = stored.getPurgedTotal();
     redriven = stored.getRedrivenTotal();
     revived = stored.getRevivedTotal();
+    discarded = stored.getDiscardedTotal();
   }
 
   void count(Task before, Task after) {
@@ -74,6 +76,7 @@ final class QueueTotals {
         .setRetriedTotal(retried)
         .setPurgedTotal(purged)
         .setRedrivenTotal(redriven)
-        .setRevivedTotal(revived);
+        .setRevivedTotal(revived)
+        .setDiscardedTotal(discarded);
   }
 }

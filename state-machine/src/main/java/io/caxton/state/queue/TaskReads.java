@@ -18,17 +18,18 @@ public final class TaskReads {
    * message is made each time one is asked for.
    */
   public static List<Task> list(State state, String fleet, TaskFilter filter) {
-    return new SubmittedTasks(() -> new TaskScan(state, fleet, filter, false));
+    return new SubmittedTasks(() -> new TaskScan(state, fleet, filter));
   }
 
-  /** As {@link #list}, but only dead letters. */
-  public static List<Task> deadLetters(State state, String fleet, TaskFilter filter) {
-    return new SubmittedTasks(() -> new TaskScan(state, fleet, filter, true));
+  /** How many of the matching tasks are dead letters. */
+  public static long countDeadLetters(State state, String fleet, TaskFilter filter) {
+    TaskFilter letters = filter.toBuilder().setDeadLettersOnly(true).build();
+    return new TaskScan(state, fleet, letters).count()[TaskState.TASK_STATE_DEAD_VALUE];
   }
 
   /** How many match, by state in the order of the states' numbers, zeros left out. */
   public static List<StateCount> count(State frozen, String fleet, TaskFilter filter) {
-    long[] counts = new TaskScan(frozen, fleet, filter, false).count();
+    long[] counts = new TaskScan(frozen, fleet, filter).count();
     List<StateCount> byState = new ArrayList<>();
     for (TaskState taskState : TaskState.values()) {
       if (taskState != TaskState.UNRECOGNIZED && counts[taskState.getNumber()] > 0) {

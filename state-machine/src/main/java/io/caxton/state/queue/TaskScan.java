@@ -25,17 +25,15 @@ public final class TaskScan {
   private final TableView<Task> tasks;
   private final Map<String, Queue> queues;
   private final TaskFilter filter;
-  private final boolean deadLettersOnly;
   // None that was submitted later matches.
   private final long submittedWallMillisMax;
   private final TaskGlance glance = new TaskGlance();
 
   /** A task's age counts up to the state's wall time. */
-  TaskScan(State state, String fleet, TaskFilter filter, boolean deadLettersOnly) {
+  TaskScan(State state, String fleet, TaskFilter filter) {
     tasks = state.tasks(fleet);
     queues = state.queues(fleet);
     this.filter = filter;
-    this.deadLettersOnly = deadLettersOnly;
     long age = filter.getAgeMinMillis();
     submittedWallMillisMax = age == 0 ? Long.MAX_VALUE : state.wallMillis() - age;
   }
@@ -59,7 +57,7 @@ public final class TaskScan {
 
   private boolean matches(Task task) {
     return task.getSubmittedWallMillis() <= submittedWallMillisMax
-        && (!deadLettersOnly || TaskPhase.isDeadLetter(task))
+        && (!filter.getDeadLettersOnly() || TaskPhase.isDeadLetter(task))
         && TaskReads.matches(task, filter);
   }
 
@@ -100,8 +98,7 @@ public final class TaskScan {
   }
 
   private boolean glanceTells() {
-    return !deadLettersOnly
-        && filter.getAgentId().isEmpty()
+    return filter.getAgentId().isEmpty()
         && filter.getIdPrefix().isEmpty()
         && filter.getLabelsCount() == 0;
   }
@@ -119,6 +116,7 @@ public final class TaskScan {
 
   private boolean queuesCountPending() {
     return glanceTells()
+        && !filter.getDeadLettersOnly()
         && filter.getAgeMinMillis() == 0
         && (filter.getStatesCount() == 0
             || filter.getStatesList().contains(TaskState.TASK_STATE_PENDING));
@@ -149,6 +147,7 @@ public final class TaskScan {
   /** A group of one state is counted without a look at its rows, if all of them match. */
   private boolean isCounted(SegmentView rows, PackGroup group, long[] counts) {
     if (group.onlyState().isEmpty()
+        || filter.getDeadLettersOnly()
         || !glanceTells()
         || group.submittedWallMillisMax() > submittedWallMillisMax) {
       return false;
@@ -181,6 +180,7 @@ public final class TaskScan {
 
   private boolean mayMatch(PackGroup group) {
     return group.submittedWallMillisMin() <= submittedWallMillisMax
+        && (!filter.getDeadLettersOnly() || group.mayHaveState(TaskState.TASK_STATE_DEAD_VALUE))
         && (filter.getQueue().isEmpty() || filter.getQueue().equals(group.queue()))
         && (filter.getStatesCount() == 0
             || filter.getStatesValueList().stream().anyMatch(group::mayHaveState));
@@ -189,6 +189,7 @@ public final class TaskScan {
   private boolean mayMatch(RowBytes row) {
     glance.at(row.array(), row.from(), row.length());
     return glance.submittedWallMillis() <= submittedWallMillisMax
+        && (!filter.getDeadLettersOnly() || glance.isDeadLetter())
         && (filter.getQueue().isEmpty() || filter.getQueue().equals(glance.queue()))
         && (filter.getStatesCount() == 0
             || filter.getStatesValueList().contains(glance.stateNumber()));

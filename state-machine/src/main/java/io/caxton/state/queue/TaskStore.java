@@ -109,7 +109,7 @@ public final class TaskStore {
       replica.output().add(new Effect.TaskEnded(queue.fleet().name(), after.getId()));
       // Two for one, so that a bound that was lowered is reached without a long command.
       for (int i = 0; i < 2 && hasTooManyEnded(queue); i++) {
-        forgetOldest(queue);
+        expireOldest(queue);
       }
     }
     if ((before.getChargesCount() > 0 || !before.getRunId().isEmpty())
@@ -202,8 +202,14 @@ public final class TaskStore {
     followers.forEach(follower -> follower.taskDeleted(fleet, task));
   }
 
+  /** Deletes the next task because of a retention limit, and counts it if it had failed. */
+  public void expireOldest(QueueState queue) {
+    queue.countExpiry(replica.progress());
+    forgetOldest(queue);
+  }
+
   /** Forgets the ended task of the queue that is forgotten next. */
-  public void forgetOldest(QueueState queue) {
+  void forgetOldest(QueueState queue) {
     if (queue.ended.isDeadNext(queue.policy())) {
       forgetEnded(queue, queue.ended.firstDead());
       return;

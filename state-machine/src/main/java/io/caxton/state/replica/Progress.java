@@ -8,7 +8,9 @@ import io.caxton.v1.Degradation;
 import io.caxton.v1.IncidentLog;
 import io.caxton.v1.Record;
 import io.caxton.v1.StateHeader;
+import io.caxton.v1.StateHeader.Discards;
 import io.caxton.v1.VersionVector;
+import java.util.function.UnaryOperator;
 
 /** Where the state stands: its position, its times, and the numbers it hands out. */
 public final class Progress {
@@ -40,6 +42,7 @@ public final class Progress {
   private String caller = "";
   private IncidentLog incidents = IncidentLog.getDefaultInstance();
   private Degradation degradation = Degradation.getDefaultInstance();
+  private Discards discards = Discards.getDefaultInstance();
   private VersionVector merged = VersionVector.getDefaultInstance();
 
   public void load(StateHeader header) {
@@ -59,6 +62,7 @@ public final class Progress {
     incidents = header.getIncidentLog();
     degradation = header.getDegradation();
     merged = header.getMerged();
+    discards = header.getDiscards();
     accessEnabled = header.getAccessEnabled();
   }
 
@@ -70,6 +74,9 @@ public final class Progress {
     }
     if (merged.getDotsCount() > 0) {
       header.setMerged(merged);
+    }
+    if (discards.getSerializedSize() > 0) {
+      header.setDiscards(discards);
     }
     if (isDegraded()) {
       header.setDegradation(degradation);
@@ -177,6 +184,18 @@ public final class Progress {
   /** Whether incidents and objectives are kept. */
   public boolean hasIncidents() {
     return featureLevel >= FeatureLevel.INCIDENTS;
+  }
+
+  /** Whether failed work has no default count limit, and its automatic deletion is counted. */
+  public boolean keepsFailedWork() {
+    return featureLevel >= FeatureLevel.SAFEGUARDS;
+  }
+
+  /** Records that a retention limit has deleted failed work. */
+  public void countDiscard(UnaryOperator<Discards.Builder> increment) {
+    if (keepsFailedWork()) {
+      discards = increment.apply(discards.toBuilder()).build();
+    }
   }
 
   public IncidentLog incidents() {

@@ -22,7 +22,7 @@ import io.caxton.v1.TaskState;
  * runs, or the compensation of the step that is undone.
  */
 public final class SagaStore implements TaskFollower {
-  /** Finished sagas that a fleet retains. */
+  /** Finished sagas that a fleet retains below feature level 12. */
   static final int FINISHED_MAX = 10_000;
 
   private final Replica replica;
@@ -186,7 +186,7 @@ public final class SagaStore implements TaskFollower {
             .setFinishedTick(replica.progress().tick())
             .setOrder(replica.progress().nextOrder()));
     FleetSagas.of(fleet).finished++;
-    while (FleetSagas.of(fleet).finished > FINISHED_MAX) {
+    while (!replica.progress().keepsFailedWork() && FleetSagas.of(fleet).finished > FINISHED_MAX) {
       forget(fleet, fleet.sagas().range(RowKeys.DUE).first());
     }
     timers.refresh(fleet);
@@ -201,6 +201,9 @@ public final class SagaStore implements TaskFollower {
   }
 
   private void forget(Fleet fleet, Saga saga) {
+    if (saga.getState() == SagaState.SAGA_STATE_FAILED) {
+      replica.progress().countDiscard(total -> total.setCompensated(total.getCompensated() + 1));
+    }
     FleetSagas.of(fleet).finished--;
     replica.fleets().touch(fleet);
     fleet.sagas().remove(saga.getId());

@@ -100,7 +100,7 @@ final class TaskSweep {
     if (!retentions.isDue(replica.progress().tick())) {
       return false;
     }
-    tasks.forgetOldest(retentions.first());
+    tasks.expireOldest(retentions.first());
     return true;
   }
 

@@ -3,12 +3,15 @@ package io.caxton.state.deadletter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.queue.TaskReads;
 import io.caxton.state.testing.TestReplica;
+import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Command;
 import io.caxton.v1.DeadFilter;
 import io.caxton.v1.DeadResult;
 import io.caxton.v1.DeadSelection;
+import io.caxton.v1.DeleteQueueRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.FailTasksRequest;
 import io.caxton.v1.Failure;
@@ -20,9 +23,13 @@ import io.caxton.v1.PutQueueRequest;
 import io.caxton.v1.Queue;
 import io.caxton.v1.RedriveTasksRequest;
 import io.caxton.v1.RedriveTasksResponse;
+import io.caxton.v1.StateHeader.Discards;
 import io.caxton.v1.SteerQueueRequest;
+import io.caxton.v1.SubmitSagaRequest;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -219,6 +226,71 @@ class DeadLetterTest {
   }
 
   @Test
+  void shouldLiftTheDefaultLimitOfAnExistingQueueWithTheFeatureLevel() {
+    dieInBulk(11);
+    assertThat(queue().getDeadTasks()).isEqualTo(10_000);
+    assertThat(replica.machine.freeze().header().hasDiscards()).isFalse();
+    // Resetting a higher limit leaves a deletion due when the level is raised.
+    put(Queue.newBuilder().setDeadTasksMax(20_000));
+    dieInBulk(1);
+    put(Queue.newBuilder());
+
+    replica.raiseLevel();
+    replica.sweep();
+    dieInBulk(1);
+
+    assertThat(queue().getDeadTasks()).isEqualTo(12_000);
+  }
+
+  @Test
+  void shouldCountDiscardsByCountAndAgeButNotRedrivesOrDeletions() {
+    replica.raiseLevel();
+    put(Queue.newBuilder().setDeadTasksMax(2).setDeadRetentionMillis(500).setRetentionMillis(500));
+    List.of("x", "y", "z").forEach(this::die);
+    assertThat(queue().getDiscardedTotal()).isEqualTo(1);
+    redrive(ids("y"));
+    replica.completeOne(agent, replica.grant(agent));
+    replica.pass(500);
+    assertThat(queue().getDiscardedTotal()).isEqualTo(2);
+
+    die("deleted");
+    replica.apply(Command.newBuilder().setDeleteQueue(DeleteQueueRequest.getDefaultInstance()));
+
+    assertThat(replica.machine.freeze().tasks("")).isEmpty();
+    assertThat(replica.machine.freeze().header().getDiscards())
+        .isEqualTo(Discards.newBuilder().setTasks(2).build());
+  }
+
+  @Test
+  void shouldKeepAnyNumberOfFailedSagasAndCountTheirExpiry() {
+    replica.raiseLevel();
+    SubmitSagaRequest.Builder saga = SubmitSagaRequest.newBuilder();
+    saga.addStepsBuilder().getTaskBuilder().setStartTimeoutMillis(1);
+    for (int i = 0; i < 10_001; i++) {
+      replica.apply(Command.newBuilder().setSubmitSaga(saga.setCall(replica.call())));
+    }
+    passAndSweepAll(1);
+    assertThat(replica.machine.freeze().sagas("").size()).isEqualTo(10_001);
+
+    passAndSweepAll(3_600_000);
+
+    // Each saga and its failed step.
+    assertThat(replica.machine.freeze().header().getDiscards().getCompensated()).isEqualTo(20_002);
+  }
+
+  @Test
+  void shouldListAndCountDeadLettersWithoutRedrivenTasks() {
+    List.of("x", "y").forEach(this::die);
+    redrive(ids("x"));
+
+    State state = replica.machine.freeze();
+    TaskFilter letters = TaskFilter.newBuilder().setDeadLettersOnly(true).build();
+    assertThat(TaskReads.list(state, "", letters)).extracting(Task::getId).containsExactly("y");
+    assertThat(TaskReads.count(state, "", letters)).hasSize(1);
+    assertThat(TaskReads.countDeadLetters(state, "", TaskFilter.getDefaultInstance())).isEqualTo(1);
+  }
+
+  @Test
   void shouldEndATaskThatIsNotGrantedInTime() {
     // given
     replica.submit(
@@ -290,6 +362,22 @@ class DeadLetterTest {
     // then
     assertThat(replica.task(id).getStartByTick()).isEqualTo(replica.tick + 1_000);
     assertThat(replica.task(id).getEndByTick()).isEqualTo(replica.tick + 9_000);
+  }
+
+  private void dieInBulk(int thousands) {
+    NewTask.Builder[] tasks = new NewTask.Builder[1_000];
+    Arrays.fill(tasks, NewTask.newBuilder().setStartTimeoutMillis(1));
+    for (int i = 0; i < thousands; i++) {
+      replica.submit(tasks);
+    }
+    passAndSweepAll(1);
+  }
+
+  private void passAndSweepAll(long millis) {
+    int swept = replica.pass(millis);
+    while (swept > 0) {
+      swept = replica.sweep();
+    }
   }
 
   private static Label label() {

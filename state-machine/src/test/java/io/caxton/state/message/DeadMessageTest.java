@@ -12,6 +12,7 @@ import io.caxton.state.testing.TestConversations;
 import io.caxton.v1.AckResult;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Command;
+import io.caxton.v1.DeleteConversationRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExplainRecoveryRequest;
 import io.caxton.v1.InboxMessage;
@@ -181,6 +182,30 @@ class DeadMessageTest {
     assertThat(dead()).hasSize(1);
     talk.replica.pass(1);
     assertThat(dead()).isEmpty();
+    assertThat(talk.state().header().getDiscards().getMessages()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldKeepAnyNumberOfDeadLettersAndDeleteThemInBatches() {
+    // More than the inbox limit, and more than ten times the history limit.
+    for (int i = 0; i < 1_100; i++) {
+      sendToBob("bad " + i);
+      fail(talk.receive(bob), 1);
+    }
+    assertThat(talk.state().inbox("")).hasSize(1_100);
+    settle(Action.ACTION_REDELIVER, TestConversations.id("c", 1));
+    List<Message> oldest = talk.receive(bob);
+    assertThat(texts(oldest)).containsExactly("bad 0");
+    fail(oldest, 1);
+
+    talk.close(ann, "c");
+    Command.Builder delete =
+        Command.newBuilder()
+            .setDeleteConversation(DeleteConversationRequest.newBuilder().setConversationId("c"));
+    assertThat(talk.replica.reply(delete).getDeleteConversation().getLeft()).isEqualTo(100);
+    talk.replica.apply(delete);
+    assertThat(talk.state().conversation("", "c")).isEmpty();
+    assertThat(talk.state().header().hasDiscards()).isFalse();
   }
 
   @Test

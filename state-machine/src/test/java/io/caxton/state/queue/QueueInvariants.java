@@ -211,7 +211,7 @@ public final class QueueInvariants {
 
   private static long forgottenAt(QueueState queue, Task task) {
     if (TaskPhase.isDeadLetter(task)) {
-      return queue.deadTasks() > queue.policy().deadTasksMax()
+      return queue.deadTasks() > queue.ended.deadMax(queue.policy())
           ? 0
           : task.getFinishedTick() + queue.policy().deadRetentionMillis();
     }

@@ -42,10 +42,11 @@ public final class ChangeableTasks {
     if (states.isEmpty()) {
       return List.of();
     }
-    TaskFilter filter = request.getFilter().toBuilder().clearStates().addAllStates(states).build();
+    TaskFilter.Builder filter = request.getFilter().toBuilder().clearStates().addAllStates(states);
 
-    return request.getChange() == TaskChange.TASK_CHANGE_REDRIVE
-        ? TaskReads.deadLetters(state, request.getFleet(), filter)
-        : TaskReads.list(state, request.getFleet(), filter);
+    if (request.getChange() == TaskChange.TASK_CHANGE_REDRIVE) {
+      filter.setDeadLettersOnly(true);
+    }
+    return TaskReads.list(state, request.getFleet(), filter.build());
   }
 }

@@ -13,7 +13,6 @@ import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.ListTasksResponse;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
-import io.caxton.v1.TaskState;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,13 +63,12 @@ public final class DeadCommand {
                   TaskFilter.newBuilder()
                       .setQueue(queue)
                       .setIdPrefix(prefix)
-                      .addAllLabels(list.labels())
-                      .addStates(TaskState.TASK_STATE_DEAD))
+                      .addAllLabels(list.labels()))
               .setRead(list.read());
       Pages.Items<Task> tasks =
           Pages.all(
               list.limit(),
-              page -> join(client.tasks().list(request.setPage(page).build())),
+              page -> join(client.deadTasks().list(request.setPage(page).build())),
               ListTasksResponse::getTasksList,
               ListTasksResponse::getNextPageToken);
       print(
@@ -80,8 +78,7 @@ public final class DeadCommand {
     }
 
     private static Table table(List<Task> tasks) {
-      Table table =
-          new Table("ID", "QUEUE", ">ATTEMPTS", "CAUSE", "MESSAGE", "AGENT", "REDRIVEN TO");
+      Table table = new Table("ID", "QUEUE", ">ATTEMPTS", "CAUSE", "MESSAGE", "AGENT");
       for (Task task : tasks) {
         FailedAttempt last =
             task.getFailuresCount() == 0
@@ -93,8 +90,7 @@ public final class DeadCommand {
             task.getAttemptsCharged(),
             last.getCause(),
             last.getMessage(),
-            last.getAgentId(),
-            task.getRedrivenTo());
+            last.getAgentId());
       }
       return table;
     }

@@ -164,6 +164,7 @@ public final class QueueCommand {
         .line("retried", queue.getRetriedTotal())
         .line("purged", queue.getPurgedTotal())
         .line("redriven", queue.getRedrivenTotal())
+        .line("discarded", queue.getDiscardedTotal())
         .line("revived by late result", queue.getRevivedTotal())
         .line("lease millis", millis(queue.getLeaseMillis()))
         .line("retention millis", millis(queue.getRetentionMillis()))

@@ -56,7 +56,8 @@ final class QueueOptions {
   @Option(
       names = "--dead-tasks-max",
       paramLabel = "N",
-      description = "The maximum number of dead-lettered tasks to retain (built-in value: 10000).")
+      description =
+          "The maximum number of dead-lettered tasks to retain (built-in value: no limit).")
   private int deadTasksMax;
 
   @Option(

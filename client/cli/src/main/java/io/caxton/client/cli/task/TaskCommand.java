@@ -107,6 +107,8 @@ public final class TaskCommand {
       response
           .getByStateList()
           .forEach(state -> states.put(Names.of(state.getState()), state.getCount()));
+      long dead = (Long) states.getOrDefault("DEAD", 0L);
+      long deadLetters = response.hasDeadLetters() ? response.getDeadLetters() : dead;
       print(
           () ->
               Json.object(
@@ -114,11 +116,17 @@ public final class TaskCommand {
                   response.getCount(),
                   "by_state",
                   states,
+                  "dead_letters",
+                  deadLetters,
                   "position",
                   response.getInfo().getPosition()),
           () -> {
             Sheet sheet = new Sheet();
-            states.forEach(sheet::line);
+            states.forEach(
+                (state, count) -> sheet.line(state, state.equals("DEAD") ? deadLetters : count));
+            if (dead > deadLetters) {
+              sheet.line("REDRIVEN OR COMPENSATED", dead - deadLetters);
+            }
             return sheet + "total " + response.getCount();
           });
       return ExitCode.OK;
