@@ -24,8 +24,10 @@ def compile_protos():
             [*protoc, "--include_imports", f"-o{out}", *files, "status.proto"], check=True
         )
         compiled = FileDescriptorSet.FromString(out.read_bytes())
-    # Custom options hold only documentation, and each runtime supplies its own descriptor.proto.
-    compiled.DiscardUnknownFields()
+    # The SDK reads no other custom options, and each runtime supplies its own descriptor.proto.
+    for file in compiled.file:
+        if file.name != "caxton/v1/errors.proto":
+            file.DiscardUnknownFields()
     return FileDescriptorSet(file=[f for f in compiled.file if f.package != "google.protobuf"])
 
 

@@ -10,6 +10,8 @@ from waiting import until
 import caxton
 from caxton import App, Client, Run, Tls
 from caxton._protocol import pb
+from caxton._transport.channel import Channel
+from caxton._transport.status import no_response, refused
 
 
 class LossyProxy:
@@ -53,6 +55,24 @@ async def test_a_lost_response_is_retried_once_or_reported_as_unknown(caxton_ser
         with pytest.raises(caxton.OutcomeUnknown) as raised:
             await lossy.submit()
         assert raised.value.may_have_taken_effect
+
+
+@pytest.mark.parametrize("reason", ["INVALID_ARGUMENT", "LIMIT_REACHED", "QUEUE_DRAINING"])
+async def test_only_a_conclusive_error_settles_a_lost_response(caxton_server, monkeypatch, reason):
+    later = ["NOT_LEADER", "OVERLOADED", reason]
+    failures = [no_response("lost"), *(refused(pb.Refusal(reason=name)) for name in later)]
+    unary = Channel.unary
+
+    async def failing(channel, rpc, *args, **options):
+        if rpc.path.endswith("SubmitTasks"):
+            raise failures.pop(0)
+        return await unary(channel, rpc, *args, **options)
+
+    monkeypatch.setattr(Channel, "unary", failing)
+    with pytest.raises(caxton.CaxtonError) as raised:
+        await App().remote("f").submit()
+    assert raised.value.reason == reason
+    assert raised.value.may_have_taken_effect == (reason != "QUEUE_DRAINING")
 
 
 def test_without_a_server_the_error_says_how_to_start_one():

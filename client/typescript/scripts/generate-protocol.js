@@ -46,12 +46,21 @@ root
   .resolveAll();
 
 const api = root.lookup("caxton.v1");
-// Custom options hold only documentation.
+const rules = api.lookupEnum("ErrorReason").valuesOptions;
+const reasonsWith = (field, value) =>
+  Object.keys(rules).filter((name) => rules[name]?.[`(rule).${field}`] === value);
+const reasons = {
+  CONCLUSIVE: reasonsWith("conclusive", true),
+  NO_LEADER: reasonsWith("retry", "FIND_LEADER"),
+  AFTER_PAUSE: reasonsWith("retry", "AFTER_PAUSE"),
+};
+// The SDK reads no other custom options.
 const schema = JSON.stringify(api, (key, value) =>
   key.startsWith("(") || value?.extend ? undefined : value,
 );
 const lines = [
   ...api.nestedArray.flatMap(declare),
+  `export const reasons = ${JSON.stringify(reasons)};`,
   `export const schema: string = ${JSON.stringify(schema)};`,
 ];
 writeFileSync(local("../src/protocol/generated.ts"), lines.join("\n") + "\n");

@@ -3,6 +3,8 @@ import { connect, createServer } from "node:net";
 import { test } from "node:test";
 import { App, Client } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
+import { Channel } from "../dist/transport/channel.js";
+import { errorFor } from "../dist/transport/status.js";
 import { listen } from "./listen.js";
 
 test("64 callers run each step once although connections break before responses", async (t) => {
@@ -40,6 +42,28 @@ test("64 callers run each step once although connections break before responses"
   );
   assert.equal(steps, 64 * 4 * 3);
   assert(cuts > 3);
+});
+
+test("only a conclusive error settles a lost response", async (t) => {
+  const f = new App((await testServer(t)).client()).remote("f");
+  const unary = Reflect.get(Channel.prototype, "unary");
+  let failures: string[] = [];
+  t.mock.method(
+    Channel.prototype,
+    "unary",
+    function (this: Channel, ...args: Parameters<typeof unary>) {
+      return args[0].endsWith("SubmitTasks")
+        ? Promise.reject(errorFor(failures.shift() ?? "UNEXPECTED", "injected"))
+        : unary.apply(this, args);
+    },
+  );
+  for (const reason of ["INVALID_ARGUMENT", "LIMIT_REACHED", "QUEUE_DRAINING"]) {
+    failures = ["", "NOT_LEADER", "OVERLOADED", reason];
+    await assert.rejects(f.submit(null), {
+      reason,
+      mayHaveTakenEffect: reason !== "QUEUE_DRAINING",
+    });
+  }
 });
 
 test("a malformed item fails only its own caller", async (t) => {

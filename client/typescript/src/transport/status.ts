@@ -4,7 +4,9 @@ import * as errors from "../errors.js";
 import { CaxtonError } from "../errors.js";
 import { enumName, MessageType, pb } from "../protocol/index.js";
 
-export const NO_LEADER = ["NOT_LEADER", "NO_QUORUM", "NOT_READY"];
+export const { CONCLUSIVE, NO_LEADER } = pb.reasons;
+// A try that got no response has no reason.
+export const RETRIED = ["", ...NO_LEADER, ...pb.reasons.AFTER_PAUSE];
 
 const TYPES: Record<string, typeof CaxtonError> = {
   INVALID_ARGUMENT: errors.InvalidArgument,

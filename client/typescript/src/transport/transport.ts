@@ -16,27 +16,12 @@ import type { Tls } from "../tls.js";
 import { Batcher } from "./batcher.js";
 import { LeaderFinder } from "./leader.js";
 import { Session } from "./session.js";
-import { errorFor, hasReason, NO_LEADER } from "./status.js";
+import { CONCLUSIVE, errorFor, hasReason, NO_LEADER, RETRIED } from "./status.js";
 import { Stream } from "./stream.js";
 import { Token, type TokenSettings } from "./token.js";
 
 const REQUEST_BYTES_MAX = 2 << 20;
 const TRY_MILLIS = 2000;
-const RETRIED = ["", ...NO_LEADER, "OVERLOADED", "RATE_LIMITED", "OUTCOME_UNKNOWN", "INTERNAL"];
-// These reasons hold for every try of a request, so they also settle one that got no response.
-const CONCLUSIVE = [
-  "AGENT_DRAINING",
-  "AGENT_LOST",
-  "ALREADY_EXISTS",
-  "INVALID_ARGUMENT",
-  "LEASE_LOST",
-  "NOT_FOUND",
-  "QUESTION_CLOSED",
-  "QUOTA_EXCEEDED",
-  "REVISION_MISMATCH",
-  "STALE_EPOCH",
-  "TASK_FINISHED",
-];
 
 export interface Settings {
   addresses: string[];

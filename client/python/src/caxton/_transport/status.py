@@ -7,7 +7,14 @@ from caxton import errors
 from caxton._protocol import Message, enum_name, pb
 from caxton.errors import CaxtonError
 
-NO_LEADER = ("NOT_LEADER", "NO_QUORUM", "NOT_READY")
+_RULES = {
+    reason.name: pb.ReasonOptions.FromString(reason.GetOptions().SerializeToString()).rule
+    for reason in pb.ErrorReason.values
+}
+NO_LEADER = {name for name, rule in _RULES.items() if rule.retry == rule.FIND_LEADER}
+# A try that got no response has no reason.
+RETRIED = {"", *(name for name, rule in _RULES.items() if rule.retry)}
+CONCLUSIVE = {name for name, rule in _RULES.items() if rule.conclusive}
 
 _TYPES: dict[str, type[CaxtonError]] = {
     "INVALID_ARGUMENT": errors.InvalidArgument,

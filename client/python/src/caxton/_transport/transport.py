@@ -11,7 +11,7 @@ from caxton._runtime import Promise, io_loop, is_blocking, on_io, post, start_io
 from caxton._transport.batcher import Batcher
 from caxton._transport.leader import LeaderFinder
 from caxton._transport.sessions import Sessions
-from caxton._transport.status import NO_LEADER
+from caxton._transport.status import CONCLUSIVE, NO_LEADER, RETRIED
 from caxton._transport.stream import Stream
 from caxton._transport.token import Token
 from caxton.errors import CaxtonError, InvalidArgument, OutcomeUnknown, Unavailable
@@ -19,33 +19,6 @@ from caxton.tls import Tls
 
 _REQUEST_BYTES_MAX = 2 << 20
 _TRY_SECONDS = 2
-_RETRIED = {"", *NO_LEADER, "OVERLOADED", "RATE_LIMITED", "OUTCOME_UNKNOWN", "INTERNAL"}
-
-# These reasons hold for every try of a request, so they also settle one that got no response.
-_CONCLUSIVE = {
-    "AGENT_DRAINING",
-    "AGENT_LOST",
-    "AGENT_QUARANTINED",
-    "AGENT_RECOVERING",
-    "ALREADY_EXISTS",
-    "CHECKPOINT_INVALID",
-    "CHECKPOINT_NEEDED",
-    "CONVERSATION_CLOSED",
-    "DIGEST_MISMATCH",
-    "INBOX_FULL",
-    "INVALID_ARGUMENT",
-    "JOURNAL_CONFLICT",
-    "LEASE_LOST",
-    "NOT_FOUND",
-    "NO_PROVIDER",
-    "QUESTION_CLOSED",
-    "QUOTA_EXCEEDED",
-    "RECOVERY_INCOMPLETE",
-    "REVISION_MISMATCH",
-    "SCHEMA_UNREADABLE",
-    "STALE_EPOCH",
-    "TASK_FINISHED",
-}
 
 
 class Transport:
@@ -188,7 +161,7 @@ class Transport:
                     pause += int(error.details.get("retry_millis", 0)) / 1000
                 if (
                     not channel
-                    or error.reason not in _RETRIED
+                    or error.reason not in RETRIED
                     or time.monotonic() + pause >= deadline
                 ):
                     raise _final(error, unknown) from None
@@ -199,7 +172,7 @@ class Transport:
 
 
 def _final(error: CaxtonError, unknown: bool) -> CaxtonError:
-    if unknown and error.reason not in _CONCLUSIVE:
+    if unknown and error.reason not in CONCLUSIVE:
         return OutcomeUnknown(
             f"the call may have taken effect: {error}", error.reason, True, error.details
         )

@@ -43,17 +43,20 @@ class ErrorTableTest {
   }
 
   private static String table() {
-    return "| Reason | gRPC code | Definite | Advice |\n|---|---|---|---|\n"
+    return "| Reason | gRPC code | Definite | Conclusive | Retried | Advice |\n"
+               + "|---|---|---|---|---|---|\n"
         + reasons().stream().map(ErrorTableTest::row).sorted().collect(Collectors.joining());
   }
 
   private static String row(EnumValueDescriptor reason) {
     ErrorRule rule = reason.getOptions().getExtension(Errors.rule);
-    return "| `%s` | `%s` | %s | %s |\n"
+    return "| `%s` | `%s` | %s | %s | %s | %s |\n"
         .formatted(
             reason.getName(),
             Code.forNumber(rule.getGrpcCode()),
             rule.getDefinite() ? "yes" : "**no**",
+            rule.getConclusive() ? "yes" : "no",
+            rule.getRetry() == ErrorRule.Retry.NEVER ? "no" : "yes",
             rule.getAdvice());
   }
 }

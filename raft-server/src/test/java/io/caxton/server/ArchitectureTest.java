@@ -10,6 +10,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.caxton.v1.ErrorReason;
+import io.caxton.v1.Errors;
 import org.junit.jupiter.api.Test;
 
 /** The walls of the house, as far as the server has them. */
@@ -52,6 +54,19 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.caxton.server.ratis..", "io.caxton.state..")
         .check(SERVER);
+  }
+
+  /**
+   * A client would otherwise repeat a write that an earlier attempt applied. Reads give NOT_FOUND.
+   */
+  @Test
+  void shouldLeaveConclusiveErrorsToTheStateMachine() {
+    for (var reason : ErrorReason.getDescriptor().getValues()) {
+      if (reason.getOptions().getExtension(Errors.rule).getConclusive()
+          && reason.getNumber() != ErrorReason.NOT_FOUND_VALUE) {
+        noClasses().should().accessField(ErrorReason.class, reason.getName()).check(SERVER);
+      }
+    }
   }
 
   @Test

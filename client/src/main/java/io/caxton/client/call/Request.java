@@ -177,7 +177,8 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
     boolean definite =
         !mutating
             || (failure.definite()
-                && (!unknown || (choice.hasOneLog() && Reasons.decidedByLog(failure.reason()))));
+                && (!unknown
+                    || (choice.hasOneLog() && Reasons.rule(failure.reason()).getConclusive())));
     answer.failed(failure.withDefinite(definite));
   }
 

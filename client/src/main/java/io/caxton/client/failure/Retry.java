@@ -18,10 +18,10 @@ public enum Retry {
       case FAULT -> AFTER_PAUSE;
       case PROTOCOL -> NO;
       case REFUSED ->
-          switch (failure.reason()) {
-            case NOT_LEADER, NO_QUORUM, NOT_READY -> FIND_LEADER;
-            case OVERLOADED, RATE_LIMITED, OUTCOME_UNKNOWN, INTERNAL -> AFTER_PAUSE;
-            default -> NO;
+          switch (Reasons.rule(failure.reason()).getRetry()) {
+            case FIND_LEADER -> FIND_LEADER;
+            case AFTER_PAUSE -> AFTER_PAUSE;
+            case NEVER, UNRECOGNIZED -> NO;
           };
     };
   }

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RetryTest extends ClientTestBase {
   @Test
@@ -66,18 +68,17 @@ class RetryTest extends ClientTestBase {
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(200));
   }
 
-  @Test
-  void shouldStayUnknownWhenLaterTriesAreOnlyRefusedBeforeTheLog() {
+  @ParameterizedTest
+  @EnumSource(names = {"LIMIT_REACHED", "INVALID_ARGUMENT"})
+  void shouldStayUnknownWhenLaterTriesAreOnlyRefusedBeforeTheLog(ErrorReason reason) {
     // given one try without an answer, then refusals that say nothing of it
-    cluster
-        .node(0)
-        .faults(new Fault.Swallow(), new Fault.Refuse(FakeErrors.of(ErrorReason.LIMIT_REACHED)));
+    cluster.node(0).faults(new Fault.Swallow(), new Fault.Refuse(FakeErrors.of(reason)));
 
     CaxtonException failure = failure(client().tasks().submit(task("a")));
 
     assertThat(failure).isInstanceOf(OutcomeUnknown.class);
     assertThat(failure.definite()).isFalse();
-    assertThat(failure.reason()).isEqualTo(ErrorReason.LIMIT_REACHED);
+    assertThat(failure.reason()).isEqualTo(reason);
   }
 
   @Test
