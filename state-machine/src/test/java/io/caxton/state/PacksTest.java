@@ -10,6 +10,7 @@ import io.caxton.state.pack.PackPart;
 import io.caxton.state.queue.TaskReads;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.view.SnapshotView;
 import io.caxton.v1.Agent;
@@ -217,8 +218,16 @@ class PacksTest {
     TaskFilter waiting = all.toBuilder().addStates(TaskState.TASK_STATE_PENDING).build();
 
     // when
-    List<Task> listed = TaskReads.list(replica.machine.freeze(), "", all);
-    List<Task> pending = TaskReads.list(replica.machine.freeze(), "", waiting);
+    List<Task> listed =
+        TaskReads.scan(replica.machine.freeze(), "", all)
+            .list(Keyed.START)
+            .map(Keyed::item)
+            .toList();
+    List<Task> pending =
+        TaskReads.scan(replica.machine.freeze(), "", waiting)
+            .list(Keyed.START)
+            .map(Keyed::item)
+            .toList();
 
     // then
     assertThat(listed).hasSize(2 * TASKS);
@@ -276,7 +285,9 @@ class PacksTest {
         TaskFilter filter =
             TaskFilter.newBuilder().addStates(state).setAgeMinMillis(ageMillis).build();
         all.add(
-            TaskReads.list(replica.machine.freeze(), "", filter).stream()
+            TaskReads.scan(replica.machine.freeze(), "", filter)
+                .list(Keyed.START)
+                .map(Keyed::item)
                 .map(Task::getId)
                 .toList());
         all.add(TaskReads.count(replica.machine.freeze(), "", filter));

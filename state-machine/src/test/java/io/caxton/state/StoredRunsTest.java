@@ -13,6 +13,7 @@ import io.caxton.state.run.RunReads;
 import io.caxton.state.saga.SagaReads;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AdvanceRunsRequest;
@@ -243,8 +244,10 @@ class StoredRunsTest {
     assertThat(table(FleetTable.GROUP_OUTCOMES)).containsOnlyKeys("g/0", "g/1");
     assertThat(
             SagaReads.list(
-                replica.machine.freeze(),
-                ListSagasRequest.newBuilder().addStates(SagaState.SAGA_STATE_COMPLETED).build()))
+                    replica.machine.freeze(),
+                    ListSagasRequest.newBuilder().addStates(SagaState.SAGA_STATE_COMPLETED).build(),
+                    Keyed.START)
+                .map(Keyed::item))
         .hasSize(1);
     replica.pass(3_600_000);
     assertThat(restart().getPacksList()).isEmpty();
@@ -294,7 +297,9 @@ class StoredRunsTest {
   private List<RecordedEffect> effects(String taskId) {
     return RunReads.effects(
             replica.machine.freeze().fleet(""),
-            ListEffectsRequest.newBuilder().setTaskId(taskId).build())
+            ListEffectsRequest.newBuilder().setTaskId(taskId).build(),
+            Keyed.START)
+        .map(Keyed::item)
         .toList();
   }
 

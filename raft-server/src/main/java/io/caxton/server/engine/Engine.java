@@ -229,6 +229,7 @@ public final class Engine implements Replicated {
       applied = at;
       digests.applied(record, before, machine);
       showTime();
+      views.wrote(record.getSerializedSize(), machine.unsavedBytes());
       views.applied(at);
       if (snapshots.isDue(record, System.nanoTime() - beganNanos, machine.unsavedBytes())
           && !inDoubt) {

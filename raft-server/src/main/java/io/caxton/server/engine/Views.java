@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -24,9 +25,11 @@ public final class Views {
   private final Supplier<State> freeze;
   private final Executor replies;
   private volatile View published;
+  private final AtomicLong turnoverBytes = new AtomicLong();
 
   // Guarded by stateLock.
   private LogPosition applied = LogPosition.NONE;
+  private long unsavedBytes;
   private final PriorityQueue<Waiter> byIndex =
       new PriorityQueue<>((a, b) -> Long.compare(a.target(), b.target()));
   private final PriorityQueue<Waiter> byPosition =
@@ -98,6 +101,20 @@ public final class Views {
     }
   }
 
+  /**
+   * Counts the bytes that have been written to the state or have left the heap. Its growth since a
+   * view was frozen estimates how much memory only that view retains.
+   */
+  public long turnoverBytes() {
+    return turnoverBytes.get();
+  }
+
+  /** Counts an applied record, under the state lock. */
+  void wrote(long recordBytes, long unsavedBytesNow) {
+    turnoverBytes.addAndGet(recordBytes + Math.max(0, unsavedBytes - unsavedBytesNow));
+    unsavedBytes = unsavedBytesNow;
+  }
+
   /** After each applied record, under the state lock. */
   void applied(LogPosition at) {
     applied = at;
@@ -126,6 +143,7 @@ public final class Views {
 
   /** The state was replaced as a whole, under the state lock. */
   void replaced(LogPosition at) {
+    turnoverBytes.addAndGet(Runtime.getRuntime().maxMemory());
     published = null;
     applied(at);
   }

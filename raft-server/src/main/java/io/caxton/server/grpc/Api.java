@@ -107,7 +107,7 @@ public final class Api implements AutoCloseable {
   /** Scans take at most this share of the processors, and one thread at least. */
   private static final int PROCESSORS_PER_SCAN = 4;
 
-  private final PinnedLists lists = new PinnedLists(System::nanoTime);
+  private final PinnedLists lists;
   private final ReadThreads scans =
       new ReadThreads(
           "caxton-scan",
@@ -120,6 +120,7 @@ public final class Api implements AutoCloseable {
 
   public Api(Node node, Bounds bounds) {
     String selfId = node.nodeId();
+    lists = new PinnedLists(node.engine().views());
     waiters = new AwaitedTasks(node.engine().live()::task, node.proposer()::proposedTick, selfId);
     gate =
         new LevelGate(

@@ -67,8 +67,11 @@ final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state ->
-            state.fleet(request.getFleet()).table(FleetTable.BUDGETS).scan(RowKeys.byId().build()),
+        (state, after) ->
+            state
+                .fleet(request.getFleet())
+                .table(FleetTable.BUDGETS)
+                .scanAfter(RowKeys.byId().build(), after),
         slice ->
             ListBudgetsResponse.newBuilder()
                 .setInfo(slice.info())

@@ -97,7 +97,7 @@ final class ConversationsService extends ConversationsGrpc.ConversationsImplBase
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state -> ConversationReads.list(state, request),
+        (state, after) -> ConversationReads.list(state, request, after),
         slice ->
             ListConversationsResponse.newBuilder()
                 .setInfo(slice.info())
@@ -143,7 +143,7 @@ final class ConversationsService extends ConversationsGrpc.ConversationsImplBase
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state -> ConversationReads.dead(state, request),
+        (state, after) -> ConversationReads.dead(state, request, after),
         slice ->
             ListDeadMessagesResponse.newBuilder()
                 .setInfo(slice.info())

@@ -30,13 +30,12 @@ final class QuestionsService extends QuestionsGrpc.QuestionsImplBase {
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state ->
+        (state, after) ->
             state
                 .fleet(request.getFleet())
                 .table(FleetTable.QUESTIONS)
-                .scan(index(request).build())
-                .filter(
-                    question -> !request.hasTo() || request.getTo().equals(question.getDebtor())),
+                .scanAfter(index(request).build(), after)
+                .filter(row -> !request.hasTo() || request.getTo().equals(row.item().getDebtor())),
         slice ->
             ListQuestionsResponse.newBuilder()
                 .setInfo(slice.info())

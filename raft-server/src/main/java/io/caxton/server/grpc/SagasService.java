@@ -42,7 +42,7 @@ final class SagasService extends SagasGrpc.SagasImplBase {
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state -> SagaReads.list(state, request),
+        (state, after) -> SagaReads.list(state, request, after),
         slice ->
             ListSagasResponse.newBuilder()
                 .setInfo(slice.info())

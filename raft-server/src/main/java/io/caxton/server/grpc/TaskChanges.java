@@ -1,15 +1,19 @@
 package io.caxton.server.grpc;
 
+import com.google.protobuf.ByteString;
 import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.read.PinnedLists;
+import io.caxton.server.read.Scan;
 import io.caxton.state.Fingerprint;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
+import io.caxton.state.feed.Feed;
 import io.caxton.state.frame.Priority;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.task.read.ChangeableTasks;
 import io.caxton.state.view.State;
 import io.caxton.v1.ChangeFoundTasks;
@@ -23,6 +27,7 @@ import io.caxton.v1.TaskChange;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Changes the tasks that meet a filter: finds them once, as a list does, and proposes the tasks of
@@ -69,20 +74,28 @@ final class TaskChanges {
   private CompletableFuture<ChangeTasksResponse> findAndChange(
       ChangeTasksRequest request, String identity, CompletableFuture<Void> gone) {
     return reads
-        .page(
+        .streamPage(
             request.toBuilder().clearPage().clearCall().build(),
             request.getPage(),
             ReadOptions.getDefaultInstance(),
-            state -> find(state, request),
+            new Found(request),
             (PinnedLists.Slice<Task> slice) -> slice,
             gone)
         .thenCompose(slice -> change(request, identity, slice));
   }
 
   /** A change reads whole tasks, so their payloads count towards the size of its page. */
-  private static List<Task> find(State state, ChangeTasksRequest request) {
-    List<Task> tasks = ChangeableTasks.list(state, request);
-    return request.getPreview() ? TasksService.stripped(tasks) : tasks;
+  private record Found(ChangeTasksRequest request) implements Scan<Task> {
+    @Override
+    public Stream<Keyed<Task>> after(State state, ByteString key) {
+      Stream<Keyed<Task>> tasks = ChangeableTasks.list(state, request, key);
+      return request.getPreview() ? tasks.map(row -> row.map(Feed::strip)) : tasks;
+    }
+
+    @Override
+    public int total(State state) {
+      return (int) Math.min(Integer.MAX_VALUE, ChangeableTasks.count(state, request));
+    }
   }
 
   private CompletableFuture<ChangeTasksResponse> change(

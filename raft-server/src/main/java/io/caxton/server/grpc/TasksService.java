@@ -55,7 +55,6 @@ import io.caxton.v1.TaskState;
 import io.caxton.v1.TasksGrpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.AbstractList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -196,13 +195,16 @@ final class TasksService extends TasksGrpc.TasksImplBase {
 
   @Override
   public void listTasks(ListTasksRequest request, StreamObserver<ListTasksResponse> call) {
-    reads.answerPage(
+    reads.answerStream(
         call,
         request,
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state -> stripped(TaskReads.list(state, request.getFleet(), request.getFilter())),
+        (state, after) ->
+            TaskReads.scan(state, request.getFleet(), request.getFilter())
+                .list(after)
+                .map(row -> row.map(Feed::strip)),
         slice ->
             ListTasksResponse.newBuilder()
                 .setInfo(slice.info())
@@ -292,21 +294,6 @@ final class TasksService extends TasksGrpc.TasksImplBase {
         .handle(
             (awaited, failure) ->
                 failure == null ? TaskExecution.combine(accepted, awaited) : accepted);
-  }
-
-  /** A view: most tasks of a long list are never asked for. */
-  static List<Task> stripped(List<Task> tasks) {
-    return new AbstractList<>() {
-      @Override
-      public Task get(int index) {
-        return Feed.strip(tasks.get(index));
-      }
-
-      @Override
-      public int size() {
-        return tasks.size();
-      }
-    };
   }
 
   private static Queue queue(State state, String fleet, String name) {

@@ -2,38 +2,33 @@ package io.caxton.server.read;
 
 import com.google.protobuf.MessageLite;
 import java.util.List;
+import java.util.OptionalInt;
 
-/** The items of a paged read. Thread-safe. */
-public interface Listing<T extends MessageLite> {
-  /** The items of one page, and whether others follow. */
-  record Part<T>(List<T> items, boolean more) {}
+/** The items of a paged read. Thread-safe, and only {@link #read} may block. */
+interface Listing<T extends MessageLite> {
+  /**
+   * The items of one page, where the next page starts, and the position at which they were read.
+   */
+  record Part<T>(List<T> items, OptionalInt next, long position) {}
 
-  /** At most {@code count} items, and no more than fit in one response. */
+  /**
+   * At most {@code count} items, and no more than fit in one response. Throws PAGE_EXPIRED if no
+   * page starts there.
+   */
   Part<T> read(int from, int count);
 
-  /** Whether a page can start at this offset. */
-  boolean reaches(int offset);
-
-  /** The number of items, or 0 if they are read on demand. */
+  /** The number of items, or 0 if they are not counted. */
   int size();
 
-  /** Items that are already in a list. */
-  record OfList<T extends MessageLite>(List<T> items) implements Listing<T> {
-    @Override
-    public Part<T> read(int from, int count) {
-      List<T> page =
-          AnswerBudget.fitting(items.subList(from, Math.min(items.size(), from + count)));
-      return new Part<>(page, from + page.size() < items.size());
-    }
+  /** An estimate of the heap that this listing does not share with a recent state. */
+  long heapBytes();
 
-    @Override
-    public boolean reaches(int offset) {
-      return offset <= items.size();
-    }
+  /** The {@code Views.turnoverBytes} of the state from which it reads. */
+  long turnoverBytes();
 
-    @Override
-    public int size() {
-      return items.size();
-    }
-  }
+  /** Stops retaining its state, if it can continue without it. */
+  void release();
+
+  /** Reports that the live state may no longer share any memory with this listing. */
+  void outdated();
 }

@@ -2,27 +2,31 @@ package io.caxton.server.read;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.view.State;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Page;
 import io.caxton.v1.ReadInfo;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.RandomAccess;
 import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Lists that are read page by page, each pinned to one position of the state: 30 s after its last
- * page, or when too many or too long ones came after it, a list is forgotten. Thread-safe.
+ * The unfinished listings of this node, each kept for 30 s after its last page. It limits the heap
+ * that they retain, first by releasing frozen states and only then by expiring listings.
+ * Thread-safe.
  */
 public final class PinnedLists {
   static final long KEPT_NANOS = 30_000_000_000L;
-  static final int LISTS_MAX = 256;
+  static final int LISTS_MAX = 4_096;
 
-  /** Of all lists together: each item costs some memory of its own, also where it is a row. */
-  static final int ITEMS_MAX = 1_000_000;
+  /** The limit for the listings themselves, and again for the old rows that their states retain. */
+  private static final double HEAP_SHARE = 0.1;
 
   static final int PAGE_SIZE_DEFAULT = 100;
 
@@ -35,10 +39,24 @@ public final class PinnedLists {
   private record Pinned(Message query, Listing<?> items, ReadInfo info, long usedNanos) {}
 
   private final LongSupplier nanoTime;
+  private final Supplier<State> newest;
+  private final LongSupplier turnover;
+  private final long bytesMax;
   // The one that was used last comes last.
   private final SequencedMap<String, Pinned> lists = new LinkedHashMap<>();
 
-  public PinnedLists(LongSupplier nanoTime) {
+  public PinnedLists(Views views) {
+    this(
+        System::nanoTime,
+        views::newest,
+        views::turnoverBytes,
+        (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE));
+  }
+
+  PinnedLists(LongSupplier nanoTime, Supplier<State> newest, LongSupplier turnover, long bytesMax) {
+    this.newest = newest;
+    this.turnover = turnover;
+    this.bytesMax = bytesMax;
     this.nanoTime = nanoTime;
   }
 
@@ -50,10 +68,17 @@ public final class PinnedLists {
    */
   public <T extends MessageLite> Slice<T> first(
       Message query, List<T> items, ReadInfo info, Page page) {
-    return first(query, new Listing.OfList<>(items), info, page);
+    return first(
+        query, new CopiedListing<>(items, info.getPosition(), turnover.getAsLong()), info, page);
   }
 
+  /** The first page of a scan that begins in this state. */
   public <T extends MessageLite> Slice<T> first(
+      Message query, Scan<T> scan, State state, ReadInfo info, Page page) {
+    return first(query, new StreamListing<>(scan, state, newest, turnover), info, page);
+  }
+
+  private <T extends MessageLite> Slice<T> first(
       Message query, Listing<T> items, ReadInfo info, Page page) {
     int size = size(page);
     String id = UUID.randomUUID().toString();
@@ -70,19 +95,30 @@ public final class PinnedLists {
       forgetOld();
       pinned = lists.get(id);
     }
-    if (pinned == null || from < 0 || !pinned.items().reaches(from)) {
+    if (pinned == null || from < 0) {
       throw expired();
     }
     if (!pinned.query().equals(query)) {
-      throw RefusedException.invalid(
-          "page.token",
-          '"'
-              + page.getToken()
-              + "\" belongs to a listing with a different fleet, filter or resource type; "
-              + "start again from the first page");
+      throw ofAnotherList(page);
     }
     Pinned used = new Pinned(query, pinned.items(), pinned.info(), nanoTime.getAsLong());
     return slice(id, used, from, size(page));
+  }
+
+  static RefusedException ofAnotherList(Page page) {
+    return RefusedException.invalid(
+        "page.token",
+        '"'
+            + page.getToken()
+            + "\" belongs to a listing with a different fleet, filter or resource type; "
+            + "start again from the first page");
+  }
+
+  /** Keeps the first page's position, from which a watch sees every change that the list missed. */
+  static ReadInfo continued(ReadInfo first, long position) {
+    return position == first.getPosition()
+        ? first
+        : first.toBuilder().setPagePosition(position).build();
   }
 
   static RefusedException expired() {
@@ -100,38 +136,49 @@ public final class PinnedLists {
   private <T extends MessageLite> Slice<T> slice(String id, Pinned pinned, int from, int size) {
     Listing<T> items = (Listing<T>) pinned.items();
     Listing.Part<T> page = items.read(from, size);
-    int to = from + page.items().size();
+
     synchronized (this) {
       lists.remove(id);
-      if (page.more()) {
+      if (page.next().isPresent()) {
         lists.put(id, pinned);
         forgetOld();
       }
     }
-    String token = page.more() ? id + "." + to : "";
-    return new Slice<>(page.items(), pinned.info(), token, items.size());
+    String token = page.next().isPresent() ? id + "." + page.next().getAsInt() : "";
+    return new Slice<>(
+        page.items(), continued(pinned.info(), page.position()), token, items.size());
   }
 
   /** To be called now and then: a list holds on to the state that it is of. */
   public synchronized void forgetOld() {
     long now = nanoTime.getAsLong();
     lists.values().removeIf(pinned -> now - pinned.usedNanos() > KEPT_NANOS);
-    long items = lists.values().stream().mapToLong(PinnedLists::weight).sum();
+    long recent = turnover.getAsLong() - bytesMax;
+    long bytes = 0;
+    for (Pinned pinned : lists.values()) {
+      if (pinned.items().turnoverBytes() < recent) {
+        pinned.items().outdated();
+      }
+      bytes += weight(pinned);
+    }
+    for (Iterator<Pinned> oldest = lists.values().iterator();
+        bytes > bytesMax && oldest.hasNext(); ) {
+      Pinned pinned = oldest.next();
+      bytes -= weight(pinned);
+      pinned.items().release();
+      bytes += weight(pinned);
+    }
     // The newest stays, however long it is: else nobody could read it.
-    while (lists.size() > LISTS_MAX || (items > ITEMS_MAX && lists.size() > 1)) {
-      items -= weight(lists.pollFirstEntry().getValue());
+    while (lists.size() > LISTS_MAX || (bytes > bytesMax && lists.size() > 1)) {
+      bytes -= weight(lists.pollFirstEntry().getValue());
     }
   }
 
-  /** A list that reads its items on demand holds few of them, but it does retain its state. */
-  private static int weight(Pinned pinned) {
-    int items = pinned.items().size();
-    return pinned.items() instanceof Listing.OfList<?> list && list.items() instanceof RandomAccess
-        ? items
-        : Math.min(items, ITEMS_MAX / 4);
+  private static long weight(Pinned pinned) {
+    return pinned.items().heapBytes() + pinned.query().getSerializedSize();
   }
 
-  private static int size(Page page) {
+  static int size(Page page) {
     return page.getSize() == 0 ? PAGE_SIZE_DEFAULT : page.getSize();
   }
 

@@ -12,6 +12,11 @@ public final class PageChecks {
   static final int PAGE_SIZE_MAX = 1_000;
 
   static final int TOKEN_CHARACTERS_MAX = 64;
+
+  /** Begins a page token that contains the key of the last item, and is therefore longer. */
+  public static final String KEY_TOKEN_PREFIX = "key_";
+
+  private static final int KEY_TOKEN_CHARACTERS_MAX = 2_048;
   static final int ENUMS_MAX = 16;
   public static final int AWAIT_MILLIS_MAX = 60_000;
   private static final long AGE_MILLIS_MAX = 31_536_000_000L;
@@ -48,7 +53,14 @@ public final class PageChecks {
   public static void page(Checks checks, Page page) {
     Path path = Path.ROOT.in("page");
     checks.range(path, "size", page.getSize(), 0, PAGE_SIZE_MAX);
-    checks.nameOrEmpty(path, "token", page.getToken(), Characters.PLAIN, TOKEN_CHARACTERS_MAX);
+    checks.nameOrEmpty(
+        path,
+        "token",
+        page.getToken(),
+        Characters.PLAIN,
+        page.getToken().startsWith(KEY_TOKEN_PREFIX)
+            ? KEY_TOKEN_CHARACTERS_MAX
+            : TOKEN_CHARACTERS_MAX);
   }
 
   public static void position(Checks checks, Path path, String name, long position) {

@@ -1,9 +1,11 @@
 package io.caxton.state.conversation;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.index.ConversationKeys;
 import io.caxton.state.index.InboxKeys;
 import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.label.Labels;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Conversation;
@@ -30,49 +32,50 @@ public final class ConversationReads {
   private ConversationReads() {}
 
   /** The matching conversations, sorted by id; page and read options are not looked at. */
-  public static Stream<Conversation> list(State state, ListConversationsRequest request) {
-    Supplier<Conversation> merged =
+  public static Stream<Keyed<Conversation>> list(
+      State state, ListConversationsRequest request, ByteString after) {
+    Supplier<Keyed<Conversation>> merged =
         new MergedById(
-            inState(state, request, ConversationState.CONVERSATION_STATE_OPEN),
-            inState(state, request, ConversationState.CONVERSATION_STATE_CLOSED));
+            inState(state, request, ConversationState.CONVERSATION_STATE_OPEN, after),
+            inState(state, request, ConversationState.CONVERSATION_STATE_CLOSED, after));
     return Stream.iterate(merged.get(), Objects::nonNull, previous -> merged.get())
-        .filter(row -> Labels.match(row.getLabelsList(), request.getLabelsList()));
+        .filter(row -> Labels.match(row.item().getLabelsList(), request.getLabelsList()));
   }
 
-  private static Iterator<Conversation> inState(
-      State state, ListConversationsRequest request, ConversationState wanted) {
+  private static Iterator<Keyed<Conversation>> inState(
+      State state, ListConversationsRequest request, ConversationState wanted, ByteString after) {
     if (request.getStatesCount() > 0 && !request.getStatesList().contains(wanted)) {
       return Collections.emptyIterator();
     }
     boolean open = wanted == ConversationState.CONVERSATION_STATE_OPEN;
     return state
         .conversations(request.getFleet())
-        .scan(ConversationKeys.listed(request.getAgentId(), open))
+        .scanAfter(ConversationKeys.listed(request.getAgentId(), open), after)
         .iterator();
   }
 
   /** Merges sorted scans, and returns null after their last row. */
-  private static final class MergedById implements Supplier<Conversation> {
-    private final TreeMap<Conversation, Iterator<Conversation>> heads =
-        new TreeMap<>(Comparator.comparing(Conversation::getId));
+  private static final class MergedById implements Supplier<Keyed<Conversation>> {
+    private final TreeMap<Keyed<Conversation>, Iterator<Keyed<Conversation>>> heads =
+        new TreeMap<>(Comparator.comparing(row -> row.item().getId()));
 
-    MergedById(Iterator<Conversation> open, Iterator<Conversation> closed) {
+    MergedById(Iterator<Keyed<Conversation>> open, Iterator<Keyed<Conversation>> closed) {
       advance(open);
       advance(closed);
     }
 
-    private void advance(Iterator<Conversation> scan) {
+    private void advance(Iterator<Keyed<Conversation>> scan) {
       if (scan.hasNext()) {
         heads.put(scan.next(), scan);
       }
     }
 
     @Override
-    public Conversation get() {
+    public Keyed<Conversation> get() {
       if (heads.isEmpty()) {
         return null;
       }
-      Conversation first = heads.firstKey();
+      Keyed<Conversation> first = heads.firstKey();
       advance(heads.remove(first));
       return first;
     }
@@ -100,7 +103,8 @@ public final class ConversationReads {
   }
 
   /** The matching dead letters, the oldest first; page and read options are not looked at. */
-  public static Stream<InboxMessage> dead(State state, ListDeadMessagesRequest request) {
+  public static Stream<Keyed<InboxMessage>> dead(
+      State state, ListDeadMessagesRequest request, ByteString after) {
     String agentId = request.getAgentId();
     byte[] prefix =
         request.getConversationId().isEmpty()
@@ -108,8 +112,8 @@ public final class ConversationReads {
             : InboxKeys.prefix(InboxKeys.DEAD_IN_CONVERSATION, request.getConversationId());
     return state
         .inbox(request.getFleet())
-        .scan(prefix)
-        .filter(row -> agentId.isEmpty() || row.getToAgent().equals(agentId));
+        .scanAfter(prefix, after)
+        .filter(row -> agentId.isEmpty() || row.item().getToAgent().equals(agentId));
   }
 
   /** What a recovery plan says of conversations. */

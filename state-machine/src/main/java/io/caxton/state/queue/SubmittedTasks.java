@@ -1,76 +1,95 @@
 package io.caxton.state.queue;
 
+import com.google.protobuf.ByteString;
+import io.caxton.state.pack.KeyFilter;
+import io.caxton.state.table.Keyed;
 import io.caxton.v1.Task;
-import java.util.AbstractList;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.Spliterators;
+import java.util.function.Consumer;
 
 /**
- * The tasks of a scan in the order of their submission. Most lists are looked at no further than
- * their first page, and there may be more of them than a heap has room for: so a stretch of them is
- * kept and sorted at a time, and each is found by a scan of its own. Thread-safe.
+ * The tasks of a scan in the order of their submission. Most lists are read no further than their
+ * first page, and the tasks may not fit in the heap, so they are sorted in batches of growing size.
+ *
+ * <p>A key has the position at which the list began, which excludes later tasks, and the position
+ * and index of the last submission. Tasks that one command created can share both and change their
+ * order later, so the hashes of those already listed follow.
  */
-final class SubmittedTasks extends AbstractList<Task> {
-  /** As many as the largest page has. */
-  static final int FIRST_MAX = 1_000;
+final class SubmittedTasks extends Spliterators.AbstractSpliterator<Keyed<Task>> {
+  /** The largest page, and the task that shows whether another page follows. */
+  private static final int FIRST_BATCH = 1_001;
 
-  /** Of every stretch behind the first. */
-  private static final int NEXT_MAX = 64 * FIRST_MAX;
+  private static final int BATCH_MAX = 64_000;
+  private static final int GROWTH = 8;
 
-  private final int size;
+  private final TaskScan scan;
+  private final long positionMax;
+  private final Set<Long> listedTies = new HashSet<>();
+  private Iterator<ListedTask> batch = Collections.emptyIterator();
+  // 0 after the last batch.
+  private int nextBatchSize = FIRST_BATCH;
+  // Null at the start of the list.
+  private ListedTask last;
+  private ByteString key;
 
-  // All guarded by this.
-  // Only where a list goes on behind the first stretch: it holds on to the whole state.
-  private final Optional<Supplier<TaskScan>> scans;
-  private List<ListedTask> stretch;
-  private int number;
-  // The last task of each stretch that was passed.
-  private final List<ListedTask> ends = new ArrayList<>();
-
-  /**
-   * @param scans a new one each time, all over the same tasks
-   */
-  SubmittedTasks(Supplier<TaskScan> scans) {
-    FirstTasks first = new FirstTasks(null, FIRST_MAX);
-    this.size = (int) Math.min(Integer.MAX_VALUE, scans.get().countInto(first));
-    this.stretch = first.sorted();
-    this.scans = size > FIRST_MAX ? Optional.of(scans) : Optional.empty();
-  }
-
-  private static List<ListedTask> after(Supplier<TaskScan> scans, ListedTask known, int max) {
-    FirstTasks first = new FirstTasks(known, max);
-    scans.get().into(first);
-    return first.sorted();
-  }
-
-  @Override
-  public synchronized Task get(int index) {
-    if (index < 0 || index >= size) {
-      throw new IndexOutOfBoundsException(index);
+  SubmittedTasks(TaskScan scan, long position, ByteString after) {
+    super(Long.MAX_VALUE, ORDERED);
+    this.scan = scan;
+    key = after;
+    ByteBuffer numbers = after.asReadOnlyByteBuffer();
+    positionMax = after.isEmpty() ? position : numbers.getLong();
+    if (numbers.hasRemaining()) {
+      last = new ListedTask(numbers.getLong(), (int) numbers.getLong(), Long.MIN_VALUE, null, null);
     }
-    int wanted = index < FIRST_MAX ? 0 : (index - FIRST_MAX) / NEXT_MAX + 1;
-    if (wanted != number) {
-      stretch = stretch(wanted);
-      number = wanted;
+    while (numbers.hasRemaining()) {
+      listedTies.add(numbers.getLong());
     }
-    return stretch.get(wanted == 0 ? index : (index - FIRST_MAX) % NEXT_MAX).task();
-  }
-
-  private List<ListedTask> stretch(int wanted) {
-    if (wanted == 0) {
-      return after(scans.orElseThrow(), null, FIRST_MAX);
-    }
-    while (ends.size() < wanted) {
-      int before = ends.size();
-      ends.add((before == number ? stretch : stretch(before)).getLast());
-    }
-    return after(scans.orElseThrow(), ends.get(wanted - 1), NEXT_MAX);
   }
 
   @Override
-  public int size() {
-    return size;
+  public boolean tryAdvance(Consumer<? super Keyed<Task>> action) {
+    while (batch.hasNext() || readBatch()) {
+      ListedTask next = batch.next();
+      if (next.submittedPosition() > positionMax) {
+        return false;
+      }
+      if (last == null
+          || next.submittedPosition() != last.submittedPosition()
+          || next.submittedIndex() != last.submittedIndex()) {
+        listedTies.clear();
+        key =
+            Keyed.keyOf(positionMax)
+                .concat(Keyed.keyOf(next.submittedPosition()))
+                .concat(Keyed.keyOf(next.submittedIndex()));
+      }
+      last = next;
+      Task task = next.task();
+      long hash = KeyFilter.hash(task.getId().getBytes(StandardCharsets.UTF_8));
+      if (!listedTies.contains(hash)) {
+        key = key.concat(Keyed.keyOf(hash));
+        action.accept(new Keyed<>(key, task));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean readBatch() {
+    if (nextBatchSize > 0) {
+      FirstTasks first = new FirstTasks(last, nextBatchSize);
+      scan.into(first);
+      List<ListedTask> sorted = first.sorted();
+      batch = sorted.iterator();
+      nextBatchSize =
+          sorted.size() < nextBatchSize ? 0 : Math.min(BATCH_MAX, GROWTH * nextBatchSize);
+    }
+    return batch.hasNext();
   }
 }

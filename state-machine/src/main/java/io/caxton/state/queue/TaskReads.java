@@ -13,12 +13,9 @@ import java.util.List;
 public final class TaskReads {
   private TaskReads() {}
 
-  /**
-   * The matching tasks as they are stored, in the order of submission. Of those that are packed a
-   * message is made each time one is asked for.
-   */
-  public static List<Task> list(State state, String fleet, TaskFilter filter) {
-    return new SubmittedTasks(() -> new TaskScan(state, fleet, filter));
+  /** The tasks that match a filter. */
+  public static TaskScan scan(State state, String fleet, TaskFilter filter) {
+    return new TaskScan(state, fleet, filter);
   }
 
   /** How many of the matching tasks are dead letters. */

@@ -1,11 +1,13 @@
 package io.caxton.state.queue;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.order.TaskGlance;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.pack.PackGroup;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.SegmentView;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Queue;
@@ -16,12 +18,15 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Goes through the tasks of a fleet that match a filter. Of those that are packed it makes messages
  * only where the filter asks for more than queue and state.
  */
 public final class TaskScan {
+  private final long position;
   private final TableView<Task> tasks;
   private final Map<String, Queue> queues;
   private final TaskFilter filter;
@@ -31,6 +36,7 @@ public final class TaskScan {
 
   /** A task's age counts up to the state's wall time. */
   TaskScan(State state, String fleet, TaskFilter filter) {
+    position = state.position();
     tasks = state.tasks(fleet);
     queues = state.queues(fleet);
     this.filter = filter;
@@ -78,13 +84,14 @@ public final class TaskScan {
         group -> group.isBySubmission() && !first.mayTake(glance.submittedPosition()));
   }
 
-  /** As {@link #into}, and gives how many match. */
-  long countInto(FirstTasks first) {
-    long count = Arrays.stream(count()).sum();
-    if (count > 0) {
-      into(first);
-    }
-    return count;
+  /** The matching tasks as they are stored, in the order of submission. */
+  public Stream<Keyed<Task>> list(ByteString after) {
+    return StreamSupport.stream(new SubmittedTasks(this, position, after), false);
+  }
+
+  /** The number of matching tasks. */
+  public long total() {
+    return Arrays.stream(count()).sum();
   }
 
   private ListedTask listed(Supplier<RowBytes> row) {

@@ -1,8 +1,10 @@
 package io.caxton.state.run;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.Keyed;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.ErrorReason;
@@ -79,10 +81,16 @@ public final class ForkPlan {
         && !history.run().getEmptyInput();
   }
 
-  public Stream<RecordedEffect> preview() {
+  public Stream<Keyed<RecordedEffect>> preview(ByteString after) {
     return history
-        .entries()
-        .map(entry -> Entries.withoutContent(entry).toBuilder().setReused(reuses(entry)).build());
+        .entries(after)
+        .map(
+            row ->
+                row.map(
+                    entry ->
+                        Entries.withoutContent(entry).toBuilder()
+                            .setReused(reuses(entry))
+                            .build()));
   }
 
   Stream<RecordedEffect> reused() {

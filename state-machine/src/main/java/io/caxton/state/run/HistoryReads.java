@@ -3,6 +3,7 @@ package io.caxton.state.run;
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.GetRunRequest;
@@ -13,6 +14,7 @@ import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskGroup;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Builds the response to GetRun. */
@@ -59,15 +61,21 @@ public final class HistoryReads {
         .setForkedAtKey(run.getForkedAtKey());
   }
 
-  public static Stream<RecordedEffect> entries(
-      FleetView fleet, String runId, GetRunRequest request) {
+  public static Stream<Keyed<RecordedEffect>> entries(
+      FleetView fleet, String runId, GetRunRequest request, ByteString after) {
     RunHistory history = RunHistory.of(fleet, runId);
-    Stream<RecordedEffect> entries =
+    Stream<Keyed<RecordedEffect>> entries =
         request.getKeysCount() == 0
-            ? Stream.concat(history.entries(), history.bufferedSignals())
-            : request.getKeysList().stream().flatMap(key -> history.find(key).stream());
+            ? history.entriesAndSignals(after)
+            : Keyed.numbered(
+                    IntStream.range(0, request.getKeysCount()),
+                    after,
+                    i -> history.find(request.getKeys(i)))
+                .filter(row -> row.item().isPresent())
+                .map(row -> row.map(Optional::orElseThrow));
     return entries.map(
-        stored -> {
+        row -> {
+          RecordedEffect stored = row.item();
           RecordedEffect.Builder entry =
               RunReads.current(fleet, history.run(), stored).setSubject(history.run().getSubject());
           if (stored.hasQuestion() && Entries.isWaiting(stored)) {
@@ -77,7 +85,7 @@ public final class HistoryReads {
           if (result.size() < stored.getResult().size()) {
             entry.setResult(result).setTruncated(true).setResultBytes(stored.getResult().size());
           }
-          return entry.build();
+          return new Keyed<>(row.key(), entry.build());
         });
   }
 

@@ -1,11 +1,13 @@
 package io.caxton.state.run;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.question.QuestionStore;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
@@ -29,6 +31,12 @@ record RunHistory(
     TableView<TaskGroup> groups,
     TableView<TaskOutcome> outcomes,
     TableView<StoredSignal> signals) {
+  // The sections of a history, as page tokens name them.
+  private static final ByteString STORED = ByteString.copyFromUtf8("0");
+  private static final ByteString ASKED = ByteString.copyFromUtf8("1");
+  private static final ByteString DELEGATED = ByteString.copyFromUtf8("2");
+  private static final ByteString BUFFERED = ByteString.copyFromUtf8("3");
+
   static RunHistory of(FleetView fleet, String runId) {
     return new RunHistory(
         fleet.table(FleetTable.RUNS).getOrDefault(runId, StoredRun.getDefaultInstance()),
@@ -55,42 +63,61 @@ record RunHistory(
   }
 
   Stream<RecordedEffect> entries() {
-    Stream<RecordedEffect> stored =
-        IntStream.range(0, run.getEffects())
-            .mapToObj(index -> effects.get(EffectStore.id(run.getId(), index)));
-    return run.getChildren() == 0
-        ? stored
-        : Stream.concat(stored, Stream.concat(asked(), delegated()));
+    return entries(Keyed.START).map(Keyed::item);
   }
 
-  Stream<RecordedEffect> bufferedSignals() {
+  Stream<Keyed<RecordedEffect>> entries(ByteString after) {
+    Stream<Keyed<RecordedEffect>> stored = Keyed.section(STORED, after, this::stored);
+    return run.getChildren() == 0
+        ? stored
+        : Stream.concat(
+            stored,
+            Stream.concat(
+                Keyed.section(ASKED, after, this::asked),
+                Keyed.section(DELEGATED, after, this::delegated)));
+  }
+
+  Stream<Keyed<RecordedEffect>> entriesAndSignals(ByteString after) {
+    return Stream.concat(entries(after), Keyed.section(BUFFERED, after, this::bufferedSignals));
+  }
+
+  private Stream<Keyed<RecordedEffect>> stored(ByteString after) {
+    return Keyed.numbered(
+        IntStream.range(0, run.getEffects()),
+        after,
+        index -> effects.get(EffectStore.id(run.getId(), index)));
+  }
+
+  private Stream<Keyed<RecordedEffect>> bufferedSignals(ByteString after) {
     if (run.getSignals() == 0) {
       return Stream.empty();
     }
     return signals
-        .scan(HistoryKeys.buffered(run.getId()).build())
-        .map(
-            signal ->
-                derived(
-                        EntryKind.ENTRY_KIND_BUFFERED_SIGNAL,
-                        signal.getId(),
-                        signal.getPosition(),
-                        signal.getWallMillis())
-                    .setName(signal.getName())
-                    .setTruncated(true)
-                    .setResultBytes(signal.getPayload().size())
-                    .build());
+        .scanAfter(HistoryKeys.buffered(run.getId()).build(), after)
+        .map(row -> row.map(this::entry));
   }
 
-  private Stream<RecordedEffect> asked() {
+  private Stream<Keyed<RecordedEffect>> asked(ByteString after) {
     return questions
-        .scan(RowKeys.ownedBy(run.getId()).build())
+        .scanAfter(RowKeys.ownedBy(run.getId()).build(), after)
         .filter(
-            question ->
-                find(QuestionStore.keyInRun(question))
+            row ->
+                find(QuestionStore.keyInRun(row.item()))
                     .filter(RecordedEffect::hasQuestion)
                     .isEmpty())
-        .map(this::entry);
+        .map(row -> row.map(this::entry));
+  }
+
+  private RecordedEffect entry(StoredSignal signal) {
+    return derived(
+            EntryKind.ENTRY_KIND_BUFFERED_SIGNAL,
+            signal.getId(),
+            signal.getPosition(),
+            signal.getWallMillis())
+        .setName(signal.getName())
+        .setTruncated(true)
+        .setResultBytes(signal.getPayload().size())
+        .build();
   }
 
   /** A question has no starting position, but its run is suspended until it ends. */
@@ -105,14 +132,18 @@ record RunHistory(
         .build();
   }
 
-  private Stream<RecordedEffect> delegated() {
+  private Stream<Keyed<RecordedEffect>> delegated(ByteString after) {
     // An iterator over flatMap buffers a whole group, so the results are read in a later stage.
-    Stream<RecordedEffect> outline =
-        groups.scan(RowKeys.ownedBy(run.getId()).build()).flatMap(this::outline);
-    return StreamSupport.stream(outline.spliterator(), false).map(this::withOutcome);
+    Stream<Keyed<RecordedEffect>> outline =
+        groups
+            .scanAfter(RowKeys.ownedBy(run.getId()).build(), Keyed.START)
+            .flatMap(
+                group -> Keyed.section(group.key(), after, rest -> outline(group.item(), rest)));
+    return StreamSupport.stream(outline.spliterator(), false)
+        .map(row -> row.map(this::withOutcome));
   }
 
-  private Stream<RecordedEffect> outline(TaskGroup group) {
+  private Stream<Keyed<RecordedEffect>> outline(TaskGroup group, ByteString after) {
     String key = group.getId().substring(run.getId().length() + 1);
     RecordedEffect head =
         derived(
@@ -129,16 +160,17 @@ record RunHistory(
                   default -> EffectState.EFFECT_STATE_FAILED;
                 })
             .build();
-    return Stream.concat(
-        Stream.of(head),
-        IntStream.range(0, group.getSize())
-            .mapToObj(
-                i ->
-                    head.toBuilder()
-                        .setKind(EntryKind.ENTRY_KIND_CHILD)
-                        .setKey(key + '/' + i)
-                        .setChildId(group.getId() + '/' + i)
-                        .build()));
+    return Keyed.numbered(
+        IntStream.rangeClosed(0, group.getSize()),
+        after,
+        i ->
+            i == 0
+                ? head
+                : head.toBuilder()
+                    .setKind(EntryKind.ENTRY_KIND_CHILD)
+                    .setKey(key + '/' + (i - 1))
+                    .setChildId(group.getId() + '/' + (i - 1))
+                    .build());
   }
 
   private RecordedEffect withOutcome(RecordedEffect entry) {

@@ -1,10 +1,13 @@
 package io.caxton.state.run;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.table.IndexKey;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.EntryKind;
@@ -21,13 +24,21 @@ public final class RunReads {
   private RunReads() {}
 
   /** Run by run, the oldest first. An intent of somebody who has lost the work shows as unknown. */
-  public static Stream<RecordedEffect> effects(FleetView fleet, ListEffectsRequest request) {
+  public static Stream<Keyed<RecordedEffect>> effects(
+      FleetView fleet, ListEffectsRequest request, ByteString after) {
     if (!isOfOneRun(request)) {
+      byte[] prefix = RowKeys.byAge().build();
+      byte[] from = RowKeys.byAge().number(Math.max(0, Keyed.numberOf(after))).build();
       return fleet
           .table(FleetTable.RUNS)
-          .scan(RowKeys.byAge().build())
+          .scan(prefix, from, IndexKey.after(prefix), false)
           .flatMap(
-              run -> effects(fleet, run, request.getUnknown()).map(EffectStore::withoutResult));
+              run ->
+                  Keyed.section(
+                      Keyed.keyOf(run.getOrder()),
+                      after,
+                      rest -> effects(fleet, run, request.getUnknown(), rest)))
+          .map(row -> row.map(EffectStore::withoutResult));
     }
     String runId =
         request.hasRunId()
@@ -37,11 +48,11 @@ public final class RunReads {
                 .getOrDefault(request.getTaskId(), Task.getDefaultInstance())
                 .getRunId();
     StoredRun run = fleet.rows(FleetTable.RUNS).get(runId);
-    return run == null ? Stream.empty() : effects(fleet, run, request.getUnknown());
+    return run == null ? Stream.empty() : effects(fleet, run, request.getUnknown(), after);
   }
 
-  private static Stream<RecordedEffect> effects(
-      FleetView fleet, StoredRun run, boolean onlyUnknown) {
+  private static Stream<Keyed<RecordedEffect>> effects(
+      FleetView fleet, StoredRun run, boolean onlyUnknown, ByteString after) {
     TableView<RecordedEffect> table = fleet.table(FleetTable.EFFECTS);
     IntStream indexes =
         onlyUnknown
@@ -52,15 +63,18 @@ public final class RunReads {
                 .sorted()
             : IntStream.range(0, run.getEffects());
     // An iterator over a sorted stream would read all the results before it returned the first.
-    return IntStream.of(indexes.toArray())
-        .mapToObj(i -> table.get(EffectStore.id(run.getId(), i)))
-        .map(stored -> current(fleet, run, stored))
+    return Keyed.numbered(
+            IntStream.of(indexes.toArray()),
+            after,
+            i ->
+                current(fleet, run, table.get(EffectStore.id(run.getId(), i)))
+                    .setSubject(run.getSubject())
+                    .build())
         .filter(
-            effect ->
-                effect.getKind() == EntryKind.ENTRY_KIND_EFFECT
-                    || effect.getKind() == EntryKind.ENTRY_KIND_STEP)
-        .filter(effect -> !onlyUnknown || effect.getUnknowns() > 0)
-        .map(effect -> effect.setSubject(run.getSubject()).build());
+            row ->
+                row.item().getKind() == EntryKind.ENTRY_KIND_EFFECT
+                    || row.item().getKind() == EntryKind.ENTRY_KIND_STEP)
+        .filter(row -> !onlyUnknown || row.item().getUnknowns() > 0);
   }
 
   static RecordedEffect.Builder current(FleetView fleet, StoredRun run, RecordedEffect stored) {

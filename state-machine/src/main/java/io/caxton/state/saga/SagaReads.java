@@ -1,11 +1,13 @@
 package io.caxton.state.saga;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.index.SagaKeys;
 import io.caxton.state.label.Labels;
 import io.caxton.state.table.IndexKey;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.view.State;
 import io.caxton.v1.ListSagasRequest;
 import io.caxton.v1.Saga;
@@ -16,13 +18,13 @@ public final class SagaReads {
   private SagaReads() {}
 
   /** The matching sagas without payloads, sorted by id; page and read options are not looked at. */
-  public static Stream<Saga> list(State state, ListSagasRequest request) {
+  public static Stream<Keyed<Saga>> list(State state, ListSagasRequest request, ByteString after) {
     return state
         .fleet(request.getFleet())
         .table(FleetTable.SAGAS)
-        .scan(index(request).textPrefix(request.getIdPrefix()).build())
-        .filter(saga -> matches(saga, request))
-        .map(Feed::strip);
+        .scanAfter(index(request).textPrefix(request.getIdPrefix()).build(), after)
+        .filter(row -> matches(row.item(), request))
+        .map(row -> row.map(Feed::strip));
   }
 
   private static IndexKey index(ListSagasRequest request) {

@@ -1,5 +1,6 @@
 package io.caxton.state.table;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.caxton.state.pack.DiskSegment;
@@ -138,6 +139,20 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
   /** The same, limited to keys from {@code from} (inclusive) to {@code to} (exclusive). */
   public Stream<V> scan(byte[] prefix, byte[] from, byte[] to, boolean descending) {
     return hits(prefix, from, to, descending, segments).map(hit -> hit.row().get());
+  }
+
+  /** As {@link #scan(byte[])}, continuing after a key. The keys do not include the prefix. */
+  public Stream<Keyed<V>> scanAfter(byte[] prefix, ByteString after) {
+    byte[] from = Arrays.copyOf(prefix, prefix.length + after.size());
+    after.copyTo(from, prefix.length);
+    // The appended zero makes a key sort just after its own row, and distinguishes it from START.
+    return hits(prefix, from, IndexKey.after(prefix), false, segments)
+        .map(
+            hit ->
+                new Keyed<>(
+                    ByteString.copyFrom(
+                        Arrays.copyOfRange(hit.key(), prefix.length, hit.key().length + 1)),
+                    hit.row().get()));
   }
 
   /** As {@link #scan(byte[], byte[], byte[], boolean)}, without reading rows. */

@@ -15,6 +15,7 @@ import io.caxton.state.limit.Limits;
 import io.caxton.state.result.Effect;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestConversations;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.view.SnapshotView;
@@ -207,7 +208,9 @@ class StoredMailTest {
   }
 
   private Stream<String> list(ListConversationsRequest.Builder request) {
-    return ConversationReads.list(talk.state(), request.build()).map(Conversation::getId);
+    return ConversationReads.list(talk.state(), request.build(), Keyed.START)
+        .map(Keyed::item)
+        .map(Conversation::getId);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.caxton.state.deadletter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.table.Keyed;
 import io.caxton.state.task.read.ChangeableTasks;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.Agent;
@@ -30,7 +31,8 @@ class ChangeFoundTest {
   }
 
   private List<String> find(ChangeTasksRequest request) {
-    return ChangeableTasks.list(replica.machine.freeze(), request).stream()
+    return ChangeableTasks.list(replica.machine.freeze(), request, Keyed.START)
+        .map(Keyed::item)
         .map(Task::getId)
         .toList();
   }

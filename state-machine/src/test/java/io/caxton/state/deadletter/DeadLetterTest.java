@@ -1,5 +1,6 @@
 package io.caxton.state.deadletter;
 
+import io.caxton.state.table.Keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -285,7 +286,7 @@ class DeadLetterTest {
 
     State state = replica.machine.freeze();
     TaskFilter letters = TaskFilter.newBuilder().setDeadLettersOnly(true).build();
-    assertThat(TaskReads.list(state, "", letters)).extracting(Task::getId).containsExactly("y");
+    assertThat(TaskReads.scan(state, "", letters).list(Keyed.START).map(Keyed::item)).extracting(Task::getId).containsExactly("y");
     assertThat(TaskReads.count(state, "", letters)).hasSize(1);
     assertThat(TaskReads.countDeadLetters(state, "", TaskFilter.getDefaultInstance())).isEqualTo(1);
   }

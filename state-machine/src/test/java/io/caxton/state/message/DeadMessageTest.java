@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.caxton.state.conversation.ConversationReads;
 import io.caxton.state.limit.ConversationLimits;
 import io.caxton.state.recovery.RecoveryReads;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestConversations;
 import io.caxton.v1.AckResult;
 import io.caxton.v1.Agent;
@@ -68,7 +69,9 @@ class DeadMessageTest {
   }
 
   private List<InboxMessage> dead() {
-    return ConversationReads.dead(talk.state(), ListDeadMessagesRequest.getDefaultInstance())
+    return ConversationReads.dead(
+            talk.state(), ListDeadMessagesRequest.getDefaultInstance(), Keyed.START)
+        .map(Keyed::item)
         .toList();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.limit.ConversationLimits;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
@@ -20,7 +21,10 @@ class TaskReadsTest {
           new Limits(9, 9, 9, 9, 9, 9_999, 16, 1 << 20, 2, ConversationLimits.BUILT_IN));
 
   private List<Task> list(TaskFilter.Builder filter) {
-    return TaskReads.list(replica.machine.freeze(), "default", filter.build());
+    return TaskReads.scan(replica.machine.freeze(), "default", filter.build())
+        .list(Keyed.START)
+        .map(Keyed::item)
+        .toList();
   }
 
   @Test
@@ -30,8 +34,9 @@ class TaskReadsTest {
       replica.submit(id);
     }
 
-    List<Task> tasks = list(TaskFilter.newBuilder());
+    TaskScan scan = TaskReads.scan(replica.machine.freeze(), "", TaskFilter.getDefaultInstance());
     replica.submit("later");
+    List<Task> tasks = scan.list(Keyed.START).map(Keyed::item).toList();
 
     assertThat(tasks).hasSize(TASKS);
     assertThat(tasks.subList(0, 1_000)).extracting(Task::getId).startsWith(ids[0], ids[1]);

@@ -3,6 +3,7 @@ package io.caxton.state.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.table.Keyed;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.Command;
 import io.caxton.v1.Compensation;
@@ -49,7 +50,8 @@ class ForkRunTest extends RunFixture {
     replica.completeOne(agent, grant);
     List<String> reused =
         ForkPlan.of(fleet(), replica.task("t"), "draft")
-            .preview()
+            .preview(Keyed.START)
+            .map(Keyed::item)
             .filter(RecordedEffect::getReused)
             .map(RecordedEffect::getKey)
             .toList();

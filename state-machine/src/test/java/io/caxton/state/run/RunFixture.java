@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Agent;
@@ -154,7 +155,11 @@ abstract class RunFixture {
 
   List<RecordedEffect> history() {
     return HistoryReads.entries(
-            fleet(), replica.task(grant.getTaskId()).getRunId(), GetRunRequest.getDefaultInstance())
+            fleet(),
+            replica.task(grant.getTaskId()).getRunId(),
+            GetRunRequest.getDefaultInstance(),
+            Keyed.START)
+        .map(Keyed::item)
         .toList();
   }
 

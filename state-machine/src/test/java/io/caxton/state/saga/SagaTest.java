@@ -13,6 +13,7 @@ import static io.caxton.v1.SagaStepState.SAGA_STEP_STATE_WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.feed.FeedRead;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestSagas;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.Command;
@@ -189,7 +190,8 @@ class SagaTest {
   }
 
   private java.util.List<String> list(ListSagasRequest.Builder request) {
-    return SagaReads.list(sagas.replica.machine.freeze(), request.build())
+    return SagaReads.list(sagas.replica.machine.freeze(), request.build(), Keyed.START)
+        .map(Keyed::item)
         .map(Saga::getId)
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.caxton.state.schedule;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Command;
@@ -116,10 +117,13 @@ abstract class ScheduleTestBase {
   /** The schedule's tasks in the order of their submission. */
   List<String> tasks() {
     List<String> ids = new ArrayList<>();
-    io.caxton.state.queue.TaskReads.list(
+    io.caxton.state.queue.TaskReads.scan(
             replica.machine.freeze(),
             "",
             io.caxton.v1.TaskFilter.newBuilder().setIdPrefix("s/").build())
+        .list(Keyed.START)
+        .map(Keyed::item)
+        .toList()
         .forEach(task -> ids.add(task.getId()));
     return ids;
   }

@@ -45,13 +45,13 @@ public final class ConflictsService extends ConflictsGrpc.ConflictsImplBase {
         request.toBuilder().clearPage().clearRead().build(),
         request.getPage(),
         request.getRead(),
-        state ->
+        (state, after) ->
             state
                 .fleet(request.getFleet())
                 .table(FleetTable.CONFLICTS)
-                .scan((request.getAll() ? RowKeys.byAge() : RowKeys.open()).build())
-                .filter(one -> one.getId().startsWith(request.getIdPrefix()))
-                .map(one -> one.toBuilder().clearStep().build()),
+                .scanAfter((request.getAll() ? RowKeys.byAge() : RowKeys.open()).build(), after)
+                .filter(row -> row.item().getId().startsWith(request.getIdPrefix()))
+                .map(row -> row.map(one -> one.toBuilder().clearStep().build())),
         slice ->
             ListConflictsResponse.newBuilder()
                 .setInfo(slice.info())

@@ -5,10 +5,11 @@ import com.google.protobuf.MessageLite;
 import io.caxton.server.consensus.Consensus;
 import io.caxton.server.engine.Views;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.read.KeyToken;
 import io.caxton.server.read.PinnedLists;
 import io.caxton.server.read.ReadBarrier;
 import io.caxton.server.read.ReadThreads;
-import io.caxton.server.read.StreamListing;
+import io.caxton.server.read.Scan;
 import io.caxton.state.request.ReadChecks;
 import io.caxton.state.view.State;
 import io.caxton.v1.ErrorReason;
@@ -17,12 +18,13 @@ import io.caxton.v1.ReadInfo;
 import io.caxton.v1.ReadOptions;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /** The way of every read: form; barrier, position or stale; then a view; then the answer. */
 public final class Reads {
@@ -202,29 +204,67 @@ public final class Reads {
       Message query,
       Page page,
       ReadOptions options,
-      Function<State, Stream<T>> scan,
+      Scan<T> scan,
       Function<PinnedLists.Slice<T>, R> answer) {
     CompletableFuture<Void> gone = UnaryReplies.gone(call);
     UnaryReplies.send(
         call,
         () -> {
           admit(request);
-          return PinnedLists.isFirst(page)
-              ? scan(
-                  options,
-                  (state, info) ->
-                      answer.apply(
-                          lists.first(
-                              query, new StreamListing<>(() -> scan.apply(state)), info, page)),
-                  gone)
-              : scans.run(() -> answer.apply(lists.next(query, page)), gone);
+          return streamPage(query, page, options, scan, answer, gone);
         });
   }
 
-  /** For lists that a resuming run needs, which must not wait behind scans of a whole fleet. */
-  public Reads prompt() {
-    return new Reads(
-        barrier, views, lists, pages, pages, consensus, refuseIfApart, rateLimit, selfId);
+  /** As {@link #answerStream}, for a request that was checked; returns the response. */
+  public <T extends MessageLite, R> CompletableFuture<R> streamPage(
+      Message query,
+      Page page,
+      ReadOptions options,
+      Scan<T> scan,
+      Function<PinnedLists.Slice<T>, R> answer,
+      CompletableFuture<Void> gone) {
+    return PinnedLists.isFirst(page)
+        ? scan(
+            options,
+            (state, info) -> answer.apply(lists.first(query, scan, state, info, page)),
+            gone)
+        : scans.run(() -> answer.apply(lists.next(query, page)), gone);
+  }
+
+  /**
+   * As {@link #answerStream}, for the lists that a resuming run needs. They do not wait behind
+   * scans of a whole fleet, and their tokens never expire.
+   */
+  public <T extends MessageLite, R> void answerHistory(
+      StreamObserver<R> call,
+      Message request,
+      Message query,
+      Page page,
+      ReadOptions options,
+      Scan<T> scan,
+      Function<PinnedLists.Slice<T>, R> answer) {
+    CompletableFuture<Void> gone = UnaryReplies.gone(call);
+    UnaryReplies.send(
+        call,
+        () -> {
+          admit(request);
+          Optional<KeyToken> token =
+              PinnedLists.isFirst(page)
+                  ? Optional.empty()
+                  : Optional.of(KeyToken.parse(query, page));
+          Supplier<R> read =
+              () -> {
+                State state = views.newest();
+                return answer.apply(
+                    token
+                        .orElse(KeyToken.first(state))
+                        .read(query, scan, state, info(state, options), page));
+              };
+          return token
+              .map(later -> at(later.position()))
+              .orElseGet(() -> state(options))
+              .thenCompose(newEnough -> pages.run(read, gone));
+        });
   }
 
   /** Validates a read and counts it towards its fleet's request rate. */

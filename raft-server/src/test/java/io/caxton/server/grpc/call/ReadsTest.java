@@ -72,7 +72,7 @@ class ReadsTest {
         new Reads(
             barrier,
             engine.views(),
-            new PinnedLists(System::nanoTime),
+            new PinnedLists(engine.views()),
             scans,
             pages,
             consensus,

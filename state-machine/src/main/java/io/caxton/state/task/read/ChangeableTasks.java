@@ -1,6 +1,9 @@
 package io.caxton.state.task.read;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.queue.TaskReads;
+import io.caxton.state.queue.TaskScan;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.view.State;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.Task;
@@ -8,6 +11,8 @@ import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The tasks that a change by filter is about. */
 public final class ChangeableTasks {
@@ -37,16 +42,25 @@ public final class ChangeableTasks {
   }
 
   /** In the order of submission. */
-  public static List<Task> list(State state, ChangeTasksRequest request) {
+  public static Stream<Keyed<Task>> list(
+      State state, ChangeTasksRequest request, ByteString after) {
+    return scan(state, request).map(tasks -> tasks.list(after)).orElseGet(Stream::empty);
+  }
+
+  public static long count(State state, ChangeTasksRequest request) {
+    return scan(state, request).map(TaskScan::total).orElse(0L);
+  }
+
+  private static Optional<TaskScan> scan(State state, ChangeTasksRequest request) {
     List<TaskState> states = states(request);
     if (states.isEmpty()) {
-      return List.of();
+      return Optional.empty();
     }
     TaskFilter.Builder filter = request.getFilter().toBuilder().clearStates().addAllStates(states);
 
     if (request.getChange() == TaskChange.TASK_CHANGE_REDRIVE) {
       filter.setDeadLettersOnly(true);
     }
-    return TaskReads.list(state, request.getFleet(), filter.build());
+    return Optional.of(TaskReads.scan(state, request.getFleet(), filter.build()));
   }
 }

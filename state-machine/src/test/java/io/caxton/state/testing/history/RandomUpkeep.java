@@ -1,6 +1,7 @@
 package io.caxton.state.testing.history;
 
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.task.read.ChangeableTasks;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangeTasksRequest;
@@ -135,7 +136,8 @@ final class RandomUpkeep {
             .setChange(request.getChange())
             .setPriority(random.nextInt(10))
             .addAllStates(ChangeableTasks.states(request.build()));
-    ChangeableTasks.list(history.state(), request.build()).stream()
+    ChangeableTasks.list(history.state(), request.build(), Keyed.START)
+        .map(Keyed::item)
         .filter(task -> random.nextInt(3) > 0)
         .limit(5)
         .forEach(task -> found.addTaskIds(task.getId()));

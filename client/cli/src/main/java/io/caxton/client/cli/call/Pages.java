@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Reads a list page by page, all pages pinned to one position. */
+/** Reads a list page by page. */
 public final class Pages {
   private static final int SIZE_MAX = 1_000;
 

@@ -65,7 +65,7 @@ public final class TaskCommand {
 
   @Command(
       name = "list",
-      description = "Lists tasks in submission order, from one consistent view of the cluster.",
+      description = "Lists tasks in submission order.",
       footer = {"", "Example:", "  caxton task list --queue reviews --state pending,running"})
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
