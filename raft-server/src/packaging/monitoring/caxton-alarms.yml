@@ -69,6 +69,28 @@ groups:
             and check its memory and disk.
           manual: docs/recovery/troubleshooting.md
 
+      - alert: CaxtonFileRepaired
+        expr: >-
+          increase(caxton_scrub_repairs_total[1h]) > 0
+          or (caxton_scrub_repairs_total > 0 unless caxton_scrub_repairs_total offset 1h)
+        labels: {severity: ticket}
+        annotations:
+          summary: "Node {{ $labels.instance }} repaired a corrupt snapshot file"
+          action: >-
+            No data was lost. Check the node's disk, and replace it if repairs continue.
+          manual: docs/how-to/node-failures.md
+
+      - alert: CaxtonFileCorrupt
+        expr: caxton_scrub_corrupt_files > 0
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: "Node {{ $labels.instance }} has a corrupt snapshot file that it cannot repair"
+          action: >-
+            Read the cause in the node's log, and run 'caxton cluster verify --deep'. If another node has intact
+            files, make sure that it is reachable and that this node has disk space for a copy. Otherwise, restore a backup.
+          manual: docs/how-to/node-failures.md
+
       - alert: CaxtonCallsRefused
         expr: >-
           sum by (job, reason) (rate(caxton_refused_calls_total{reason=~"DISK_LOW|MEMORY_LOW|NO_QUORUM|OUTCOME_UNKNOWN|OVERLOADED"}[2m]))

@@ -46,13 +46,14 @@ class DamagedBodiesTest {
   @Test
   void shouldReadWhatTheLeaderHasLostFromTheOthers() throws Exception {
     // given an agent whose events and checkpoints are on disk, and damaged there on the leader
-    TestCluster cluster = clusters.of(3).start();
+    TestCluster cluster = clusters.of(3).set("scrub-bytes-per-second", 0).start();
     CaxtonClient client = clusters.closing(cluster.client());
     long sum = live(client);
     TestNode leader = cluster.awaitLeader();
     leader.takeSnapshot();
     await().until(() -> !bodies(leader).isEmpty());
     for (Path run : bodies(leader)) {
+      Files.delete(leader.dataDir().resolve("scrub/" + run.getFileName() + ".parity"));
       damage(run);
     }
 

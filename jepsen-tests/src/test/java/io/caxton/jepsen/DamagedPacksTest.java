@@ -75,7 +75,8 @@ class DamagedPacksTest {
         file.seek(at);
         int old = file.read();
         file.seek(at);
-        file.write(old ^ 4);
+        // Two bits, because a single one would be corrected in place.
+        file.write(old ^ 6);
       }
     }
   }

@@ -46,7 +46,8 @@ class SnapshotRepairTest {
                     .orElseThrow()
                     .toFile(),
                 "rw")) {
-      bodies.writeInt(0xdeadbeef);
+      // Parity cannot restore a file that has lost both its pages and its footer.
+      bodies.setLength(4);
     }
     Cli.run("task", "submit", "x", "--id=later", at).succeeded();
 

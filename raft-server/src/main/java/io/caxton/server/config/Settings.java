@@ -245,6 +245,16 @@ public final class Settings {
           "The rate limit for writing snapshots, which leaves disk bandwidth for the Raft "
               + "log. The node exceeds it when it needs a snapshot urgently to free memory.");
 
+  public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
+      Setting.number(
+          "scrub-bytes-per-second",
+          4_194_304,
+          0,
+          10_000_000_000L,
+          "The rate at which the background scrub reads snapshot files to find and repair"
+              + " corruption. A lower rate leaves corruption undetected for longer, and a higher"
+              + " rate takes disk bandwidth from requests. A value of 0 turns the scrub off.");
+
   public static final Setting<Long> LOG_ENTRIES_KEPT =
       Setting.number(
           "log-entries-kept",

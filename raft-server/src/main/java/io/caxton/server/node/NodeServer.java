@@ -48,8 +48,10 @@ import io.caxton.server.peer.PeerViews;
 import io.caxton.server.propose.Proposer;
 import io.caxton.server.read.ReadBarrier;
 import io.caxton.server.trace.TaskTraces;
+import io.caxton.server.verify.FileReplacement;
 import io.caxton.server.verify.FilesCheck;
 import io.caxton.server.verify.ReplicaCheck;
+import io.caxton.server.verify.Scrubber;
 import io.caxton.server.verify.StateRebuild;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.limit.Limits;
@@ -81,6 +83,8 @@ public final class NodeServer implements AutoCloseable {
   private final NodeAccess access;
   private final Lookouts lookouts;
   private final StateRebuild rebuild;
+  private final Scrubber scrubber;
+  private final FileReplacement replacement;
   private final GrpcServer grpc;
   private final Optional<CertificateWatch> certificates;
   private final MemberFinder members;
@@ -111,6 +115,7 @@ public final class NodeServer implements AutoCloseable {
     metrics.consensus(consensus.gauges());
     housekeeping.start();
     access.start();
+    scrubber.start(replacement);
     started = true;
   }
 
@@ -216,7 +221,7 @@ public final class NodeServer implements AutoCloseable {
             levels,
             digests,
             replicas,
-            new FilesCheck(storage.store(), consensus),
+            new FilesCheck(storage.store(), storage.scrub(), consensus),
             storage.lastBackup(),
             threads.replies(),
             threads.blocking(),
@@ -241,6 +246,15 @@ public final class NodeServer implements AutoCloseable {
         new StateRebuild(
             engine, consensus, peerSnapshots::fetchCurrent, this::sendAway, threads.blocking());
     storage.store().onDamagedRows(cause -> rebuild.begin(cause.getMessage()));
+    scrubber = storage.scrubber();
+    replacement =
+        new FileReplacement(
+            storage.store(),
+            storage.scrub(),
+            engine,
+            this::ready,
+            () -> peerSnapshots.prefetch(storage.freeSpace()::spareBytes),
+            rebuild);
     access = new NodeAccess(config, tls.callers(), node, this::ready, api.gate());
     AccessGate gate = access.gate();
     grpc =
@@ -274,6 +288,7 @@ public final class NodeServer implements AutoCloseable {
     metrics.leadership(leader);
     metrics.readiness(housekeeping, node.apart());
     metrics.checks(digests, rebuild, replicas);
+    metrics.scrub(scrubber, storage.scrub());
     metrics.surroundings(storage.freeSpace(), clockKeeper, api, storage.lastBackup());
     metricsServer =
         adminPort.open(
@@ -366,6 +381,7 @@ public final class NodeServer implements AutoCloseable {
     housekeeping.close();
     access.close();
     members.close();
+    scrubber.close();
     rebuild.close();
     engine.close();
     api.close();

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,12 +76,13 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
   @Override
   public FileChannel open(String fileName) throws IOException {
     Optional<Path> file = fileName.equals(NEWEST_MANIFEST) ? lent.lendNewest() : lent.run(fileName);
+    store.verifyRun(fileName);
     return FileChannel.open(
         file.orElseThrow(() -> new NoSuchFileException(fileName)), StandardOpenOption.READ);
   }
 
   @Override
-  public void fetch(LogPosition at, Path manifestFile) throws IOException {
+  public synchronized void fetch(LogPosition at, Path manifestFile) throws IOException {
     // A manifest that arrived during a long fetch may be older than what that has brought.
     if (store.newest().filter(own -> own.getIndex() >= at.index()).isPresent()) {
       return;
@@ -120,8 +122,43 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
 
   /** Has another node write a snapshot now, and fetches it. */
   public void fetchCurrent(LogPosition atLeast) throws IOException {
+    withCurrent(atLeast, this::fetch);
+  }
+
+  /**
+   * Downloads such a snapshot without installing it, so that {@link #fetchCurrent} has little left
+   * to do.
+   */
+  public synchronized void prefetch(LongSupplier spareBytes) throws IOException {
+    try {
+      withCurrent(
+          LogPosition.NONE,
+          (manifest, missing, peer) -> {
+            long bytes = missing.stream().mapToLong(SnapshotRun::getLengthBytes).sum();
+            if (bytes > spareBytes.getAsLong()) {
+              throw new IOException(
+                  "the copy needs "
+                      + bytes
+                      + " bytes, but this node's disk can spare only "
+                      + spareBytes.getAsLong());
+            }
+            download(missing, peer);
+            lastSource = peer.getNodeId();
+          });
+    } catch (IOException e) {
+      store.abandonFetch();
+      throw e;
+    }
+  }
+
+  private interface Transfer {
+    void run(SnapshotManifest manifest, List<SnapshotRun> missing, NodeAddress peer)
+        throws IOException;
+  }
+
+  private synchronized void withCurrent(LogPosition atLeast, Transfer transfer) throws IOException {
     IOException failure = new IOException("there is no other node to fetch a snapshot from");
-    for (NodeAddress peer : status.get().othersThan(nodeId)) {
+    for (NodeAddress peer : sources()) {
       try {
         channels.redial(peer.getClientAddress());
         ClusterGrpc.newBlockingStub(channels.to(peer.getClientAddress()))
@@ -129,7 +166,7 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
             .takeSnapshot(TakeSnapshotRequest.getDefaultInstance());
         SnapshotManifest newest = newestOf(peer);
         if (newest.getIndex() >= atLeast.index()) {
-          fetch(newest, store.missing(newest), peer);
+          transfer.run(newest, store.missing(newest), peer);
           return;
         }
         failure =
@@ -152,6 +189,12 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
 
   private void fetch(SnapshotManifest manifest, List<SnapshotRun> missing, NodeAddress peer)
       throws IOException {
+    download(missing, peer);
+    store.install(manifest);
+    LOG.info("installed a snapshot at index {} from {}", manifest.getIndex(), peer.getNodeId());
+  }
+
+  private void download(List<SnapshotRun> missing, NodeAddress peer) throws IOException {
     for (SnapshotRun run : missing) {
       Path temporary = store.temporaryFor(run);
       LOG.info(
@@ -163,8 +206,6 @@ public final class PeerSnapshots implements SnapshotFetcher, SnapshotFiles {
       store.accept(run, temporary);
       lastSource = peer.getNodeId();
     }
-    store.install(manifest);
-    LOG.info("installed a snapshot at index {} from {}", manifest.getIndex(), peer.getNodeId());
   }
 
   private SnapshotManifest newestOf(NodeAddress peer) throws IOException {

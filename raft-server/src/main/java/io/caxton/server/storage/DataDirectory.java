@@ -61,6 +61,11 @@ public final class DataDirectory implements AutoCloseable {
     return directory.resolve("snapshots");
   }
 
+  /** Parity files and the progress of the scrub, all of which the node can create again. */
+  public Path scrub() {
+    return directory.resolve("scrub");
+  }
+
   /** Called when the log's files exist, before this node votes or acknowledges anything. */
   public void started() throws IOException {
     Identity now =

@@ -1,6 +1,7 @@
 package io.caxton.server.verify;
 
 import io.caxton.server.consensus.Consensus;
+import io.caxton.state.snapshot.SnapshotScrub;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.v1.VerifyFilesResponse;
 import java.io.IOException;
@@ -8,12 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Reads all that this node has on disk, beside its work, and finds what is damaged. */
+/**
+ * Reads all that this node has on disk, beside its work, repairs what it can and reports the rest.
+ */
 public final class FilesCheck {
   private final SnapshotStore snapshots;
+  private final SnapshotScrub scrub;
   private final Consensus consensus;
 
-  public FilesCheck(SnapshotStore snapshots, Consensus consensus) {
+  public FilesCheck(SnapshotStore snapshots, SnapshotScrub scrub, Consensus consensus) {
+    this.scrub = scrub;
     this.snapshots = snapshots;
     this.consensus = consensus;
   }
@@ -21,9 +26,11 @@ public final class FilesCheck {
   /** Blocks for as long as reading takes. */
   public VerifyFilesResponse run() throws IOException {
     VerifyFilesResponse.Builder found = VerifyFilesResponse.newBuilder();
+    long repairs = scrub.repairs();
+    scrub.checkManifests();
     snapshots.check((file, damage) -> note(file, damage, found));
     consensus.checkFiles((file, damage) -> note(file, damage, found));
-    return found.build();
+    return found.setRepaired(scrub.repairs() - repairs).build();
   }
 
   private static void note(Path file, Optional<String> damage, VerifyFilesResponse.Builder found) {

@@ -6,6 +6,7 @@ import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -155,6 +156,15 @@ final class Catalogue {
         .filter(run -> !inUse.contains(run) && !rows.contains(run))
         .mapToLong(SnapshotRun::getLengthBytes)
         .sum();
+  }
+
+  /** The runs of all snapshots, sorted by name. */
+  List<SnapshotRun> allRuns() {
+    return newestFirst().stream()
+        .flatMap(Catalogue::runs)
+        .distinct()
+        .sorted(Comparator.comparing(SnapshotRun::getName))
+        .toList();
   }
 
   private void nameAnew() {

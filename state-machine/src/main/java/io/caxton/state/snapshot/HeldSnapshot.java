@@ -5,7 +5,6 @@ import io.caxton.state.body.BodyRun;
 import io.caxton.state.body.BodyStore;
 import io.caxton.state.snapshot.run.BodyFile;
 import io.caxton.state.snapshot.run.OpenFiles;
-import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
@@ -87,7 +86,7 @@ public final class HeldSnapshot implements AutoCloseable {
     Optional<SnapshotRun> run =
         Catalogue.runs(manifest).filter(one -> file.endsWith(one.getName())).findFirst();
     if (run.isPresent()) {
-      RunScanner.verify(file, run.get());
+      open.verify(file, run.get());
     } else {
       ManifestFile.read(file);
     }

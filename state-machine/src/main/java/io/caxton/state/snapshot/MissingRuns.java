@@ -58,7 +58,7 @@ final class MissingRuns {
         if (known.contains(run)) {
           RunScanner.open(files.of(run), run).close();
         } else {
-          RunScanner.verify(files.of(run), run);
+          files.open().verify(files.of(run), run);
           checked.add(run);
         }
       } catch (NoSuchFileException | DamagedFileException e) {

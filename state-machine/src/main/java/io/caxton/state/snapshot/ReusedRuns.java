@@ -46,6 +46,7 @@ final class ReusedRuns {
       for (SnapshotRun run : runs) {
         if (all
             || run.equals(runs.getLast())
+            || files.open().isCorrupt(files.of(run))
             || files.of(run).toFile().length() != run.getLengthBytes()) {
           files.verify(run);
         }

@@ -8,7 +8,6 @@ import io.caxton.state.snapshot.run.OpenFiles;
 import io.caxton.state.snapshot.run.PageCache;
 import io.caxton.state.snapshot.run.PagedFile;
 import io.caxton.state.snapshot.run.RunMerge;
-import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.PackedSection;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotPack;
@@ -21,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -159,7 +159,7 @@ final class SnapshotFiles {
 
   private void readBack(Path temporary, SnapshotRun run) throws IOException {
     try {
-      RunScanner.verify(temporary, run);
+      open.verify(temporary, run);
     } catch (IOException e) {
       disk.discard(temporary, e);
       throw e;
@@ -174,9 +174,23 @@ final class SnapshotFiles {
   /** Checks every byte of a published run. */
   void verify(SnapshotRun run) throws IOException {
     try {
-      RunScanner.verify(of(run), run);
+      open.verify(of(run), run);
     } catch (NoSuchFileException e) {
       throw new DamagedFileException(of(run), "is missing", e);
+    }
+  }
+
+  /** Whether a file that failed to load is intact after a repair. */
+  boolean repair(SnapshotManifest manifest, Path file) throws IOException {
+    Optional<SnapshotRun> run =
+        Catalogue.runs(manifest).filter(one -> of(one).equals(file)).findFirst();
+    try {
+      if (run.isPresent()) {
+        verify(run.get());
+      }
+      return run.isPresent();
+    } catch (DamagedFileException e) {
+      return false;
     }
   }
 

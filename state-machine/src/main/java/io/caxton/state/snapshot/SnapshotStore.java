@@ -12,6 +12,7 @@ import io.caxton.state.snapshot.run.EntryBytes;
 import io.caxton.state.snapshot.run.OpenFiles;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.snapshot.run.RunLayout;
+import io.caxton.state.snapshot.run.RunRepair;
 import io.caxton.state.snapshot.run.RunScanner;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
@@ -88,6 +89,27 @@ public final class SnapshotStore {
                 listener.accept(cause);
               }
             });
+  }
+
+  /** Makes every check and read repair what it can. Call this before the store is used. */
+  public SnapshotScrub repairWith(RunRepair repair) throws IOException {
+    repair.deleteOrphans(files.directory());
+    files.open().repairWith(repair);
+    return new SnapshotScrub(files, repair, publishing);
+  }
+
+  /** Throws if a file that another node asks for is corrupt and cannot be repaired. */
+  public void verifyRun(String name) throws IOException {
+    for (SnapshotRun run : catalogue.allRuns()) {
+      if (run.getName().equals(name)) {
+        files.verify(run);
+      }
+    }
+  }
+
+  /** Lets {@link #retain} delete what was fetched for a snapshot that will not be installed. */
+  public void abandonFetch() {
+    files.await(List.of());
   }
 
   public OpenFiles openFiles() {
@@ -209,7 +231,7 @@ public final class SnapshotStore {
 
   private void check(SnapshotRun run, BiConsumer<Path, Optional<String>> told) throws IOException {
     try {
-      RunScanner.verify(files.of(run), run);
+      files.open().verify(files.of(run), run);
       told.accept(files.of(run), Optional.empty());
     } catch (NoSuchFileException | DamagedFileException e) {
       told.accept(files.of(run), Optional.of(e.toString()));
@@ -218,7 +240,7 @@ public final class SnapshotStore {
 
   private void verifyUnloaded(SnapshotManifest manifest) throws IOException {
     for (SnapshotRun run : MissingRuns.unloaded(manifest)) {
-      RunScanner.verify(files.of(run), run);
+      files.open().verify(files.of(run), run);
     }
   }
 
@@ -296,15 +318,30 @@ public final class SnapshotStore {
    */
   public <S extends SnapshotSink> Whole<S> loadNewestWhole(Supplier<S> sinks) throws IOException {
     for (SnapshotManifest manifest : catalogue.newestFirst()) {
-      S sink = sinks.get();
       try {
-        load(manifest, sink);
+        S sink = loadRepaired(manifest, sinks);
         return new Whole<>(Optional.of(sink), catalogue.damagedAfter(Optional.of(manifest)));
       } catch (DamagedFileException e) {
         catalogue.damaged(ManifestFile.name(manifest), e.damage());
       }
     }
     return new Whole<>(Optional.empty(), catalogue.damagedAfter(Optional.empty()));
+  }
+
+  private <S extends SnapshotSink> S loadRepaired(SnapshotManifest manifest, Supplier<S> sinks)
+      throws IOException {
+    Set<Path> repaired = new HashSet<>();
+    while (true) {
+      S sink = sinks.get();
+      try {
+        load(manifest, sink);
+        return sink;
+      } catch (DamagedFileException e) {
+        if (!repaired.add(e.damage().file()) || !files.repair(manifest, e.damage().file())) {
+          throw e;
+        }
+      }
+    }
   }
 
   /**
@@ -333,7 +370,7 @@ public final class SnapshotStore {
    */
   public void accept(SnapshotRun run, Path temporary) throws IOException {
     try {
-      RunScanner.verify(temporary, run);
+      files.open().verify(temporary, run);
       files.disk().sync(temporary);
     } catch (IOException e) {
       files.disk().discard(temporary, e);

@@ -1,10 +1,10 @@
 package io.caxton.state.deadletter;
 
-import io.caxton.state.table.Keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.queue.TaskReads;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
@@ -286,7 +286,9 @@ class DeadLetterTest {
 
     State state = replica.machine.freeze();
     TaskFilter letters = TaskFilter.newBuilder().setDeadLettersOnly(true).build();
-    assertThat(TaskReads.scan(state, "", letters).list(Keyed.START).map(Keyed::item)).extracting(Task::getId).containsExactly("y");
+    assertThat(TaskReads.scan(state, "", letters).list(Keyed.START).map(Keyed::item))
+        .extracting(Task::getId)
+        .containsExactly("y");
     assertThat(TaskReads.count(state, "", letters)).hasSize(1);
     assertThat(TaskReads.countDeadLetters(state, "", TaskFilter.getDefaultInstance())).isEqualTo(1);
   }

@@ -22,7 +22,9 @@ import io.caxton.server.node.background.LeaderWork;
 import io.caxton.server.peer.ClockKeeper;
 import io.caxton.server.storage.FreeSpace;
 import io.caxton.server.verify.ReplicaCheck;
+import io.caxton.server.verify.Scrubber;
 import io.caxton.server.verify.StateRebuild;
+import io.caxton.state.snapshot.SnapshotScrub;
 import io.caxton.state.view.State;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -93,12 +95,16 @@ public final class NodeMetrics {
         .callback(now -> now.call(value.getAsLong()))
         .register(counters);
     if (COUNTER_NAMES.containsKey(name)) {
-      CounterWithCallback.builder()
-          .name("caxton_" + COUNTER_NAMES.get(name))
-          .help(help)
-          .callback(now -> now.call(Math.max(0, value.getAsLong())))
-          .register(counters);
+      counter(COUNTER_NAMES.get(name), help, value);
     }
+  }
+
+  private void counter(String name, String help, LongSupplier value) {
+    CounterWithCallback.builder()
+        .name("caxton_" + name)
+        .help(help)
+        .callback(now -> now.call(Math.max(0, value.getAsLong())))
+        .register(counters);
   }
 
   public void consensus(Map<String, LongSupplier> gauges) {
@@ -251,6 +257,25 @@ public final class NodeMetrics {
         "replicas_undecided",
         "1 while the replicas' states differ and no majority agrees on one",
         () -> replicas.undecided() ? 1 : 0);
+  }
+
+  public void scrub(Scrubber scrubber, SnapshotScrub files) {
+    counter(
+        "scrub_bytes_total",
+        "Bytes of snapshot files that the scrub has checked",
+        scrubber::checkedBytes);
+    counter(
+        "scrub_passes_total",
+        "Completed passes of the scrub over all snapshot files",
+        scrubber::passes);
+    counter(
+        "scrub_repairs_total",
+        "Corrupt pages, footers and manifests that were repaired in place",
+        files::repairs);
+    gauge(
+        "scrub_corrupt_files",
+        "Corrupt snapshot files that this node has not repaired or replaced",
+        () -> files.corrupt().size());
   }
 
   public void surroundings(FreeSpace disk, ClockKeeper clocks, Api api, LastBackup backup) {

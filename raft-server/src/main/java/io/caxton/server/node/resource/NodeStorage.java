@@ -32,9 +32,12 @@ import io.caxton.server.storage.FirstStart;
 import io.caxton.server.storage.FreeSpace;
 import io.caxton.server.storage.Identity;
 import io.caxton.server.storage.PeerIdentity;
+import io.caxton.server.verify.Scrubber;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.snapshot.SnapshotScrub;
 import io.caxton.state.snapshot.SnapshotStore;
+import io.caxton.state.snapshot.run.RunRepair;
 import io.caxton.v1.GetIdentityResponse;
 import io.caxton.v1.NodeAddress;
 import java.io.IOException;
@@ -51,9 +54,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What this node has on disk, opened in order, and what is built on it. */
 public final class NodeStorage implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
+
   private static final Duration BOOTSTRAP_PATIENCE = Duration.ofSeconds(60);
 
   /** Of this process among all that ever run as this node. */
@@ -62,6 +69,7 @@ public final class NodeStorage implements AutoCloseable {
   private final Config config;
   private final DataDirectory data;
   private final SnapshotStore store;
+  private final SnapshotScrub scrub;
   private final LastBackup lastBackup;
   private final FreeSpace freeSpace;
   private final ExecutorService writer =
@@ -72,10 +80,16 @@ public final class NodeStorage implements AutoCloseable {
       Executors.newSingleThreadExecutor(
           task -> Thread.ofPlatform().name("caxton-merge").daemon().unstarted(task));
 
-  private NodeStorage(Config config, DataDirectory data, SnapshotStore store) {
+  private NodeStorage(Config config, DataDirectory data, SnapshotStore store) throws IOException {
     this.config = config;
     this.data = data;
     this.store = store;
+    scrub =
+        store.repairWith(
+            new RunRepair(
+                data.scrub(),
+                damage ->
+                    LOG.warn("repaired a corrupt snapshot file; check the disk: {}", damage)));
     freeSpace =
         new FreeSpace(config.get(Settings.DATA_DIR), config.get(Settings.DISK_FREE_BYTES_MIN));
     lastBackup = new LastBackup(config.get(Settings.DATA_DIR).resolve("last-backup"));
@@ -181,6 +195,15 @@ public final class NodeStorage implements AutoCloseable {
 
   public LastBackup lastBackup() {
     return lastBackup;
+  }
+
+  public SnapshotScrub scrub() {
+    return scrub;
+  }
+
+  public Scrubber scrubber() {
+    return new Scrubber(
+        scrub, data.scrub().resolve("progress"), config.get(Settings.SCRUB_BYTES_PER_SECOND));
   }
 
   public SnapshotStore store() {

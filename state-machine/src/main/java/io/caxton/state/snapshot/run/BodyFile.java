@@ -55,7 +55,7 @@ public final class BodyFile implements BodyRun {
   public void read(long streamId, BodyScan scan) throws DamagedBodyException {
     RunScanner scanner = idle.getAndSet(null);
     if (scanner == null) {
-      scanner = new RunScanner(file, new FilePages(in), footer);
+      scanner = new RunScanner(file, new FilePages(in, run, footer), footer);
     }
     try {
       scanner.seek(pageOf(streamId, scan.nextSeq(), scanner));
@@ -138,12 +138,12 @@ public final class BodyFile implements BodyRun {
     return whole.array();
   }
 
-  private record FilePages(OpenFiles.Handle in) implements RunScanner.Pages {
+  private record FilePages(OpenFiles.Handle in, SnapshotRun run, RunFooter footer)
+      implements RunScanner.Pages {
     @Override
     public void read(ByteBuffer to, long at) throws IOException {
-      int bytes = to.remaining();
-      in.read(at, to.array(), to.position(), bytes);
-      to.position(to.position() + bytes);
+      in.readPage(run, footer, (int) (at / footer.pageBytes()), to.array());
+      to.position(to.limit());
     }
 
     @Override

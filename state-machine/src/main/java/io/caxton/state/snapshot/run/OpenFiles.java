@@ -1,5 +1,6 @@
 package io.caxton.state.snapshot.run;
 
+import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -12,6 +13,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -20,21 +22,45 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class OpenFiles {
   /** A file for any thread. It uses no channel, which an interrupted reader would close for all. */
-  static final class Handle {
+  final class Handle {
     /** The JDK allocates a native buffer for each read, which is slow for large sizes. */
     private static final int READ_BYTES_MAX = 64 << 10;
 
+    private final Path path;
     private final RandomAccessFile in;
     private boolean closed;
 
     private Handle(Path path) throws IOException {
+      this.path = path;
       in = new RandomAccessFile(path.toFile(), "r");
+    }
+
+    /** Reads a whole page and checks it. A corrupt page is repaired if that is possible. */
+    void readPage(SnapshotRun run, RunFooter footer, int number, byte[] page) throws IOException {
+      try {
+        readChecked(footer, number, page);
+      } catch (IOException corrupt) {
+        long at = (long) number * page.length;
+        try {
+          repair.orElseThrow(() -> corrupt).check(path, run, at, at + 1);
+        } catch (IOException stillCorrupt) {
+          // The remaining damage may be in another page, which the second read shows.
+        }
+        readChecked(footer, number, page);
+      }
+    }
+
+    private void readChecked(RunFooter footer, int number, byte[] page) throws IOException {
+      read((long) number * page.length, page, 0, page.length);
+      if (RunFooter.checksum(page, page.length) != footer.pageChecksums()[number]) {
+        throw new DamagedFileException(path, "page " + number + " does not match its checksum");
+      }
     }
 
     /**
      * A closed file throws an {@link UncheckedIOException}, so that it is not taken for corrupt.
      */
-    synchronized void read(long at, byte[] to, int from, int length) throws IOException {
+    private synchronized void read(long at, byte[] to, int from, int length) throws IOException {
       if (closed) {
         throw new UncheckedIOException(
             new IOException("compaction deleted a file during a long read"));
@@ -61,6 +87,26 @@ public final class OpenFiles {
   private final List<WeakReference<Handle>> justDeleted = new ArrayList<>();
 
   private final AtomicInteger longReads = new AtomicInteger();
+  private volatile Optional<RunRepair> repair = Optional.empty();
+
+  /** Without this, as in tools that only inspect a directory, no file is modified. */
+  public void repairWith(RunRepair repairer) {
+    repair = Optional.of(repairer);
+  }
+
+  /** Checks every byte of a file, after repairing it if that is enabled. */
+  public void verify(Path file, SnapshotRun run) throws IOException {
+    if (repair.isPresent()) {
+      repair.get().verify(file, run);
+    } else {
+      RunScanner.verify(file, run);
+    }
+  }
+
+  /** Whether a check has found damage in this file that it could not repair. */
+  public boolean isCorrupt(Path file) {
+    return repair.flatMap(known -> known.unrepaired(file)).isPresent();
+  }
 
   synchronized Handle open(Path path) throws IOException {
     Handle handle = new Handle(path);
@@ -70,9 +116,12 @@ public final class OpenFiles {
     return handle;
   }
 
-  public synchronized void deleted(Path path) {
+  public synchronized void deleted(Path path) throws IOException {
     justDeleted.addAll(open.getOrDefault(path, List.of()));
     open.remove(path);
+    if (repair.isPresent()) {
+      repair.get().deleted(path);
+    }
   }
 
   /** Closes no file until the returned action has run. */

@@ -10,7 +10,6 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /** A file of pages, each of which is checked whenever it is fetched. */
 public final class PagedFile implements PackFile {
@@ -106,12 +105,7 @@ public final class PagedFile implements PackFile {
   private byte[] fetch(int number) {
     byte[] page = new byte[footer.pageBytes()];
     try {
-      in.read((long) number << pageBits, page, 0, page.length);
-      CRC32C crc = new CRC32C();
-      crc.update(page);
-      if ((int) crc.getValue() != footer.pageChecksums()[number]) {
-        throw new DamagedFileException(path, "page " + number + " does not match its checksum");
-      }
+      in.readPage(run, footer, number, page);
     } catch (IOException e) {
       IOException damage =
           e instanceof DamagedFileException

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -73,7 +74,29 @@ record RunFooter(int pageBytes, int[] pageChecksums) {
     return new RunFooter(pageBytes, checksums);
   }
 
-  private static int checksum(byte[] bytes, int length) {
+  /** Derives the footer from the pages; empty unless that gives the expected root checksum. */
+  static Optional<RunFooter> recompute(FileChannel channel, long length, int root)
+      throws IOException {
+    for (int size = RunLayout.PAGE_BYTES_MIN; size <= RunLayout.PAGE_BYTES_MAX; size *= 2) {
+      long pages = (length - TAIL_BYTES) / (size + Integer.BYTES);
+      if (pages * (size + Integer.BYTES) + TAIL_BYTES == length
+          && channel.size() >= pages * size
+          && channel.size() <= length) {
+        RunFooter footer = new RunFooter(size, new int[(int) pages]);
+        ByteBuffer page = ByteBuffer.allocate(size);
+        for (int i = 0; i < pages; i++) {
+          Disk.readFully(channel, page.clear(), (long) i * size);
+          footer.pageChecksums[i] = checksum(page.array(), size);
+        }
+        if (footer.root() == root) {
+          return Optional.of(footer);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  static int checksum(byte[] bytes, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, length);
     return (int) crc.getValue();

@@ -202,7 +202,7 @@ public final class RunScanner implements Closeable {
     return next;
   }
 
-  private static DamagedFileException unreadable(Path file, IOException cause) {
+  static DamagedFileException unreadable(Path file, IOException cause) {
     return new DamagedFileException(file, "cannot be read: " + cause.getMessage(), cause);
   }
 

@@ -33,7 +33,9 @@ import picocli.CommandLine.Option;
 final class ClusterVerify extends ClientCommand {
   @Option(
       names = "--deep",
-      description = "Also verify the checksums of every node's log and snapshot files.")
+      description =
+          "Also verify the checksums of every node's log and snapshot files, and repair corrupt"
+              + " snapshot files.")
   private boolean deep;
 
   @Override
@@ -94,6 +96,13 @@ final class ClusterVerify extends ClientCommand {
           found == null ? "" : Text.bytes(found.getBytes()),
           found == null ? "" : found.getDamagedCount());
       if (found != null) {
+        if (found.getRepaired() > 0) {
+          damages.append(
+              replica.getNodeId()
+                  + ": corrupt pages repaired: "
+                  + found.getRepaired()
+                  + "; check its disk\n");
+        }
         found
             .getDamagedList()
             .forEach(damage -> damages.append(replica.getNodeId() + ": " + damage + "\n"));
