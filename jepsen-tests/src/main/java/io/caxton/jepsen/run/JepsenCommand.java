@@ -7,6 +7,7 @@ import io.caxton.jepsen.host.Shell;
 import io.caxton.jepsen.host.Tools;
 import io.caxton.jepsen.nemesis.Nemeses;
 import io.caxton.jepsen.nemesis.Nemesis;
+import io.caxton.jepsen.soak.SoakCommand;
 import io.caxton.jepsen.workload.Workload;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Spec;
     description =
         "Runs a workload on a real cluster while injecting faults, and checks the history of"
             + " operations for consistency.",
-    subcommands = {CampaignCommand.class, CleanCommand.class},
+    subcommands = {CampaignCommand.class, CleanCommand.class, SoakCommand.class},
     footer = {
       "",
       "Exits with code 0 if the history is valid, 1 if it is invalid, and 2 if the result is"
