@@ -82,7 +82,8 @@ class ArchitectureTest {
   void shouldSpeakStatusInOneClassAndWhereCallsAreMadeOnly() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*\\.(GrpcErrors|GuardedCall|AccessPropagation)(\\$.*)?")
+        .haveNameNotMatching(
+            ".*\\.(GrpcErrors|GuardedCall|ResponseBound|AccessPropagation)(\\$.*)?")
         .and()
         .resideOutsideOfPackages("io.caxton.server.http.call", "io.caxton.server.grpc.multiplex")
         .should()

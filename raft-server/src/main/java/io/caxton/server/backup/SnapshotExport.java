@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,6 +39,10 @@ public final class SnapshotExport {
   private final Supplier<String> clusterKey;
   private final Engine engine;
   private final LongSupplier wallClock;
+  private final ReentrantLock preparing = new ReentrantLock();
+
+  /** All that is left to send. It does not retain the state, however slow the reader is. */
+  private record Prepared(HeldSnapshot snapshot, Optional<List<String>> references) {}
 
   public SnapshotExport(
       String nodeId, Supplier<String> clusterKey, Engine engine, LongSupplier wallClock) {
@@ -52,30 +57,49 @@ public final class SnapshotExport {
    * @param reader false when it has gone
    */
   public void send(Set<String> known, Predicate<ExportSnapshotResponse> reader) {
-    try (Pin open = engine.keepFilesOpen()) {
-      long wallMillis = wallClock.getAsLong();
-      Engine.Saved saved = save();
-      try (HeldSnapshot snapshot = saved.snapshot()) {
-        boolean reads =
-            reader.test(
-                ExportSnapshotResponse.newBuilder()
-                    .setBackup(describe(saved).setWallMillis(wallMillis))
-                    .build());
+    try {
+      Prepared prepared = prepare(reader);
+      try (HeldSnapshot snapshot = prepared.snapshot()) {
         for (Path file : snapshot.files()) {
-          if (reads && !known.contains(file.getFileName().toString())) {
+          if (!known.contains(file.getFileName().toString())) {
             snapshot.verify(file);
-            reads = sendFile(file, reader);
+            if (!sendFile(file, reader)) {
+              return;
+            }
           }
         }
-        if (reads) {
-          sendReferences(saved, known, reader);
-        }
+        prepared.references().ifPresent(hashes -> sendReferences(hashes, reader));
       }
     } catch (IOException | UncheckedIOException e) {
       throw notNow(e.getMessage());
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
       throw notNow("it is shutting down");
+    }
+  }
+
+  /**
+   * Sends the first message, which never waits for the reader. One backup at a time has a state.
+   */
+  private Prepared prepare(Predicate<ExportSnapshotResponse> reader)
+      throws IOException, InterruptedException {
+    preparing.lockInterruptibly();
+    try (Pin open = engine.keepFilesOpen()) {
+      long wallMillis = wallClock.getAsLong();
+      Engine.Saved saved = save();
+      try {
+        boolean reads =
+            reader.test(
+                ExportSnapshotResponse.newBuilder()
+                    .setBackup(describe(saved).setWallMillis(wallMillis))
+                    .build());
+        return new Prepared(saved.snapshot(), reads ? references(saved) : Optional.empty());
+      } catch (IOException | RuntimeException e) {
+        saved.snapshot().close();
+        throw e;
+      }
+    } finally {
+      preparing.unlock();
     }
   }
 
@@ -108,27 +132,28 @@ public final class SnapshotExport {
     return backup;
   }
 
-  private static void sendReferences(
-      Engine.Saved saved, Set<String> known, Predicate<ExportSnapshotResponse> reader) {
-    List<String> hashes;
+  private static Optional<List<String>> references(Engine.Saved saved) {
     try {
       // Reading a corrupt task would take this node out of service, which a backup must not cause.
       for (Path file : saved.snapshot().files()) {
-        if (known.contains(file.getFileName().toString())) {
-          saved.snapshot().verify(file);
-        }
+        saved.snapshot().verify(file);
       }
-      hashes =
+      return Optional.of(
           Lists.transform(
-              new ReferenceScan(saved.snapshot().bodies()).of(saved.state()), Reference::getSha256);
+              new ReferenceScan(saved.snapshot().bodies()).of(saved.state()),
+              Reference::getSha256));
     } catch (IOException | IllegalStateException e) {
-      // The caller has an intact copy of every file, so the backup is still worth completing.
+      // The backup still completes if the caller has an intact copy of that file.
       LOG.error(
           "this backup will not list the large objects that it references, because a "
               + "snapshot file is unreadable",
           e);
-      return;
+      return Optional.empty();
     }
+  }
+
+  private static void sendReferences(
+      List<String> hashes, Predicate<ExportSnapshotResponse> reader) {
     // An empty response distinguishes a state without references from an unknown list.
     List<List<String>> parts =
         hashes.isEmpty() ? List.of(hashes) : Lists.partition(hashes, REFERENCES_PER_RESPONSE);

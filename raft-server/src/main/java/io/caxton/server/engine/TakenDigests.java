@@ -7,6 +7,7 @@ import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Record;
 import java.io.UncheckedIOException;
+import java.lang.ref.SoftReference;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,11 +48,19 @@ public final class TakenDigests {
   /** The state as it is right after the record that asked for it. */
   public void take(long position, State state) {
     CompletableFuture<Long> digest = at(position);
+    // If the worker falls behind, skipping a comparison is better than exhausting the heap.
+    SoftReference<State> waiting = new SoftReference<>(state);
+    digest.whenComplete((taken, givenUp) -> waiting.clear());
     worker.execute(
         () -> {
+          State frozen = waiting.get();
+          if (frozen == null) {
+            giveUp(digest);
+            return;
+          }
           long began = System.nanoTime();
           try {
-            digest.complete(state.digest());
+            digest.complete(frozen.digest());
           } catch (UncheckedIOException e) {
             LOG.warn("could not compute the state digest: {}", e.getMessage());
             giveUp(digest);

@@ -57,6 +57,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -76,6 +77,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final ClockControl clock;
   private final BackupCalls backups;
   private final Executor blocking;
+  private final ReentrantLock digesting = new ReentrantLock();
 
   ClusterService(
       Supplier<GetNodeResponse> node,
@@ -199,15 +201,22 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
           return views
               .atPosition(request.getMinPosition())
               .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
-              .thenApplyAsync(this::digest, blocking);
+              .thenCompose(newEnough -> CompletableFuture.supplyAsync(this::digest, blocking));
         });
   }
 
-  private GetDigestResponse digest(State state) {
-    return GetDigestResponse.newBuilder()
-        .setPosition(state.position())
-        .setDigest(state.digest())
-        .build();
+  /** One at a time, so that concurrent calls do not each retain a state. */
+  private GetDigestResponse digest() {
+    digesting.lock();
+    try {
+      State state = views.newest();
+      return GetDigestResponse.newBuilder()
+          .setPosition(state.position())
+          .setDigest(state.digest())
+          .build();
+    } finally {
+      digesting.unlock();
+    }
   }
 
   @Override

@@ -14,11 +14,21 @@ import io.caxton.v1.ListDocumentsResponse;
 import io.caxton.v1.ReadInfo;
 import io.caxton.v1.ReadOptions;
 import io.grpc.stub.StreamObserver;
+import java.lang.ref.WeakReference;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 
 /** Serves the reads of documents. {@link CommandCalls} serves their writes. */
 final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
+  /** Each read holds a state and builds a response of up to 2 MiB. */
+  private static final int READS_MAX = 16;
+
+  private static final ReadOptions NEWEST =
+      ReadOptions.newBuilder().setConsistency(ReadOptions.Consistency.STALE).build();
+
+  private final Semaphore turns = new Semaphore(READS_MAX);
   private final Reads reads;
   private final Executor blocking;
 
@@ -60,7 +70,29 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
           reads.admit(request);
           return reads
               .state(options)
-              .thenApplyAsync(state -> read.apply(state, reads.info(state, options)), blocking);
+
+              // A read that waits for its turn must not retain its state. A newer one serves too.
+              .thenApply(WeakReference::new)
+              .thenApplyAsync(
+                  frozen -> {
+                    State state =
+                        Objects.requireNonNullElseGet(
+                            frozen.get(), () -> reads.state(NEWEST).join());
+                    return read.apply(state, reads.info(state, options));
+                  },
+                  this::inTurn);
+        });
+  }
+
+  private void inTurn(Runnable read) {
+    blocking.execute(
+        () -> {
+          turns.acquireUninterruptibly();
+          try {
+            read.run();
+          } finally {
+            turns.release();
+          }
         });
   }
 }

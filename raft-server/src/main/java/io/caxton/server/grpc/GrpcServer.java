@@ -3,7 +3,9 @@ package io.caxton.server.grpc;
 import io.caxton.server.error.StartException;
 import io.caxton.server.grpc.call.CallThreads;
 import io.caxton.server.grpc.gate.RequestBound;
+import io.caxton.server.grpc.gate.ResponseBound;
 import io.caxton.server.grpc.multiplex.MultiplexerService;
+import io.caxton.server.read.ResponseMemory;
 import io.caxton.v1.ServiceHealth;
 import io.grpc.BindableService;
 import io.grpc.Server;
@@ -54,9 +56,11 @@ public final class GrpcServer implements AutoCloseable {
       long keepAliveMillis) {
     this.address = address;
     CallThreads threads = new CallThreads(executor);
+    ResponseBound responses = new ResponseBound(ResponseMemory.PROCESS);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address, credentials)
             .directExecutor()
+            .addStreamTracerFactory(responses)
             .callExecutor(threads)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .flowControlWindow(FLOW_WINDOW_BYTES)
@@ -68,9 +72,16 @@ public final class GrpcServer implements AutoCloseable {
             .addService(health.getHealthService())
             .addService(ProtoReflectionServiceV1.newInstance());
     List<ServerServiceDefinition> gated =
-        services.stream().map(service -> ServerInterceptors.intercept(service, gate)).toList();
-    gated.forEach(service -> builder.addService(RequestBound.before(service)));
-    builder.addService(ServerInterceptors.intercept(new MultiplexerService(gated, threads), gate));
+        services.stream()
+            .map(service -> ServerInterceptors.intercept(service, gate, responses::admit))
+            .toList();
+    gated.forEach(
+        service ->
+            builder.addService(
+                RequestBound.before(ServerInterceptors.intercept(service, responses::count))));
+    builder.addService(
+        ServerInterceptors.intercept(
+            new MultiplexerService(gated, threads), gate, responses::count));
     this.server = builder.build();
     serving(false);
   }

@@ -2,6 +2,7 @@ package io.caxton.server.grpc.stream;
 
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.grpc.wait.Deliveries;
+import io.caxton.server.read.ResponseMemory;
 import io.caxton.state.body.DamagedBodyException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.Executor;
@@ -14,8 +15,6 @@ import java.util.concurrent.Executor;
  * @param <R> the messages
  */
 abstract class ReadyPump<R> {
-  /** So much may wait to be sent before the reader counts as slow. */
-  private static final int READY_BYTES = 1 << 20;
 
   private final ServerCallStreamObserver<R> call;
   private final Executor blocking;
@@ -47,7 +46,6 @@ abstract class ReadyPump<R> {
     limit.enter();
     call.setOnCancelHandler(this::close);
     call.setOnReadyHandler(this::pump);
-    call.setOnReadyThreshold(READY_BYTES);
   }
 
   /** It is known what to send. Before this call the stream sends nothing, however ready it is. */
@@ -73,13 +71,19 @@ abstract class ReadyPump<R> {
   private void run() {
     do {
       try {
-        while (isOpen() && call.isReady() && step()) {}
+        while (isOpen() && call.isReady() && stepWithinLimit()) {}
       } catch (DamagedBodyException e) {
         fail(damaged(e));
       } catch (RuntimeException e) {
         fail(e);
       }
     } while (goesOn());
+  }
+
+  private boolean stepWithinLimit() throws DamagedBodyException {
+    try (ResponseMemory.Hold building = ResponseMemory.PROCESS.reserve(this::isOpen)) {
+      return isOpen() && step();
+    }
   }
 
   private synchronized boolean goesOn() {

@@ -3,6 +3,7 @@ package io.caxton.server.grpc.stream;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.GrpcErrors;
 import io.caxton.server.read.AnswerBudget;
+import io.caxton.server.read.ResponseMemory;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.feed.FeedChange;
 import io.caxton.state.feed.FeedRead;
@@ -101,7 +102,7 @@ public final class WatchStream implements WatchHub.Pumped {
       }
       call.onNext(WatchResponse.newBuilder().setPosition(cursor).build());
     }
-    while (call.isReady()) {
+    while (call.isReady() && ResponseMemory.PROCESS.admits(ResponseMemory.SMALL_BYTES)) {
       switch (current.read(cursor, CHANGES_MAX)) {
         case FeedRead.Compacted compacted -> {
           call.onError(

@@ -2,6 +2,7 @@ package io.caxton.server.http.call;
 
 import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.read.ResponseMemory;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Optional;
@@ -15,10 +16,19 @@ public abstract class Answers implements AutoCloseable {
   /** Waits without a timer, which would cost a virtual thread two hand-overs. */
   static final long UNTIMED = Long.MAX_VALUE;
 
+  /** A response takes about this many times its size on the heap once it is converted to JSON. */
+  private static final long JSON_FACTOR = 4;
+
   private record End(Optional<RefusedException> refusal) {}
 
   private final BlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
+  private final ResponseMemory.Hold unread = ResponseMemory.PROCESS.hold(this::abandon);
+  final Endpoint endpoint;
   private Optional<End> end = Optional.empty();
+
+  Answers(Endpoint endpoint) {
+    this.endpoint = endpoint;
+  }
 
   /**
    * The next one; empty if none came in time or none will come, see {@link #ended}.
@@ -48,6 +58,9 @@ public abstract class Answers implements AutoCloseable {
         return Optional.empty();
       }
       default -> {
+        if (!endpoint.answersOnce()) {
+          unread.remove(heapBytes((Message) next));
+        }
         taken();
         return Optional.of((Message) next);
       }
@@ -59,7 +72,18 @@ public abstract class Answers implements AutoCloseable {
   }
 
   final void add(Message answer) {
+    long bytes = heapBytes(answer);
+    if (endpoint.answersOnce() && endpoint.onlyReads() && !ResponseMemory.PROCESS.admits(bytes)) {
+      arrived.add(new End(Optional.of(ResponseMemory.full())));
+      return;
+    }
+    unread.add(bytes);
     arrived.add(answer);
+  }
+
+  private static long heapBytes(Message answer) {
+    int size = answer.getSerializedSize();
+    return size < ResponseMemory.SMALL_BYTES ? 0 : JSON_FACTOR * size;
   }
 
   final void end(Status status, Metadata trailers) {
@@ -84,5 +108,10 @@ public abstract class Answers implements AutoCloseable {
 
   /** Whatever else would come is not wanted. */
   @Override
-  public abstract void close();
+  public final void close() {
+    unread.close();
+    cancel();
+  }
+
+  abstract void cancel();
 }

@@ -19,7 +19,6 @@ final class LocalAnswers extends Answers {
   /** A service that streams goes on while fewer wait to be read. */
   private static final int WAITING_MAX = 4;
 
-  private final Endpoint endpoint;
   private final Attributes caller;
 
   /** A service hears of one thing after the other. */
@@ -31,7 +30,7 @@ final class LocalAnswers extends Answers {
   private volatile boolean cancelled;
 
   private LocalAnswers(Endpoint endpoint, Caller caller) {
-    this.endpoint = endpoint;
+    super(endpoint);
     Attributes.Builder attributes = Attributes.newBuilder().set(Principal.KEY, caller.principal());
     caller.tls().ifPresent(tls -> attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls));
     this.caller = attributes.build();
@@ -83,7 +82,7 @@ final class LocalAnswers extends Answers {
   }
 
   @Override
-  public void close() {
+  void cancel() {
     cancelled = true;
     inTurn(
         () -> {

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 final class RemoteAnswers extends Answers {
   private final ClientCall<Message, Message> call;
 
-  private RemoteAnswers(ClientCall<Message, Message> call) {
+  private RemoteAnswers(Endpoint endpoint, ClientCall<Message, Message> call) {
+    super(endpoint);
     this.call = call;
   }
 
@@ -25,12 +26,12 @@ final class RemoteAnswers extends Answers {
         endpoint.answersOnce()
             ? CallOptions.DEFAULT.withDeadlineAfter(waitMillisMax, TimeUnit.MILLISECONDS)
             : CallOptions.DEFAULT;
-    RemoteAnswers answers = new RemoteAnswers(node.newCall(endpoint.method(), options));
-    answers.begin(endpoint, request, caller.principal().forwardingHeaders());
+    RemoteAnswers answers = new RemoteAnswers(endpoint, node.newCall(endpoint.method(), options));
+    answers.begin(request, caller.principal().forwardingHeaders());
     return answers;
   }
 
-  private void begin(Endpoint endpoint, Message request, Metadata headers) {
+  private void begin(Message request, Metadata headers) {
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -63,7 +64,7 @@ final class RemoteAnswers extends Answers {
   }
 
   @Override
-  public void close() {
+  void cancel() {
     call.cancel("the HTTP request has ended", null);
   }
 }

@@ -2,6 +2,7 @@ package io.caxton.server.http.call;
 
 import com.google.protobuf.Message;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.read.ResponseMemory;
 import io.caxton.state.Commands;
 import io.caxton.v1.Call;
 import io.caxton.v1.CloseSessionRequest;
@@ -201,6 +202,7 @@ public final class Router {
       Endpoint endpoint, Message request, RefusedException refused) {
     return switch (refused.refusal().getReason()) {
       case NOT_LEADER, NO_QUORUM -> true;
+      case OVERLOADED -> ResponseMemory.isFull(refused);
       // To an operator it says that something else has to be done first.
       case NOT_READY -> !endpoint.isForOperators();
       case OUTCOME_UNKNOWN -> mayBeRepeated(endpoint, request);

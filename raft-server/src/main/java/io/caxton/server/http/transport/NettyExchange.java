@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpPrincipal;
+import io.caxton.server.read.ResponseMemory;
 import io.caxton.v1.ErrorReason;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -236,6 +237,9 @@ public final class NettyExchange extends HttpExchange {
     /** Each write is copied to direct memory, of which a node has little. */
     private static final int WRITE_BYTES_MAX = 64 << 10;
 
+    /** The caller still holds the message and the text from which it made the bytes. */
+    private static final long COPIES = 3;
+
     @Override
     public void write(int value) throws IOException {
       write(new byte[] {(byte) value});
@@ -247,11 +251,13 @@ public final class NettyExchange extends HttpExchange {
         whole.content().writeBytes(bytes, offset, length);
         return;
       }
-      for (int done = 0; done < length && !isHead(); done += WRITE_BYTES_MAX) {
-        send(
-            new DefaultHttpContent(
-                Unpooled.wrappedBuffer(
-                    bytes, offset + done, Math.min(WRITE_BYTES_MAX, length - done))));
+      try (ResponseMemory.Hold unread = ResponseMemory.PROCESS.hold(channel::close)) {
+        unread.add(COPIES * length);
+        for (int done = 0; done < length && !isHead(); done += WRITE_BYTES_MAX) {
+          int part = Math.min(WRITE_BYTES_MAX, length - done);
+          send(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, offset + done, part)));
+          unread.remove(part);
+        }
       }
     }
   }

@@ -20,6 +20,7 @@ import io.caxton.server.metrics.QuotaMetrics;
 import io.caxton.server.node.background.Housekeeping;
 import io.caxton.server.node.background.LeaderWork;
 import io.caxton.server.peer.ClockKeeper;
+import io.caxton.server.read.ResponseMemory;
 import io.caxton.server.storage.FreeSpace;
 import io.caxton.server.verify.ReplicaCheck;
 import io.caxton.server.verify.Scrubber;
@@ -293,5 +294,9 @@ public final class NodeMetrics {
         "open_streams",
         "Open streams (such as task, message and watch streams) on this node",
         api::openStreams);
+    gauge(
+        "unread_response_bytes",
+        "Memory held by responses that clients have not read yet",
+        ResponseMemory.PROCESS::bytes);
   }
 }
