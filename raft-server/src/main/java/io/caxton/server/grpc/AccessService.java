@@ -2,7 +2,7 @@ package io.caxton.server.grpc;
 
 import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.read.AnswerBudget;
 import io.caxton.state.Commands;
@@ -19,22 +19,22 @@ import io.caxton.v1.Identity;
 import io.caxton.v1.ListAuditEntriesRequest;
 import io.caxton.v1.ListAuditEntriesResponse;
 import io.caxton.v1.ListIdentitiesRequest;
-import io.caxton.v1.ListIdentitiesResponse;
 import io.caxton.v1.ListTokensRequest;
-import io.caxton.v1.ListTokensResponse;
 import io.caxton.v1.StoredToken;
 import io.caxton.v1.Token;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the reads of access control and the audit log. {@link CommandCalls} serves the writes. */
 final class AccessService extends AccessGrpc.AccessImplBase {
-  private final Reads reads;
-
-  AccessService(Reads reads) {
-    this.reads = reads;
+  AccessService(ReadCalls calls) {
+    calls.lookUp(AccessGrpc.getGetAccessMethod(), AccessService::getAccess);
+    calls.list(AccessGrpc.getListIdentitiesMethod(), AccessService::listIdentities);
+    calls.list(AccessGrpc.getListTokensMethod(), AccessService::listTokens);
+    calls.scan(AccessGrpc.getListAuditEntriesMethod(), AccessService::listAuditEntries);
   }
 
   @Override
@@ -42,79 +42,35 @@ final class AccessService extends AccessGrpc.AccessImplBase {
     UnaryReplies.send(call, CompletableFuture.completedFuture(Principal.current().describe()));
   }
 
-  @Override
-  public void getAccess(GetAccessRequest request, StreamObserver<GetAccessResponse> call) {
-    reads.answer(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            GetAccessResponse.newBuilder()
-                .setInfo(info)
-                .setEnabled(state.header().getAccessEnabled())
-                .setIdentities(identities(state).size())
-                .setTokens(tokens(state).size())
-                .build());
+  private static GetAccessResponse.Builder getAccess(State state, GetAccessRequest request) {
+    return GetAccessResponse.newBuilder()
+        .setEnabled(state.header().getAccessEnabled())
+        .setIdentities(identities(state).size())
+        .setTokens(tokens(state).size());
   }
 
-  @Override
-  public void listIdentities(
-      ListIdentitiesRequest request, StreamObserver<ListIdentitiesResponse> call) {
-    reads.answerPage(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        state ->
-            identities(state).stream()
-                .filter(identity -> matches(request.getName(), identity.getName()))
-                .sorted(Comparator.comparing(Identity::getName))
-                .toList(),
-        slice ->
-            ListIdentitiesResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllIdentities(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static List<Identity> listIdentities(State state, ListIdentitiesRequest request) {
+    return identities(state).stream()
+        .filter(identity -> matches(request.getName(), identity.getName()))
+        .sorted(Comparator.comparing(Identity::getName))
+        .toList();
   }
 
-  @Override
-  public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> call) {
-    reads.answerPage(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        state ->
-            tokens(state).stream()
-                .map(StoredToken::getToken)
-                .filter(token -> matches(request.getIdentity(), token.getIdentity()))
-                .sorted(
-                    Comparator.comparing(Token::getIdentity)
-                        .thenComparingLong(Token::getCreatedWallMillis)
-                        .thenComparing(Token::getId))
-                .toList(),
-        slice ->
-            ListTokensResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllTokens(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static List<Token> listTokens(State state, ListTokensRequest request) {
+    return tokens(state).stream()
+        .map(StoredToken::getToken)
+        .filter(token -> matches(request.getIdentity(), token.getIdentity()))
+        .sorted(
+            Comparator.comparing(Token::getIdentity)
+                .thenComparingLong(Token::getCreatedWallMillis)
+                .thenComparing(Token::getId))
+        .toList();
   }
 
-  @Override
-  public void listAuditEntries(
-      ListAuditEntriesRequest request, StreamObserver<ListAuditEntriesResponse> call) {
-    reads.answerScan(
-        call,
-        request,
-        request.getRead(),
-        (state, info) -> {
-          RefusedException.throwIf(AuditReads.checkAction(request.getAction(), Commands.kinds()));
-          return AuditReads.list(state, request, new AnswerBudget()::takes).setInfo(info).build();
-        });
+  private static ListAuditEntriesResponse.Builder listAuditEntries(
+      State state, ListAuditEntriesRequest request) {
+    RefusedException.throwIf(AuditReads.checkAction(request.getAction(), Commands.kinds()));
+    return AuditReads.list(state, request, new AnswerBudget()::takes);
   }
 
   private static boolean matches(String filter, String name) {

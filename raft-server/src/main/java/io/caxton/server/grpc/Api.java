@@ -16,6 +16,7 @@ import io.caxton.server.grpc.apart.ConflictsService;
 import io.caxton.server.grpc.apart.ValuesService;
 import io.caxton.server.grpc.call.Admission;
 import io.caxton.server.grpc.call.QuotaGate;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.grpc.gate.LevelGate;
@@ -175,38 +176,40 @@ public final class Api implements AutoCloseable {
     watches = new WatchHub(node.engine()::feed);
     BodyStreams bodies =
         new BodyStreams(reads, node.engine().views(), whole, watches, streams, node.blocking());
+    ReadCalls calls = new ReadCalls(reads);
     List<BindableService> own =
         List.of(
             new SessionsGrpc.SessionsImplBase() {},
-            new AgentsService(writes, reads),
-            new RoutesService(reads),
+            new AgentsService(writes, calls),
+            new RoutesService(calls),
             new TasksService(
                 writes,
                 reads,
+                calls,
                 recent,
                 new TaskChanges(reads, writes),
                 claims,
                 waiters,
                 pushes,
                 streams),
-            new JournalsService(reads, bodies),
-            new CheckpointsService(reads, bodies),
-            new ConversationsService(writes, reads, inboxes, bodies, pushes, streams),
+            new JournalsService(calls, bodies),
+            new CheckpointsService(calls, bodies),
+            new ConversationsService(writes, calls, inboxes, bodies, pushes, streams),
             new CommitsService(node.apart(), merger),
-            new ValuesService(writes, reads, node.apart()),
-            new ConflictsService(reads),
-            new RecoveriesService(reads, recoveries),
-            new SchedulesService(writes, reads),
-            new SagasService(reads),
+            new ValuesService(writes, reads, calls, node.apart()),
+            new ConflictsService(calls),
+            new RecoveriesService(calls, recoveries),
+            new SchedulesService(writes, calls),
+            new SagasService(calls),
             new IncidentsService(reads),
             new RunsService(reads, bodies),
-            new QuestionsService(reads),
-            new AccessService(reads),
+            new QuestionsService(calls),
+            new AccessService(calls),
             new GroupsService(reads),
-            new BudgetsService(writes, reads),
-            new QuotasService(reads),
+            new BudgetsService(writes, calls),
+            new QuotasService(calls),
             new DocumentsService(reads, node.blocking()),
-            new ReferencesService(reads, whole, node.engine()),
+            new ReferencesService(calls, whole, node.engine()),
             new WatchService(
                 watches, streams, (caller, fleet) -> ClusterPosition.read(node, caller, fleet)),
             new ClusterService(
@@ -240,7 +243,9 @@ public final class Api implements AutoCloseable {
                 writes,
                 node.engine()::featureLevel));
     services =
-        own.stream().<BindableService>map(service -> new CommandCalls(service, writes)).toList();
+        own.stream()
+            .<BindableService>map(service -> new CommandCalls(service, writes, calls))
+            .toList();
   }
 
   private GetNodeResponse describe(Node node) {

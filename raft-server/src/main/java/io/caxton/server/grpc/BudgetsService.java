@@ -1,8 +1,9 @@
 package io.caxton.server.grpc;
 
+import com.google.protobuf.ByteString;
 import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.schedule.BadSpecException;
@@ -11,22 +12,24 @@ import io.caxton.state.budget.BudgetRoom;
 import io.caxton.state.budget.ZoneOffsetsCodec;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.RowKeys;
+import io.caxton.state.table.Keyed;
+import io.caxton.state.view.State;
+import io.caxton.v1.Budget;
 import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.Command;
 import io.caxton.v1.ListBudgetsRequest;
-import io.caxton.v1.ListBudgetsResponse;
 import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.PutBudgetResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.stream.Stream;
 
 /** Budgets over gRPC. */
 final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
   private final Writes writes;
-  private final Reads reads;
 
-  BudgetsService(Writes writes, Reads reads) {
+  BudgetsService(Writes writes, ReadCalls calls) {
     this.writes = writes;
-    this.reads = reads;
+    calls.table(BudgetsGrpc.getListBudgetsMethod(), BudgetsService::listBudgets);
   }
 
   @Override
@@ -59,24 +62,12 @@ final class BudgetsService extends BudgetsGrpc.BudgetsImplBase {
     }
   }
 
-  @Override
-  public void listBudgets(ListBudgetsRequest request, StreamObserver<ListBudgetsResponse> call) {
-    reads.answerStream(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        (state, after) ->
-            state
-                .fleet(request.getFleet())
-                .table(FleetTable.BUDGETS)
-                .scanAfter(RowKeys.byId().build(), after),
-        slice ->
-            ListBudgetsResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllBudgets(slice.items().stream().map(BudgetRoom::shown).toList())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static Stream<Keyed<Budget>> listBudgets(
+      State state, ListBudgetsRequest request, ByteString after) {
+    return state
+        .fleet(request.getFleet())
+        .table(FleetTable.BUDGETS)
+        .scanAfter(RowKeys.byId().build(), after)
+        .map(row -> row.map(BudgetRoom::shown));
   }
 }

@@ -1,7 +1,7 @@
 package io.caxton.server.grpc;
 
 import io.caxton.server.error.RefusedException;
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.stream.BodyStreams;
 import io.caxton.server.read.AnswerBudget;
 import io.caxton.state.view.State;
@@ -17,12 +17,11 @@ import java.util.List;
 
 /** Checkpoints over gRPC. */
 final class CheckpointsService extends CheckpointsGrpc.CheckpointsImplBase {
-  private final Reads reads;
   private final BodyStreams streams;
 
-  CheckpointsService(Reads reads, BodyStreams streams) {
-    this.reads = reads;
+  CheckpointsService(ReadCalls calls, BodyStreams streams) {
     this.streams = streams;
+    calls.lookUp(CheckpointsGrpc.getListCheckpointsMethod(), CheckpointsService::listCheckpoints);
   }
 
   @Override
@@ -46,19 +45,10 @@ final class CheckpointsService extends CheckpointsGrpc.CheckpointsImplBase {
                     version == 0 ? "(restorable)" : Long.toUnsignedString(version)));
   }
 
-  @Override
-  public void listCheckpoints(
-      ListCheckpointsRequest request, StreamObserver<ListCheckpointsResponse> call) {
-    reads.answer(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            ListCheckpointsResponse.newBuilder()
-                .setInfo(info)
-                .addAllCheckpoints(
-                    fitting(newestFirst(state, request.getFleet(), request.getAgentId())))
-                .build());
+  private static ListCheckpointsResponse.Builder listCheckpoints(
+      State state, ListCheckpointsRequest request) {
+    return ListCheckpointsResponse.newBuilder()
+        .addAllCheckpoints(fitting(newestFirst(state, request.getFleet(), request.getAgentId())));
   }
 
   /** All of them, but without the names of what was open where one answer does not take them. */

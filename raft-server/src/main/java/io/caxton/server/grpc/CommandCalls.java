@@ -3,6 +3,7 @@ package io.caxton.server.grpc;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.caxton.server.access.Principal;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.v1.Command;
 import io.caxton.v1.Command.RequestCase;
@@ -21,7 +22,8 @@ import java.util.stream.Collectors;
 
 /**
  * A service, and the calls of it that only propose a command: their requests and responses are
- * fields of {@link Command} and {@link Reply}, so they need no methods.
+ * fields of {@link Command} and {@link Reply}, so they need no methods. Neither do the reads that
+ * it has registered in {@link ReadCalls}.
  */
 final class CommandCalls implements BindableService {
   /** More is to be done for these than to propose them, so their services have methods. */
@@ -43,10 +45,12 @@ final class CommandCalls implements BindableService {
 
   private final BindableService service;
   private final Writes writes;
+  private final ReadCalls reads;
 
-  CommandCalls(BindableService service, Writes writes) {
+  CommandCalls(BindableService service, Writes writes, ReadCalls reads) {
     this.service = service;
     this.writes = writes;
+    this.reads = reads;
   }
 
   @Override
@@ -54,7 +58,9 @@ final class CommandCalls implements BindableService {
     ServerServiceDefinition own = service.bindService();
     ServerServiceDefinition.Builder all =
         ServerServiceDefinition.builder(own.getServiceDescriptor());
-    own.getMethods().forEach(method -> all.addMethod(orProposing(method)));
+    for (ServerMethodDefinition<?, ?> method : own.getMethods()) {
+      all.addMethod(reads.handlerOf(method.getMethodDescriptor()).orElse(orProposing(method)));
+    }
     return all.build();
   }
 

@@ -1,7 +1,7 @@
 package io.caxton.server.grpc;
 
 import io.caxton.server.error.RefusedException;
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.grpc.stream.BodyStreams;
@@ -16,10 +16,6 @@ import io.caxton.state.view.State;
 import io.caxton.v1.ConversationsGrpc;
 import io.caxton.v1.GetConversationRequest;
 import io.caxton.v1.GetConversationResponse;
-import io.caxton.v1.ListConversationsRequest;
-import io.caxton.v1.ListConversationsResponse;
-import io.caxton.v1.ListDeadMessagesRequest;
-import io.caxton.v1.ListDeadMessagesResponse;
 import io.caxton.v1.ListObligationsRequest;
 import io.caxton.v1.ListObligationsResponse;
 import io.caxton.v1.ReadHistoryRequest;
@@ -33,9 +29,7 @@ import io.grpc.stub.StreamObserver;
 
 /** Conversations over gRPC. */
 final class ConversationsService extends ConversationsGrpc.ConversationsImplBase {
-
   private final Writes writes;
-  private final Reads reads;
   private final WaitingReceives inbox;
   private final BodyStreams bodies;
   private final PushStreams streams;
@@ -43,17 +37,21 @@ final class ConversationsService extends ConversationsGrpc.ConversationsImplBase
 
   ConversationsService(
       Writes writes,
-      Reads reads,
+      ReadCalls calls,
       WaitingReceives inbox,
       BodyStreams bodies,
       PushStreams streams,
       StreamLimit limit) {
     this.writes = writes;
-    this.reads = reads;
     this.inbox = inbox;
     this.bodies = bodies;
     this.streams = streams;
     this.limit = limit;
+    calls.lookUp(
+        ConversationsGrpc.getGetConversationMethod(), ConversationsService::getConversation);
+    calls.table(ConversationsGrpc.getListConversationsMethod(), ConversationReads::list);
+    calls.scan(ConversationsGrpc.getListObligationsMethod(), ConversationsService::obligations);
+    calls.table(ConversationsGrpc.getListDeadMessagesMethod(), ConversationReads::dead);
   }
 
   @Override
@@ -72,38 +70,11 @@ final class ConversationsService extends ConversationsGrpc.ConversationsImplBase
     return new InboxStream(push, writes, inbox);
   }
 
-  @Override
-  public void getConversation(
-      GetConversationRequest request, StreamObserver<GetConversationResponse> call) {
-    reads.answer(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            GetConversationResponse.newBuilder()
-                .setInfo(info)
-                .setConversation(
-                    HistorySource.conversation(
-                        state, request.getFleet(), request.getConversationId()))
-                .build());
-  }
-
-  @Override
-  public void listConversations(
-      ListConversationsRequest request, StreamObserver<ListConversationsResponse> call) {
-    reads.answerStream(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        (state, after) -> ConversationReads.list(state, request, after),
-        slice ->
-            ListConversationsResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllConversations(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static GetConversationResponse.Builder getConversation(
+      State state, GetConversationRequest request) {
+    return GetConversationResponse.newBuilder()
+        .setConversation(
+            HistorySource.conversation(state, request.getFleet(), request.getConversationId()));
   }
 
   @Override
@@ -116,39 +87,11 @@ final class ConversationsService extends ConversationsGrpc.ConversationsImplBase
         new BodyStreams.Span(request.getFromSeq(), request.getToSeq(), false));
   }
 
-  @Override
-  public void listObligations(
-      ListObligationsRequest request, StreamObserver<ListObligationsResponse> call) {
-    reads.answerScan(
-        call,
-        request,
-        request.getRead(),
-        (state, info) -> obligations(state, request).setInfo(info).build());
-  }
-
   private static ListObligationsResponse.Builder obligations(
       State state, ListObligationsRequest request) {
     if (state.agent(request.getFleet(), request.getAgentId()).isEmpty()) {
       throw RefusedException.notFound("agent", request.getAgentId());
     }
     return ConversationReads.obligations(state, request.getFleet(), request.getAgentId());
-  }
-
-  @Override
-  public void listDeadMessages(
-      ListDeadMessagesRequest request, StreamObserver<ListDeadMessagesResponse> call) {
-    reads.answerStream(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        (state, after) -> ConversationReads.dead(state, request, after),
-        slice ->
-            ListDeadMessagesResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllMessages(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
   }
 }

@@ -1,8 +1,9 @@
 package io.caxton.server.grpc;
 
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.stream.BodyStreams;
 import io.caxton.server.grpc.stream.EventSource;
+import io.caxton.state.view.State;
 import io.caxton.v1.GetJournalRequest;
 import io.caxton.v1.GetJournalResponse;
 import io.caxton.v1.JournalsGrpc;
@@ -13,12 +14,11 @@ import io.grpc.stub.StreamObserver;
 
 /** Journals over gRPC. */
 final class JournalsService extends JournalsGrpc.JournalsImplBase {
-  private final Reads reads;
   private final BodyStreams streams;
 
-  JournalsService(Reads reads, BodyStreams streams) {
-    this.reads = reads;
+  JournalsService(ReadCalls calls, BodyStreams streams) {
     this.streams = streams;
+    calls.lookUp(JournalsGrpc.getGetJournalMethod(), JournalsService::getJournal);
   }
 
   @Override
@@ -31,16 +31,8 @@ final class JournalsService extends JournalsGrpc.JournalsImplBase {
         new BodyStreams.Span(request.getFromSeq(), request.getToSeq(), request.getFollow()));
   }
 
-  @Override
-  public void getJournal(GetJournalRequest request, StreamObserver<GetJournalResponse> call) {
-    reads.answer(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            GetJournalResponse.newBuilder()
-                .setInfo(info)
-                .setJournal(EventSource.journal(state, request.getFleet(), request.getAgentId()))
-                .build());
+  private static GetJournalResponse.Builder getJournal(State state, GetJournalRequest request) {
+    return GetJournalResponse.newBuilder()
+        .setJournal(EventSource.journal(state, request.getFleet(), request.getAgentId()));
   }
 }

@@ -1,46 +1,28 @@
 package io.caxton.server.grpc;
 
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.state.quota.QuotaReads;
+import io.caxton.state.view.State;
 import io.caxton.v1.GetQuotaRequest;
 import io.caxton.v1.GetQuotaResponse;
 import io.caxton.v1.ListQuotasRequest;
 import io.caxton.v1.ListQuotasResponse;
 import io.caxton.v1.QuotasGrpc;
-import io.grpc.stub.StreamObserver;
 
 /** Serves the reads of quotas. {@link CommandCalls} serves their changes. */
 final class QuotasService extends QuotasGrpc.QuotasImplBase {
-  private final Reads reads;
-
-  QuotasService(Reads reads) {
-    this.reads = reads;
+  QuotasService(ReadCalls calls) {
+    calls.scan(QuotasGrpc.getGetQuotaMethod(), QuotasService::getQuota);
+    calls.scan(QuotasGrpc.getListQuotasMethod(), QuotasService::listQuotas);
   }
 
-  @Override
-  public void getQuota(GetQuotaRequest request, StreamObserver<GetQuotaResponse> call) {
-    reads.answerScan(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            GetQuotaResponse.newBuilder()
-                .setInfo(info)
-                .setUsage(QuotaReads.usage(state, request.getFleet()))
-                .build());
+  private static GetQuotaResponse.Builder getQuota(State state, GetQuotaRequest request) {
+    return GetQuotaResponse.newBuilder().setUsage(QuotaReads.usage(state, request.getFleet()));
   }
 
-  @Override
-  public void listQuotas(ListQuotasRequest request, StreamObserver<ListQuotasResponse> call) {
-    reads.answerScan(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            ListQuotasResponse.newBuilder()
-                .setInfo(info)
-                .addAllFleets(
-                    state.fleets().stream().map(fleet -> QuotaReads.usage(state, fleet)).toList())
-                .build());
+  private static ListQuotasResponse.Builder listQuotas(State state, ListQuotasRequest request) {
+    return ListQuotasResponse.newBuilder()
+        .addAllFleets(
+            state.fleets().stream().map(fleet -> QuotaReads.usage(state, fleet)).toList());
   }
 }

@@ -1,7 +1,7 @@
 package io.caxton.server.grpc;
 
 import io.caxton.server.error.RefusedException;
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.wait.WaitingRecoveries;
 import io.caxton.state.recovery.RecoveryReads;
@@ -15,12 +15,11 @@ import io.grpc.stub.StreamObserver;
 
 /** Recoveries over gRPC. */
 final class RecoveriesService extends RecoveriesGrpc.RecoveriesImplBase {
-  private final Reads reads;
   private final WaitingRecoveries waiting;
 
-  RecoveriesService(Reads reads, WaitingRecoveries waiting) {
-    this.reads = reads;
+  RecoveriesService(ReadCalls calls, WaitingRecoveries waiting) {
     this.waiting = waiting;
+    calls.scan(RecoveriesGrpc.getExplainRecoveryMethod(), RecoveriesService::explain);
   }
 
   @Override
@@ -32,16 +31,6 @@ final class RecoveriesService extends RecoveriesGrpc.RecoveriesImplBase {
             waiting
                 .begin(request, UnaryReplies.cancelled(call))
                 .thenApply(result -> result.reply().getBeginRecovery()));
-  }
-
-  @Override
-  public void explainRecovery(
-      ExplainRecoveryRequest request, StreamObserver<ExplainRecoveryResponse> call) {
-    reads.answerScan(
-        call,
-        request,
-        request.getRead(),
-        (state, info) -> explain(state, request).setInfo(info).build());
   }
 
   private static ExplainRecoveryResponse.Builder explain(

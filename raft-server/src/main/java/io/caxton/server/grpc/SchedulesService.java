@@ -2,17 +2,16 @@ package io.caxton.server.grpc;
 
 import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
-import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.server.schedule.BadSpecException;
 import io.caxton.server.schedule.Instants;
 import io.caxton.state.schedule.ScheduleReads;
+import io.caxton.state.view.State;
 import io.caxton.v1.Command;
 import io.caxton.v1.GetScheduleRequest;
 import io.caxton.v1.GetScheduleResponse;
-import io.caxton.v1.ListSchedulesRequest;
-import io.caxton.v1.ListSchedulesResponse;
 import io.caxton.v1.PutScheduleRequest;
 import io.caxton.v1.PutScheduleResponse;
 import io.caxton.v1.ScheduleSpec;
@@ -24,11 +23,11 @@ final class SchedulesService extends SchedulesGrpc.SchedulesImplBase {
   private static final String SPEC = "schedule.spec.";
 
   private final Writes writes;
-  private final Reads reads;
 
-  SchedulesService(Writes writes, Reads reads) {
+  SchedulesService(Writes writes, ReadCalls calls) {
     this.writes = writes;
-    this.reads = reads;
+    calls.lookUp(SchedulesGrpc.getGetScheduleMethod(), SchedulesService::getSchedule);
+    calls.list(SchedulesGrpc.getListSchedulesMethod(), ScheduleReads::list);
   }
 
   @Override
@@ -61,38 +60,11 @@ final class SchedulesService extends SchedulesGrpc.SchedulesImplBase {
     }
   }
 
-  @Override
-  public void getSchedule(GetScheduleRequest request, StreamObserver<GetScheduleResponse> call) {
-    reads.answer(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            GetScheduleResponse.newBuilder()
-                .setInfo(info)
-                .setSchedule(
-                    state
-                        .schedule(request.getFleet(), request.getScheduleId())
-                        .orElseThrow(
-                            () -> RefusedException.notFound("schedule", request.getScheduleId())))
-                .build());
-  }
-
-  @Override
-  public void listSchedules(
-      ListSchedulesRequest request, StreamObserver<ListSchedulesResponse> call) {
-    reads.answerPage(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        state -> ScheduleReads.list(state, request),
-        slice ->
-            ListSchedulesResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllSchedules(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static GetScheduleResponse.Builder getSchedule(State state, GetScheduleRequest request) {
+    return GetScheduleResponse.newBuilder()
+        .setSchedule(
+            state
+                .schedule(request.getFleet(), request.getScheduleId())
+                .orElseThrow(() -> RefusedException.notFound("schedule", request.getScheduleId())));
   }
 }

@@ -1,6 +1,8 @@
 package io.caxton.server.grpc;
 
+import com.google.protobuf.ByteString;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
@@ -16,6 +18,7 @@ import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.queue.QueueReads;
 import io.caxton.state.queue.TaskReads;
+import io.caxton.state.table.Keyed;
 import io.caxton.state.task.read.TaskExplanation;
 import io.caxton.state.view.State;
 import io.caxton.v1.AwaitTaskRequest;
@@ -38,11 +41,8 @@ import io.caxton.v1.GetQueueStatsResponse;
 import io.caxton.v1.GetTaskRequest;
 import io.caxton.v1.GetTaskResponse;
 import io.caxton.v1.ListQueuesRequest;
-import io.caxton.v1.ListQueuesResponse;
 import io.caxton.v1.ListTasksRequest;
-import io.caxton.v1.ListTasksResponse;
 import io.caxton.v1.Queue;
-import io.caxton.v1.ReadInfo;
 import io.caxton.v1.ReadTaskResult;
 import io.caxton.v1.ReadTasksRequest;
 import io.caxton.v1.ReadTasksResponse;
@@ -58,6 +58,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Tasks and queues over gRPC. */
 final class TasksService extends TasksGrpc.TasksImplBase {
@@ -75,6 +76,7 @@ final class TasksService extends TasksGrpc.TasksImplBase {
   TasksService(
       Writes writes,
       Reads reads,
+      ReadCalls calls,
       RecentQueues recent,
       TaskChanges changes,
       WaitingClaims claims,
@@ -89,6 +91,13 @@ final class TasksService extends TasksGrpc.TasksImplBase {
     this.waiters = waiters;
     this.streams = streams;
     this.limit = limit;
+    calls.scan(TasksGrpc.getGetQueueStatsMethod(), this::getQueueStats);
+    calls.lookUp(TasksGrpc.getGetTaskMethod(), TasksService::getTask);
+    calls.lookUp(TasksGrpc.getReadTasksMethod(), TasksService::tasks);
+    calls.table(TasksGrpc.getListTasksMethod(), TasksService::listTasks);
+    calls.scan(TasksGrpc.getCountTasksMethod(), TasksService::countTasks);
+    calls.lookUp(TasksGrpc.getGetQueueMethod(), TasksService::getQueue);
+    calls.list(TasksGrpc.getListQueuesMethod(), TasksService::listQueues);
   }
 
   @Override
@@ -116,46 +125,23 @@ final class TasksService extends TasksGrpc.TasksImplBase {
     changes.change(request, call);
   }
 
-  @Override
-  public void getQueueStats(
-      GetQueueStatsRequest request, StreamObserver<GetQueueStatsResponse> call) {
-    reads.answerScan(
-        call,
-        request,
-        request.getRead(),
-        (state, info) -> {
-          Queue queue = queue(state, request.getFleet(), request.getName());
-          String fleet = Fleets.nameOf(request.getFleet());
-          return GetQueueStatsResponse.newBuilder()
-              .setInfo(info)
-              .setStats(
-                  QueueReads.stats(state, request.getFleet(), queue).toBuilder()
-                      .setRates(recent.rates(fleet, queue))
-                      .addAllLengths(recent.lengths(fleet, queue.getName())))
-              .build();
-        });
+  private GetQueueStatsResponse.Builder getQueueStats(State state, GetQueueStatsRequest request) {
+    Queue queue = queue(state, request.getFleet(), request.getName());
+    String fleet = Fleets.nameOf(request.getFleet());
+    return GetQueueStatsResponse.newBuilder()
+        .setStats(
+            QueueReads.stats(state, request.getFleet(), queue).toBuilder()
+                .setRates(recent.rates(fleet, queue))
+                .addAllLengths(recent.lengths(fleet, queue.getName())));
   }
 
-  @Override
-  public void getTask(GetTaskRequest request, StreamObserver<GetTaskResponse> call) {
-    reads.answer(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            GetTaskResponse.newBuilder()
-                .setInfo(info)
-                .setTask(task(state, request.getFleet(), request.getTaskId()))
-                .build());
+  private static GetTaskResponse.Builder getTask(State state, GetTaskRequest request) {
+    return GetTaskResponse.newBuilder()
+        .setTask(task(state, request.getFleet(), request.getTaskId()));
   }
 
-  @Override
-  public void readTasks(ReadTasksRequest request, StreamObserver<ReadTasksResponse> call) {
-    reads.answer(call, request, request.getRead(), (state, info) -> tasks(state, info, request));
-  }
-
-  private static ReadTasksResponse tasks(State state, ReadInfo info, ReadTasksRequest request) {
-    ReadTasksResponse.Builder response = ReadTasksResponse.newBuilder().setInfo(info);
+  private static ReadTasksResponse.Builder tasks(State state, ReadTasksRequest request) {
+    ReadTasksResponse.Builder response = ReadTasksResponse.newBuilder();
     int bytes = 0;
     for (String id : request.getTaskIdsList()) {
       ReadTaskResult.Builder outcome = ReadTaskResult.newBuilder();
@@ -171,7 +157,7 @@ final class TasksService extends TasksGrpc.TasksImplBase {
       }
       response.addResults(result);
     }
-    return response.build();
+    return response;
   }
 
   @Override
@@ -193,77 +179,33 @@ final class TasksService extends TasksGrpc.TasksImplBase {
         });
   }
 
-  @Override
-  public void listTasks(ListTasksRequest request, StreamObserver<ListTasksResponse> call) {
-    reads.answerStream(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        (state, after) ->
-            TaskReads.scan(state, request.getFleet(), request.getFilter())
-                .list(after)
-                .map(row -> row.map(Feed::strip)),
-        slice ->
-            ListTasksResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllTasks(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static Stream<Keyed<Task>> listTasks(
+      State state, ListTasksRequest request, ByteString after) {
+    return TaskReads.scan(state, request.getFleet(), request.getFilter())
+        .list(after)
+        .map(row -> row.map(Feed::strip));
   }
 
-  @Override
-  public void countTasks(CountTasksRequest request, StreamObserver<CountTasksResponse> call) {
-    reads.answerScan(
-        call,
-        request,
-        request.getRead(),
-        (state, info) -> {
-          List<StateCount> byState =
-              TaskReads.count(state, request.getFleet(), request.getFilter());
-          boolean hasDead =
-              byState.stream().anyMatch(count -> count.getState() == TaskState.TASK_STATE_DEAD);
-          return CountTasksResponse.newBuilder()
-              .setInfo(info)
-              .setCount(byState.stream().mapToLong(StateCount::getCount).sum())
-              .addAllByState(byState)
-              .setDeadLetters(
-                  hasDead
-                      ? TaskReads.countDeadLetters(state, request.getFleet(), request.getFilter())
-                      : 0)
-              .build();
-        });
+  private static CountTasksResponse.Builder countTasks(State state, CountTasksRequest request) {
+    List<StateCount> byState = TaskReads.count(state, request.getFleet(), request.getFilter());
+    boolean hasDead =
+        byState.stream().anyMatch(count -> count.getState() == TaskState.TASK_STATE_DEAD);
+    return CountTasksResponse.newBuilder()
+        .setCount(byState.stream().mapToLong(StateCount::getCount).sum())
+        .addAllByState(byState)
+        .setDeadLetters(
+            hasDead
+                ? TaskReads.countDeadLetters(state, request.getFleet(), request.getFilter())
+                : 0);
   }
 
-  @Override
-  public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> call) {
-    reads.answer(
-        call,
-        request,
-        request.getRead(),
-        (state, info) ->
-            GetQueueResponse.newBuilder()
-                .setInfo(info)
-                .setQueue(queue(state, request.getFleet(), request.getName()))
-                .build());
+  private static GetQueueResponse.Builder getQueue(State state, GetQueueRequest request) {
+    return GetQueueResponse.newBuilder()
+        .setQueue(queue(state, request.getFleet(), request.getName()));
   }
 
-  @Override
-  public void listQueues(ListQueuesRequest request, StreamObserver<ListQueuesResponse> call) {
-    reads.answerPage(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        state -> QueueReads.list(state, request.getFleet()),
-        slice ->
-            ListQueuesResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllQueues(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static List<Queue> listQueues(State state, ListQueuesRequest request) {
+    return QueueReads.list(state, request.getFleet());
   }
 
   @Override

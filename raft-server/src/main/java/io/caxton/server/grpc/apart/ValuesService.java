@@ -3,6 +3,7 @@ package io.caxton.server.grpc.apart;
 import io.caxton.server.access.Principal;
 import io.caxton.server.apart.Apart;
 import io.caxton.server.error.RefusedException;
+import io.caxton.server.grpc.call.ReadCalls;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.call.Writes;
@@ -17,7 +18,6 @@ import io.caxton.v1.GetValueRequest;
 import io.caxton.v1.GetValueResponse;
 import io.caxton.v1.KeptCall;
 import io.caxton.v1.ListValuesRequest;
-import io.caxton.v1.ListValuesResponse;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.SharedValue;
 import io.caxton.v1.UpdateValuesRequest;
@@ -25,6 +25,7 @@ import io.caxton.v1.UpdateValuesResponse;
 import io.caxton.v1.ValuesGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,10 +36,11 @@ public final class ValuesService extends ValuesGrpc.ValuesImplBase {
   private final Reads reads;
   private final Apart apart;
 
-  public ValuesService(Writes writes, Reads reads, Apart apart) {
+  public ValuesService(Writes writes, Reads reads, ReadCalls calls, Apart apart) {
     this.writes = writes;
     this.reads = reads;
     this.apart = apart;
+    calls.list(ValuesGrpc.getListValuesMethod(), ValuesService::listValues);
   }
 
   @Override
@@ -112,24 +114,10 @@ public final class ValuesService extends ValuesGrpc.ValuesImplBase {
         gone);
   }
 
-  @Override
-  public void listValues(ListValuesRequest request, StreamObserver<ListValuesResponse> call) {
-    reads.answerPage(
-        call,
-        request,
-        request.toBuilder().clearPage().clearRead().build(),
-        request.getPage(),
-        request.getRead(),
-        state ->
-            state.fleet(request.getFleet()).rows(FleetTable.VALUES).values().stream()
-                .filter(value -> value.getName().startsWith(request.getNamePrefix()))
-                .sorted(Comparator.comparing(SharedValue::getName))
-                .toList(),
-        slice ->
-            ListValuesResponse.newBuilder()
-                .setInfo(slice.info())
-                .addAllValues(slice.items())
-                .setNextPageToken(slice.nextToken())
-                .build());
+  private static List<SharedValue> listValues(State state, ListValuesRequest request) {
+    return state.fleet(request.getFleet()).rows(FleetTable.VALUES).values().stream()
+        .filter(value -> value.getName().startsWith(request.getNamePrefix()))
+        .sorted(Comparator.comparing(SharedValue::getName))
+        .toList();
   }
 }

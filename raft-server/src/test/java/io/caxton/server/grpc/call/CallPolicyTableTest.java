@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.server.access.AccessRules;
 import io.caxton.server.access.CallPolicies;
@@ -18,6 +20,7 @@ import io.caxton.state.fleet.FleetView;
 import io.caxton.state.frame.Audit;
 import io.caxton.v1.CallPolicy;
 import io.caxton.v1.Command;
+import io.caxton.v1.Policies;
 import io.caxton.v1.Quota;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -30,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,25 @@ class CallPolicyTableTest {
     assertThat(FOUND)
         .as("If the change is intended, copy %s to %s.", FOUND, PINNED)
         .hasSameTextualContentAs(PINNED);
+  }
+
+  @Test
+  void shouldAcceptNeitherAMissingPermissionNorAFleetRoleWithoutAFleet() throws Exception {
+    assertThat(ruleWithoutFleet(CallPolicy.Permission.OPERATE)).isPresent();
+    assertThat(ruleWithoutFleet(CallPolicy.Permission.PERMISSION_UNSPECIFIED)).isEmpty();
+    assertThat(ruleWithoutFleet(CallPolicy.Permission.VIEW)).isEmpty();
+  }
+
+  private static Optional<AccessRules.Rule> ruleWithoutFleet(CallPolicy.Permission needs)
+      throws Exception {
+    FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder();
+    file.addMessageTypeBuilder().setName("Empty");
+    var call = file.addServiceBuilder().setName("Added").addMethodBuilder();
+    call.setName("Call").setInputType("Empty").setOutputType("Empty");
+    call.getOptionsBuilder()
+        .setExtension(Policies.policy, CallPolicy.newBuilder().setNeeds(needs).build());
+    FileDescriptor built = FileDescriptor.buildFrom(file.build(), new FileDescriptor[0]);
+    return AccessRules.of(built.findServiceByName("Added").findMethodByName("Call"));
   }
 
   private static List<MethodDescriptor<?, ?>> calls() throws Exception {
