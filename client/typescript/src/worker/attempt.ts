@@ -81,7 +81,8 @@ export class Attempt {
     const delayMillis = retry && Math.max(1, retry.delay);
     const lost = error instanceof LeaseLost && error === this.#live.ended.value;
     if (lost || retry?.charged === false || error instanceof Suspended) {
-      await lease.retry(() => lease.releases.add({ ...held, delayMillis }));
+      // The cluster never takes a release with a delay for a suspension.
+      await lease.retry(() => lease.releases.add({ ...held, delayMillis: lost ? 1 : delayMillis }));
       return;
     }
     const failure = {

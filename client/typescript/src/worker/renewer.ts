@@ -105,7 +105,10 @@ export class Renewer extends AgentCalls {
     held.expires = sent + leaseMillis;
     held.due = sent + leaseMillis / 3;
     // A release uses no attempt, so it is wrong for a task that is timing out.
-    if (held.stopped && leaseMillis >= LEASE_MILLIS_MIN) await this.releases.add(held);
+    if (held.stopped && leaseMillis >= LEASE_MILLIS_MIN) {
+      // The cluster never takes a release with a delay for a suspension.
+      await this.releases.add({ ...held, delayMillis: 1 });
+    }
   }
 
   async #renew(): Promise<void> {

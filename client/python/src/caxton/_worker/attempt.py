@@ -26,6 +26,8 @@ from caxton.run.tries import describe, log, unwrap
 # The cluster grants less than this only when the task is about to time out.
 _LEASE_SECONDS_MIN = 0.5
 _EXTEND_SECONDS_MIN = 0.05
+# The cluster never takes a release with a delay for a suspension.
+_INTERRUPTED_DELAY = 0.001
 
 
 @dataclass(frozen=True)
@@ -125,7 +127,7 @@ class Attempt:
             seconds = extension.result()
             # A task that is timing out stays held, because a release would not use an attempt.
             if self._stopped and seconds >= _LEASE_SECONDS_MIN:
-                return await self.release()
+                return await self.release(_INTERRUPTED_DELAY)
             expires = sent + seconds
             await asyncio.sleep(max(seconds / 3, _EXTEND_SECONDS_MIN))
 
@@ -142,12 +144,12 @@ class Attempt:
         error = unwrap(job.error) if job.error else await self._complete(job.result())
         if isinstance(error, QuotaExceeded):
             error = error.as_retry()
-        if isinstance(error, Suspended) or (
-            isinstance(error, LeaseLost) and error is self._live.ended.error
-        ):
+        if isinstance(error, Suspended):
             await self.release()
+        elif isinstance(error, LeaseLost) and error is self._live.ended.error:
+            await self.release(_INTERRUPTED_DELAY)
         elif isinstance(error, RetryAfter) and not error.charged:
-            await self.release(error.delay)
+            await self.release(max(error.delay, _INTERRUPTED_DELAY))
         elif error:
             failure = pb.Failure(
                 **self._held, message=describe(error), final=isinstance(error, FinalFailure)

@@ -94,7 +94,7 @@ class MessageLoop:
             request.failures_max = 1 if final else self._handlers.attempts
             request.delay_millis = min(100 << min(delivered.delivery_count - 1, 10), 60_000)
         if isinstance(error, RetryAfter):
-            request.delay_millis = millis(min(error.delay, _DELAY_SECONDS_MAX))
+            request.delay_millis = max(1, millis(min(error.delay, _DELAY_SECONDS_MAX)))
         await self._lease.call("NackMessages", request)
 
     async def _reply_with_failure(self, delivered: Message, error: BaseException) -> None:

@@ -45,8 +45,11 @@ final class ReplicaRoom {
   }
 
   private Reply raise(RaiseFeatureLevel command) {
+    boolean hadSafeguards = replica.progress().hasSafeguards();
     replica.progress().raiseFeatureLevel(command.getLevel());
-    upkeep.levelRaised();
+    if (!hadSafeguards && replica.progress().hasSafeguards()) {
+      upkeep.safeguardsBegan();
+    }
     return Reply.newBuilder()
         .setRaiseFeatureLevel(
             RaisedFeatureLevel.newBuilder().setLevel(replica.progress().featureLevel()))

@@ -215,7 +215,10 @@ final class Rooms {
     }
     Reply reply = handler.apply(command);
     replica.drawConsequences();
-    audit.record(command, reply);
-    return reply;
+    int stoppedAt = replica.work().stoppedAt();
+    audit.record(stoppedAt == 0 ? command : Batches.before(command, stoppedAt), reply);
+    return stoppedAt == 0
+        ? reply
+        : reply.toBuilder().setRemainder(Batches.from(command, stoppedAt)).build();
   }
 }

@@ -8,6 +8,7 @@ import io.caxton.state.conversation.FleetMail;
 import io.caxton.state.epoch.RecoveryStore;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.message.Redelivered;
@@ -28,6 +29,7 @@ import io.caxton.state.session.DedupGate;
 import io.caxton.state.session.Replays;
 import io.caxton.state.session.SessionState;
 import io.caxton.state.table.ChangedKeys;
+import io.caxton.state.table.RowSpill;
 import io.caxton.state.task.Regrants;
 import io.caxton.state.view.Changes;
 import io.caxton.state.view.SnapshotView;
@@ -98,8 +100,10 @@ public final class StateMachine {
   public void apply(Record record, ResultSink results) {
     Progress progress = stores.replica.progress();
     progress.beginRecord(record);
+    stores.replica.work().beginRecord();
     for (int i = 0; i < record.getCommandsCount(); i++) {
       progress.beginCommand(record.getCommands(i).getIdentity());
+      stores.replica.work().beginCommand();
       stores.replica.output().begin();
       stores.replica.feed().begin(progress.position());
       results.accept(i, apply(record.getCommands(i)));
@@ -109,18 +113,21 @@ public final class StateMachine {
   }
 
   private Result apply(Command command) {
+    if (stores.replica.work().isRecordFull() && !mustRun(command)) {
+      return result(Batches.RECORD_FULL);
+    }
     Call call = Commands.call(command);
     if (call.getSessionId() == 0) {
       return result(rooms.apply(command));
     }
     return switch (gate.check(call, command.getFingerprint())) {
-      case DedupGate.Execute(SessionState session) -> {
-        Reply reply = rooms.apply(command);
+      case DedupGate.Execute(SessionState session, Reply earlier) -> {
+        Reply reply = execute(command, earlier);
         gate.store(session, call.getSequence(), command.getFingerprint(), reply);
         yield result(reply);
       }
-      case DedupGate.ExecuteKeyed(var key) -> {
-        Reply reply = rooms.apply(command);
+      case DedupGate.ExecuteKeyed(var key, Reply earlier) -> {
+        Reply reply = execute(command, earlier);
         gate.storeKeyed(key, call.getKeyedFingerprint(), reply);
         yield result(reply);
       }
@@ -129,11 +136,26 @@ public final class StateMachine {
               stores.replica.progress().position(),
               true,
               Replays.mark(reply),
-              Regrants.stillValid(stores.replica.fleets(), command, reply),
+              Regrants.stillValid(stores.replica, command, reply),
               Redelivered.streams(stores.replica.fleets(), command, reply),
               List.of());
       case DedupGate.Refuse(var refusal) -> result(Refusals.reply(refusal));
     };
+  }
+
+  /** Other work must not end leases or fail reads, and nodes find digest commands in the log. */
+  private static boolean mustRun(Command command) {
+    return command.hasRenewAgents()
+        || command.hasExtendTasks()
+        || command.hasNoOp()
+        || command.hasTakeDigest()
+        || command.hasConfirmDigest();
+  }
+
+  /** A repeat of a batch that was split continues after the items that were applied. */
+  private Reply execute(Command command, Reply earlier) {
+    return Batches.join(
+        earlier, rooms.apply(earlier.hasRemainder() ? earlier.getRemainder() : command));
   }
 
   private Result result(Reply reply) {
@@ -308,9 +330,13 @@ public final class StateMachine {
     return agent != null && RecoveryStore.isRecovering(agent);
   }
 
+  /** With its result, but without a large payload. */
   public Optional<Task> task(String fleet, String taskId) {
     return Optional.ofNullable(stores.replica.fleets().get(fleet))
-        .map(known -> known.tasks().get(taskId));
+        .flatMap(
+            known ->
+                Optional.ofNullable(known.tasks().get(taskId))
+                    .map(task -> TaskContent.withoutPayload(known, task)));
   }
 
   /** Immutable. It stays the same instance until access control, an identity or a token changes. */
@@ -382,6 +408,11 @@ public final class StateMachine {
   /** Changes for watches; its reading side is for any thread. */
   public Feed feed() {
     return stores.replica.feed();
+  }
+
+  /** Lets large rows leave the heap between snapshots. No result changes. */
+  public void spillTo(RowSpill spill) {
+    stores.replica.fleets().tables().spillTo(spill);
   }
 
   Stores stores() {

@@ -86,7 +86,11 @@ final class Stores {
     audit = new AuditLog(replica, Commands::kind);
     List.of(waits, budgets, groups, runs).forEach(tasks::follow);
     questions.onEnded(runs::questionEnded);
-    inboxes.onDeliveryEnded(runs::deliveryEnded);
+    inboxes.onDeliveryEnded(
+        (fleet, message) -> {
+          waits.deliveryEnded(fleet, message);
+          runs.deliveryEnded(fleet, message);
+        });
     mailRouting.onAcked(runs::acked);
     mailRouting.onRedelivered(runs::redelivered);
   }

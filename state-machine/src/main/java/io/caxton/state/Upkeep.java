@@ -21,13 +21,8 @@ final class Upkeep {
   void rebuild() {
     for (Fleet fleet : replica.fleets().all()) {
       rooms.forEach(room -> room.rebuild(fleet));
+      replica.backlog().rebuild(fleet);
       replica.fleets().touch(fleet);
-    }
-  }
-
-  void levelRaised() {
-    for (Fleet fleet : replica.fleets().all()) {
-      rooms.forEach(room -> room.levelRaised(fleet));
     }
   }
 
@@ -41,10 +36,16 @@ final class Upkeep {
     int items = 0;
     while (items < sweep.getItemsMax()
         && !replica.work().isReached()
-        && (sweepFirst() || forgetFirst(sweep))) {
+        && (sweepFirst() || replica.backlog().sweepFirst() || forgetFirst(sweep))) {
       items++;
     }
     return items;
+  }
+
+  void safeguardsBegan() {
+    for (Fleet fleet : replica.fleets().all()) {
+      rooms.forEach(room -> room.safeguardsBegan(fleet));
+    }
   }
 
   private boolean sweepFirst() {

@@ -310,7 +310,8 @@ class PacksTest {
     // then
     assertThat(after.getPacksList())
         .extracting(one -> one.getRun().getEntries())
-        .containsExactly(100L, TASKS - 100L);
+        // One of the remaining tasks has its payload in a row of its own.
+        .containsExactly(101L, TASKS - 100L);
     snapshot();
     snapshot();
     assertThat(directory.resolve(pack.getRun().getName())).doesNotExist();

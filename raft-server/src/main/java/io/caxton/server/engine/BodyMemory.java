@@ -51,7 +51,7 @@ public final class BodyMemory {
     return bytes > refusedFromBytes();
   }
 
-  private long refusedFromBytes() {
+  long refusedFromBytes() {
     return bytesMax / 4 * 3;
   }
 

@@ -13,6 +13,7 @@ import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.Whole;
 import io.caxton.state.snapshot.run.Damage;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.state.snapshot.run.SpillFiles;
 import io.caxton.state.view.SnapshotView;
 import io.caxton.v1.Record;
 import io.caxton.v1.SnapshotManifest;
@@ -63,6 +64,7 @@ public final class Snapshots {
 
   // Guarded by the engine's state lock.
   private final UnsavedLog log;
+  private final SpillFiles spill;
 
   private volatile boolean underWay;
   private volatile LogPosition writtenAt = LogPosition.NONE;
@@ -104,6 +106,7 @@ public final class Snapshots {
     this.logBytesMax = logBytesMax;
     this.log = new UnsavedLog(logBytesMax, System::nanoTime, new Random());
     this.bodyMemory = bodyMemory;
+    this.spill = store.newSpillFiles(bodyMemory::refusedFromBytes);
     this.onDurable = onDurable;
     this.stateLock = stateLock;
   }
@@ -196,6 +199,7 @@ public final class Snapshots {
   void replaced(StateMachine machine) {
     writtenAt = LogPosition.NONE;
     compactor.use(machine);
+    machine.spillTo(spill);
   }
 
   public Compactor compactor() {
@@ -232,6 +236,7 @@ public final class Snapshots {
     underWay = true;
     log.clear();
     SnapshotView view = machine.freezeForSnapshot();
+    spill.snapshotBegan();
     writer.execute(() -> write(at, view, machine));
   }
 
@@ -273,6 +278,7 @@ public final class Snapshots {
     stateLock.lock();
     try {
       machine.packed(view, sections);
+      spill.snapshotInstalled();
     } catch (UncheckedIOException damaged) {
       LOG.error("rows in the new snapshot cannot be read", damaged);
     } catch (RuntimeException broken) {

@@ -80,7 +80,7 @@ final class RunsService extends RunsGrpc.RunsImplBase {
         request.hasRunId()
             ? request.getRunId()
             : state
-                .task(request.getFleet(), request.getTaskId())
+                .taskRow(request.getFleet(), request.getTaskId())
                 .orElseThrow(() -> RefusedException.notFound("task", request.getTaskId()))
                 .getRunId();
     return ofSameRun(fleet, runId, after, rest -> RunReads.effects(fleet, request, rest));

@@ -108,7 +108,7 @@ final class LostAgents {
   private boolean hasWaitingTask(Effect.AgentLost lost) {
     State state = reporter.node().state().get();
     return lost.tasks().stream()
-        .flatMap(task -> state.task(lost.fleet(), task.getTaskId()).stream())
+        .flatMap(task -> state.taskRow(lost.fleet(), task.getTaskId()).stream())
         .filter(
             task ->
                 task.getWaitsFor().isEmpty()

@@ -7,12 +7,15 @@ import io.caxton.server.consensus.Consensus;
 import io.caxton.server.consensus.NotAppendedException;
 import io.caxton.server.error.Fatal;
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.Batches;
+import io.caxton.state.Commands;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.result.Effect;
 import io.caxton.state.result.Result;
 import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Record;
+import io.caxton.v1.Reply;
 import io.caxton.v1.RunItem;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -119,6 +122,43 @@ public final class Proposer {
    * {@link RefusedException} (OVERLOADED, NOT_LEADER, NOT_READY: definite; OUTCOME_UNKNOWN).
    */
   public CompletableFuture<Result> propose(Command command, Priority priority) {
+    return proposePart(command, priority)
+        .thenCompose(
+            result ->
+                result.reply().equals(Batches.RECORD_FULL)
+                    ? CompletableFuture.failedFuture(
+                        RefusedException.retryLater(
+                            ErrorReason.OVERLOADED,
+                            "concurrent writes are processing a large amount of stored data",
+                            RETRY_DELAY_MILLIS))
+                    : proposeRemainder(result));
+  }
+
+  /** Some items were applied, so no later failure may tell the caller that nothing was. */
+  private CompletableFuture<Result> proposeRemainder(Result earlier) {
+    if (!earlier.reply().hasRemainder()) {
+      return CompletableFuture.completedFuture(earlier);
+    }
+    Command remainder = earlier.reply().getRemainder();
+    // With a session, the state machine joins the replies, and a refusal concerns the session.
+    boolean joined = Commands.call(remainder).getSessionId() != 0;
+    return proposePart(remainder, Priority.FINISHING)
+        .handle(
+            (later, failure) -> {
+              if (failure == null && later.reply().equals(Batches.RECORD_FULL)) {
+                return earlier;
+              }
+              if (failure != null || (joined && later.reply().hasRefusal())) {
+                throw unknownOutcome();
+              }
+              Reply reply = joined ? later.reply() : Batches.join(earlier.reply(), later.reply());
+              return new Result(
+                  later.position(), later.replayed(), reply, List.of(), List.of(), List.of());
+            })
+        .thenCompose(this::proposeRemainder);
+  }
+
+  private CompletableFuture<Result> proposePart(Command command, Priority priority) {
     int bytes = command.getSerializedSize() + COMMAND_OVERHEAD_BYTES;
     PendingCommand pending = new PendingCommand(command, bytes, nanoTime.getAsLong());
     synchronized (this) {

@@ -7,15 +7,19 @@ import com.google.protobuf.ByteString;
 import io.caxton.server.consensus.NotAppendedException;
 import io.caxton.server.consensus.OutcomeUnknownException;
 import io.caxton.server.error.RefusedException;
+import io.caxton.state.Batches;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.result.Effect;
+import io.caxton.state.result.Refusals;
 import io.caxton.state.result.Result;
 import io.caxton.v1.Command;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.NoOp;
 import io.caxton.v1.Reply;
+import io.caxton.v1.SubmitResult;
 import io.caxton.v1.SubmitTasksRequest;
+import io.caxton.v1.SubmitTasksResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -219,6 +223,41 @@ class ProposerTest {
     assertThat(consensus.log).hasSize(2);
   }
 
+  @Test
+  void shouldProposeTheRestOfASplitBatchAndRejectOnlyItsItems() {
+    CompletableFuture<Result> answer = proposer.propose(submit(1), Priority.NEW_WORK);
+    apply(0, splitReply());
+    apply(1, Batches.RECORD_FULL);
+    assertThat(record(2).getCommandsList()).containsExactly(submit(2));
+    apply(2, Refusals.reply(Refusals.limit("fleets", 1)));
+    assertThat(answer.join().reply().getSubmitTasks().getResultsList())
+        .extracting(SubmitResult::hasRefusal)
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void shouldSayUnknownWhenTheRestOfASplitBatchIsNotAppended() {
+    CompletableFuture<Result> answer = proposer.propose(submit(1), Priority.NEW_WORK);
+    apply(0, splitReply());
+    fail(1, new NotAppendedException(NotAppendedException.Reason.NOT_LEADER, ""));
+    assertThat(reason(answer)).isEqualTo(ErrorReason.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void shouldSayOverloadedWhenAFullRecordSkippedTheCommand() {
+    CompletableFuture<Result> answer = proposer.propose(submit(1), Priority.NEW_WORK);
+    apply(0, Batches.RECORD_FULL);
+    assertThat(reason(answer)).isEqualTo(ErrorReason.OVERLOADED);
+  }
+
+  private static Reply splitReply() {
+    return Reply.newBuilder()
+        .setSubmitTasks(
+            SubmitTasksResponse.newBuilder().addResults(SubmitResult.getDefaultInstance()))
+        .setRemainder(submit(2))
+        .build();
+  }
+
   private void serveTogether(int callers) {
     proposer.together(
         () ->
@@ -230,6 +269,10 @@ class ProposerTest {
   }
 
   private void apply(int index) {
+    apply(index, Reply.getDefaultInstance());
+  }
+
+  private void apply(int index, Reply reply) {
     Batch batch = (Batch) consensus.log.get(index).proposal();
     for (int i = 0; i < batch.record().getCommandsCount(); i++) {
       batch.accept(
@@ -237,7 +280,7 @@ class ProposerTest {
           new Result(
               i + 1,
               false,
-              Reply.getDefaultInstance(),
+              reply,
               List.of(),
               List.of(),
               List.of(new Effect.QueueReady("f", "q", ""))));

@@ -35,7 +35,7 @@ final class RedeliverGrants {
     Agent agent = fleet.agents().get(request.getAgentId());
     ClaimTasksResponse.Builder response =
         ClaimTasksResponse.newBuilder().setApplied(replica.applied());
-    GrantBudget budget = new GrantBudget();
+    GrantBudget budget = new GrantBudget(replica.work());
     for (Task task : HeldGrants.missing(fleet, agent, request.getHeldGrantsList(), budget)) {
       replica.output().addGranted(task);
       response.addGrants(Grants.remaining(task, replica.progress().tick()));

@@ -36,7 +36,7 @@ final class RenewAgents {
     Fleet fleet = replica.fleets().get(request.getFleet());
     RenewAgentsResponse.Builder response =
         RenewAgentsResponse.newBuilder().setApplied(replica.applied());
-    GrantBudget budget = new GrantBudget();
+    GrantBudget budget = new GrantBudget(replica.work());
     for (int i = 0; i < request.getRenewalsCount(); i++) {
       Renewal renewal = request.getRenewals(i);
       Optional<Refusal> refusal =

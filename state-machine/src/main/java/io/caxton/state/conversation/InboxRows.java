@@ -5,6 +5,7 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.InboxKeys;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.replica.StoredTimers;
+import io.caxton.state.replica.WorkLimit;
 import io.caxton.state.route.Ask;
 import io.caxton.state.table.DiskTable;
 import io.caxton.v1.InboxMessage;
@@ -40,6 +41,7 @@ final class InboxRows {
     count(mail, before, -1, moves);
     count(mail, after, 1, moves);
     mail.inboxWrites++;
+    replica.work().add(WorkLimit.ROW_OVERHEAD_BYTES);
     if (before != null) {
       remove(fleet.inbox(), before);
     }

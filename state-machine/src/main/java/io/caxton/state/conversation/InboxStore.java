@@ -43,8 +43,14 @@ public final class InboxStore {
             .build());
   }
 
-  /** A delivered one waits again, in its old place, after a delay. */
-  public void giveBack(MessageEntry entry, long delayMillis) {
+  /**
+   * A delivered one waits again, in its old place, after a delay. Only one that its handler
+   * returned without a failure or a delay may be suspended.
+   */
+  public void giveBack(MessageEntry entry, long delayMillis, boolean maySuspend) {
+    if (!maySuspend && !entry.row().getWaitsFor().isEmpty() && replica.progress().hasSafeguards()) {
+      replace(entry, entry.row().toBuilder().clearWaitsFor().build());
+    }
     long notBefore = delayMillis == 0 ? 0 : replica.progress().tick() + delayMillis;
     if (!entry.row().getWaitsFor().isEmpty()) {
       notBefore = replica.progress().farTick();

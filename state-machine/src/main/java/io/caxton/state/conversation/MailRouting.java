@@ -4,6 +4,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.index.InboxKeys;
 import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.replica.WorkLimit;
 import io.caxton.state.route.Ask;
 import io.caxton.state.route.Capabilities;
 import io.caxton.state.route.RouteFollower;
@@ -13,7 +14,9 @@ import io.caxton.v1.Message;
 import io.caxton.v1.Obligation;
 import io.caxton.v1.Performative;
 import io.caxton.v1.Route;
+import io.caxton.v1.StoredJob;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
@@ -39,6 +42,8 @@ public final class MailRouting implements RouteFollower {
     this.deadMessages = conversations.deadMessages();
     this.inboxes = inboxes;
     this.obligations = obligations;
+    replica.backlog().on(StoredJob.Kind.KIND_MOVE_MESSAGES, this::moveMessages);
+    replica.backlog().on(StoredJob.Kind.KIND_FILL_INBOXES, this::fillInboxes);
   }
 
   /**
@@ -52,7 +57,7 @@ public final class MailRouting implements RouteFollower {
     Mailbox box = FleetMail.of(fleet).mailbox(agent.getId());
     for (MessageEntry message : box.delivered()) {
       if (message.row().getDeliveredEpoch() != agent.getEpoch() || agent.getLeaseUntilTick() == 0) {
-        inboxes.giveBack(message, 0);
+        inboxes.giveBack(message, 0, false);
       }
     }
     FleetMail.of(fleet).providers().provide(box, agent);
@@ -63,18 +68,37 @@ public final class MailRouting implements RouteFollower {
   /** The rule of a capability is another one: what it does not allow any more is routed anew. */
   @Override
   public void ruleChanged(Fleet fleet, String name) {
-    // Sorted: what one agent loses the next may get.
-    List<Mailbox> boxes = List.copyOf(new TreeMap<>(FleetMail.of(fleet).mailboxes()).values());
-    for (Mailbox box : boxes) {
+    moveMessages(fleet, name, "");
+  }
+
+  private void moveMessages(Fleet fleet, String name, String fromAgent) {
+    for (Mailbox box : mailboxes(fleet, fromAgent)) {
       if (fleet.inbox().first(InboxKeys.routed(box.agentId(), name).build()) != null) {
+        if (replica.work().isExhausted()) {
+          replica.backlog().add(fleet, StoredJob.Kind.KIND_MOVE_MESSAGES, name, box.agentId());
+          return;
+        }
         sendOn(box);
       }
     }
-    for (Mailbox box : boxes) {
+    fillInboxes(fleet, name, "");
+  }
+
+  private void fillInboxes(Fleet fleet, String name, String fromAgent) {
+    for (Mailbox box : mailboxes(fleet, fromAgent)) {
       if (box.provided.contains(name)) {
+        if (replica.work().isExhausted()) {
+          replica.backlog().add(fleet, StoredJob.Kind.KIND_FILL_INBOXES, name, box.agentId());
+          return;
+        }
         fill(box);
       }
     }
+  }
+
+  /** Sorted, because the next agent may get what one loses. */
+  private static Collection<Mailbox> mailboxes(Fleet fleet, String fromAgent) {
+    return new TreeMap<>(FleetMail.of(fleet).mailboxes()).tailMap(fromAgent).values();
   }
 
   /**
@@ -85,6 +109,7 @@ public final class MailRouting implements RouteFollower {
 
     FleetMail mail = FleetMail.of(box.fleet());
     List<MessageEntry> routed = new ArrayList<>(box.messages(InboxKeys.ROUTED, Integer.MAX_VALUE));
+    replica.work().add((long) routed.size() * WorkLimit.ROW_OVERHEAD_BYTES);
     routed.sort(Comparator.comparingLong(message -> message.row().getOrder()));
     for (MessageEntry message : routed) {
       if (!message.isDelivered()) {

@@ -44,8 +44,8 @@ final class ChangeFound {
   Reply apply(ChangeFoundTasks request) {
     Fleet fleet = replica.fleets().get(request.getFleet());
     ChangedTasks.Builder changed = ChangedTasks.newBuilder();
-    for (int i = 0; i < request.getTaskIdsCount(); i++) {
-      Task task = fleet == null ? null : fleet.tasks().get(request.getTaskIds(i));
+    for (int i = 0; i < request.getTaskIdsCount() && replica.work().admits(i); i++) {
+      Task task = fleet == null ? null : tasks.read(fleet, request.getTaskIds(i));
       if (task != null && isStillMeant(request, task)) {
         Optional<Refusal> refusal = change(request, fleet, task, i);
         if (refusal.isPresent()) {

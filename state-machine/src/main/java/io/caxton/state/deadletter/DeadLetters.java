@@ -19,6 +19,7 @@ import io.caxton.v1.Task;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** Finds the dead letters that a command is about, and does one thing to each. */
 final class DeadLetters {
@@ -46,14 +47,15 @@ final class DeadLetters {
         : byIds(fleet, fleetGiven, selection, one);
   }
 
-  private static Done byIds(
+  private Done byIds(
       Fleet fleet,
       String fleetGiven,
       DeadSelection selection,
       BiFunction<QueueState, Task, DeadResult> one) {
     List<DeadResult> results = new ArrayList<>();
-    for (String id : selection.getTaskIdsList()) {
-      Task task = fleet == null ? null : fleet.tasks().get(id);
+    for (int i = 0; i < selection.getTaskIdsCount() && replica.work().admits(i); i++) {
+      String id = selection.getTaskIds(i);
+      Task task = fleet == null ? null : replica.work().read(fleet.tasks().get(id));
       if (task == null) {
         results.add(refused(id, Refusals.notFound("task", Fleets.nameOf(fleetGiven), id)));
       } else if (TaskPhase.isDeadLetter(task)) {
@@ -72,30 +74,39 @@ final class DeadLetters {
       return new Done(List.of(), 0);
     }
     int max = filter.getTasksMax() == 0 ? TASKS_MAX : filter.getTasksMax();
-    // Chosen first: doing it takes them out of what is gone through.
+    List<DeadResult> results = new ArrayList<>();
+    Consumer<Task> change =
+        task -> {
+          // What ends may push out the oldest of those that are kept, and so one that was chosen.
+          if (queue.hasDeadLetter(task)) {
+            results.add(one.apply(queue, queue.fleet().tasks().get(task.getId())));
+          }
+        };
+    // Earlier feature levels change the tasks after the loop, outside its work limit.
     List<Task> chosen = new ArrayList<>();
     int lookedAt = 0;
     long last = 0;
     long next = 0;
     for (Task task : queue.deadAfter(filter.getAfterOrder())) {
-      if (chosen.size() == max || lookedAt == LOOKED_AT_MAX || replica.work().isReached()) {
+      if (chosen.size() + results.size() == max
+          || lookedAt == LOOKED_AT_MAX
+          || replica.work().isReached()) {
         next = last;
         break;
       }
       lookedAt++;
       replica.work().count(task.getSerializedSize());
       last = task.getOrder();
-      if (meets(task, filter)) {
+      if (!meets(task, filter)) {
+        continue;
+      }
+      if (replica.progress().hasSafeguards()) {
+        change.accept(task);
+      } else {
         chosen.add(Feed.strip(task));
       }
     }
-    List<DeadResult> results = new ArrayList<>(chosen.size());
-    for (Task task : chosen) {
-      // What ends may push out the oldest of those that are kept, and so one that was chosen.
-      if (queue.hasDeadLetter(task)) {
-        results.add(one.apply(queue, queue.fleet().tasks().get(task.getId())));
-      }
-    }
+    chosen.forEach(change);
     return new Done(results, next);
   }
 

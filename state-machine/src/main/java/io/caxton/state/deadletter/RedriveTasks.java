@@ -1,5 +1,6 @@
 package io.caxton.state.deadletter;
 
+import io.caxton.state.fleet.Fleet;
 import io.caxton.state.frame.Demand;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.queue.QueueState;
@@ -20,7 +21,7 @@ import java.util.Optional;
 
 /** Submits dead letters again, each as a new task with all attempts before it. */
 final class RedriveTasks {
-  /** New tasks stay on the heap until a snapshot. Only a selection by id can reach this size. */
+  /** Only a selection by id can reach this size, at the feature levels that split no batches. */
   private static final int BYTES_MAX = 64 << 20;
 
   private final Replica replica;
@@ -66,7 +67,7 @@ final class RedriveTasks {
       return DeadLetters.refused(dead.getId(), refusal.get());
     }
     String id = "t-" + replica.progress().position() + "-" + index;
-    while (!tasks.insert(queue, anew(dead, id, index))) {
+    while (!tasks.insert(queue, anew(queue.fleet(), dead, id, index))) {
       id += "x"; // A caller took the very id that was this one's turn.
     }
     Progress now = replica.progress();
@@ -87,8 +88,8 @@ final class RedriveTasks {
     return DeadResult.newBuilder().setTaskId(dead.getId()).setNewTaskId(id).build();
   }
 
-  private Task anew(Task dead, String id, int index) {
-    return TaskMaker.again(replica.progress(), dead)
+  private Task anew(Fleet fleet, Task dead, String id, int index) {
+    return TaskMaker.again(replica.progress(), fleet, dead)
         .setId(id)
         .setSubmittedIndex(index)
         .setRedrivenFrom(dead.getId())

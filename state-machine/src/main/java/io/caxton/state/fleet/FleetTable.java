@@ -44,6 +44,7 @@ import io.caxton.v1.SharedCell;
 import io.caxton.v1.SharedValue;
 import io.caxton.v1.StoredDocument;
 import io.caxton.v1.StoredDocumentValue;
+import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredSignal;
 import io.caxton.v1.StoredToken;
@@ -159,6 +160,13 @@ public final class FleetTable<V extends Message> {
 
   /** At most one row, under the name of the fleet. */
   public static final FleetTable<Quota> QUOTAS = new FleetTable<>("quotas", Quota.parser(), 200);
+
+  /** The large payloads and results of tasks and signals. */
+  public static final FleetTable<StoredDocumentValue> PAYLOADS =
+      new FleetTable<>("payloads", StoredDocumentValue.parser(), 100).onDisk(row -> List.of());
+
+  public static final FleetTable<StoredJob> JOBS =
+      new FleetTable<>("jobs", StoredJob.parser(), 300).onDisk(RowKeys::of);
 
   public static final List<FleetTable<?>> ALL = List.copyOf(DECLARED);
 

@@ -15,8 +15,8 @@ public interface Room {
   /** The state was restored from a backup: ends what programs of before may still hold. */
   default void restored() {}
 
-  /** Updates derived state that depends on the feature level. */
-  default void levelRaised(Fleet fleet) {}
+  /** The cluster has just reached {@code FeatureLevel.SAFEGUARDS}. */
+  default void safeguardsBegan(Fleet fleet) {}
 
   /** Ends what was due first; false if nothing is. */
   default boolean sweepFirst() {

@@ -22,6 +22,7 @@ import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Performative;
 import io.caxton.v1.Refusal;
+import io.caxton.v1.StoredJob;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskGroup;
 import io.caxton.v1.TaskGroupOrBuilder;
@@ -54,6 +55,7 @@ public final class GroupStore implements TaskFollower {
     this.waits = waits;
     this.mail = mail;
     rows = new IndexedRows<>(replica, FleetTable.GROUPS, TaskGroup::getId);
+    replica.backlog().on(StoredJob.Kind.KIND_CLOSE_GROUP, this::closeLate);
   }
 
   /** The ids of its tasks. */
@@ -149,32 +151,65 @@ public final class GroupStore implements TaskFollower {
         outcome.getState() == TaskState.TASK_STATE_COMPLETED
             ? before.toBuilder().setCompleted(before.getCompleted() + 1)
             : before.toBuilder().setFailed(before.getFailed() + 1);
-    boolean succeeded =
-        group.getNeeded() == 0
-            ? group.getCompleted() + group.getFailed() == group.getSize()
-            : group.getCompleted() >= group.getNeeded();
-    if (isOpen(before) && (succeeded || group.getSize() - group.getFailed() < group.getNeeded())) {
-      group
-          .setState(succeeded ? GroupState.GROUP_STATE_SUCCEEDED : GroupState.GROUP_STATE_FAILED)
-          .setOutcomeMessage(
-              mail.send(
-                  fleet,
-                  group.getOutcomeTo(),
-                  succeeded ? Performative.PERFORMATIVE_INFORM : Performative.PERFORMATIVE_FAILURE,
-                  group.getId(),
-                  body(outcome)))
-          .setDueWallMillis(
-              group.getRunId().isEmpty() ? replica.progress().wallMillis() + RETENTION_MILLIS : 0);
-      if (group.getBegunWallMillis() != 0) {
-        group.setEndedWallMillis(replica.progress().wallMillis());
+    if (isOpen(before)
+        && (hasSucceeded(group) || group.getSize() - group.getFailed() < group.getNeeded())
+        && !replica.backlog().has(fleet, StoredJob.Kind.KIND_CLOSE_GROUP, group.getId())) {
+      if (replica.work().isExhausted()) {
+        replica
+            .backlog()
+            .add(fleet, StoredJob.Kind.KIND_CLOSE_GROUP, group.getId(), outcome.getTaskId());
+      } else {
+        close(fleet, group, outcome);
       }
-      cancelRest(fleet, before);
-      waits.wake(fleet, "group " + group.getId());
     }
     rows.put(fleet, group.build());
   }
 
-  private void cancelRest(Fleet fleet, TaskGroup group) {
+  private static boolean hasSucceeded(TaskGroupOrBuilder group) {
+    return group.getNeeded() == 0
+        ? !hasUnfinished(group)
+        : group.getCompleted() >= group.getNeeded();
+  }
+
+  private static boolean hasUnfinished(TaskGroupOrBuilder group) {
+    return group.getCompleted() + group.getFailed() != group.getSize();
+  }
+
+  private void closeLate(Fleet fleet, String groupId, String decidingTaskId) {
+    TaskGroup stored = get(fleet, groupId);
+    TaskOutcome deciding =
+        replica.work().read(fleet.table(FleetTable.GROUP_OUTCOMES).get(decidingTaskId));
+    if (stored != null && deciding != null) {
+      TaskGroup.Builder group = stored.toBuilder();
+      close(fleet, group, deciding);
+      rows.put(fleet, group.build());
+    }
+  }
+
+  private void close(Fleet fleet, TaskGroup.Builder group, TaskOutcome deciding) {
+    boolean succeeded = hasSucceeded(group);
+    group
+        .setState(succeeded ? GroupState.GROUP_STATE_SUCCEEDED : GroupState.GROUP_STATE_FAILED)
+        .setOutcomeMessage(
+            mail.send(
+                fleet,
+                group.getOutcomeTo(),
+                succeeded ? Performative.PERFORMATIVE_INFORM : Performative.PERFORMATIVE_FAILURE,
+                group.getId(),
+                body(deciding)))
+        .setDueWallMillis(
+            group.getRunId().isEmpty() ? replica.progress().wallMillis() + RETENTION_MILLIS : 0);
+    if (group.getBegunWallMillis() != 0) {
+      group.setEndedWallMillis(replica.progress().wallMillis());
+    }
+    cancelRest(fleet, group);
+    waits.wake(fleet, "group " + group.getId());
+  }
+
+  private void cancelRest(Fleet fleet, TaskGroupOrBuilder group) {
+    if (!hasUnfinished(group)) {
+      return;
+    }
     for (String id : members(group)) {
       Task task =
           fleet.table(FleetTable.GROUP_OUTCOMES).contains(id) ? null : fleet.tasks().get(id);
@@ -187,16 +222,21 @@ public final class GroupStore implements TaskFollower {
   /** The run has ended: what it has handed out is not needed any more. */
   public void withdraw(Fleet fleet, String runId) {
     for (TaskGroup group : rows.scan(fleet, RowKeys.ownedBy(runId)).toList()) {
-      cancelRest(fleet, group);
+      if (replica.work().isExhausted()) {
+        return;
+      }
+      cancelRest(fleet, replica.work().read(group));
       if (!replica.progress().recordsHistory()) {
         forget(fleet, group);
       }
     }
   }
 
-  /** Deletes the groups that were kept as part of a run's history. */
+  /** Deletes the groups that were kept as part of a run's history, up to the work limit. */
   public void deleteAll(Fleet fleet, String runId) {
-    ofRun(fleet, runId).forEach(group -> forget(fleet, group));
+    ofRun(fleet, runId)
+        .takeWhile(group -> !replica.work().isExhausted())
+        .forEach(group -> forget(fleet, group));
   }
 
   /** Copies a finished group and its outcomes into a fork. */

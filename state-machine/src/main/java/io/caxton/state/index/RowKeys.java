@@ -5,6 +5,7 @@ import io.caxton.v1.Budget;
 import io.caxton.v1.Conflict;
 import io.caxton.v1.Question;
 import io.caxton.v1.QuestionState;
+import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.StoredWriter;
 import io.caxton.v1.TaskGroup;
@@ -79,6 +80,10 @@ public final class RowKeys {
     List<byte[]> keys = due(look == 0 || (end != 0 && end < look) ? end : look, budget.getOrder());
     keys.add(byId().text(budget.getKey()).text(budget.getUnit()).build());
     return keys;
+  }
+
+  public static List<byte[]> of(StoredJob job) {
+    return due(job.getDueWallMillis(), job.getOrder());
   }
 
   public static List<byte[]> of(StoredWriter writer) {

@@ -36,7 +36,7 @@ final class AckMessages {
     }
     AckMessagesResponse.Builder response =
         AckMessagesResponse.newBuilder().setApplied(replica.applied());
-    for (int i = 0; i < request.getMessagesCount(); i++) {
+    for (int i = 0; i < request.getMessagesCount() && replica.work().admits(i); i++) {
       response.addResults(ack(fleet, request.getAgentId(), request.getMessages(i)));
     }
     return Reply.newBuilder().setAckMessages(response).build();

@@ -56,7 +56,8 @@ final class NackMessages {
           delayMillis = 0;
           response.setFirstIsDead(true);
         } else {
-          inboxes.giveBack(message.get(), delayMillis);
+          inboxes.giveBack(
+              message.get(), delayMillis, delayMillis == 0 && request.getFailure().isEmpty());
         }
         response.addResults(HeldMessages.DONE);
       }

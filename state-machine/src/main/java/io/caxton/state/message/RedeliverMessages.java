@@ -42,7 +42,7 @@ final class RedeliverMessages {
     for (MessageEntry message : box.delivered()) {
       String key = MailKeys.of(message.conversation().id(), message.row().getSeq());
       if (!held.contains(key)) {
-        inboxes.giveBack(message, 0);
+        inboxes.giveBack(message, 0, false);
       }
     }
     return Reply.newBuilder()

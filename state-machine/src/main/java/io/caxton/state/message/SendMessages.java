@@ -31,7 +31,7 @@ final class SendMessages {
     }
     SendMessagesResponse.Builder response =
         SendMessagesResponse.newBuilder().setApplied(replica.applied());
-    for (int i = 0; i < request.getMessagesCount(); i++) {
+    for (int i = 0; i < request.getMessagesCount() && replica.work().admits(i); i++) {
       response.addResults(send(fleet, request.getAgentId(), request.getMessages(i)));
     }
     return Reply.newBuilder().setSendMessages(response).build();

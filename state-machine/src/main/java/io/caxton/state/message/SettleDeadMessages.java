@@ -35,7 +35,8 @@ final class SettleDeadMessages {
     Fleet fleet = replica.fleets().get(request.getFleet());
     SettleDeadMessagesResponse.Builder response =
         SettleDeadMessagesResponse.newBuilder().setApplied(replica.applied());
-    for (MessageId id : request.getMessagesList()) {
+    for (int i = 0; i < request.getMessagesCount() && replica.work().admits(i); i++) {
+      MessageId id = request.getMessages(i);
       Optional<MessageEntry> dead = find(fleet, id);
       response.addResults(
           dead.isEmpty() ? refused(notDead(request, id)) : settle(dead.get(), request.getAction()));

@@ -8,6 +8,8 @@ import io.caxton.state.order.TaskPhase;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.table.DiskTable;
+import io.caxton.state.table.IndexKey;
 import io.caxton.state.task.PlannedSubmits;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.state.wait.Waits;
@@ -23,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -86,7 +89,7 @@ public final class QuestionStore {
 
   /** Null if there is none. */
   public Question get(Fleet fleet, String id) {
-    return rows.get(fleet, id);
+    return replica.work().read(rows.get(fleet, id));
   }
 
   /** One with a free id, what is asked, and who asks. */
@@ -150,12 +153,27 @@ public final class QuestionStore {
         question.getAnswerBytes());
   }
 
-  /** The run has ended: nobody needs its answers any more. */
-  public void withdraw(Fleet fleet, String runId) {
-    for (Question open :
-        rows.scan(fleet, RowKeys.ownedBy(runId)).filter(QuestionStore::isOpen).toList()) {
-      withdraw(fleet, open);
+  /**
+   * Withdraws the questions of a run that has ended. Returns the id from which to continue if the
+   * work limit stopped it.
+   */
+  public String withdrawAll(Fleet fleet, String runId, String fromId) {
+    byte[] prefix = RowKeys.ownedBy(runId).build();
+    DiskTable<Question> table = fleet.table(FleetTable.QUESTIONS);
+    if (table.cursor(prefix).isEmpty()) {
+      return fromId;
     }
+    Iterator<Question> asked =
+        table
+            .freeze()
+            .scan(
+                prefix, RowKeys.ownedBy(runId).text(fromId).build(), IndexKey.after(prefix), false)
+            .iterator();
+    String last = fromId;
+    while (!replica.work().isExhausted() && asked.hasNext()) {
+      last = withdraw(fleet, replica.work().read(asked.next())).getId();
+    }
+    return last;
   }
 
   /** Withdraws the question if it is open, and returns it as it is then. */

@@ -29,6 +29,7 @@ public final class AgentTasks {
   // See AgentLoad.
   private final Map<String, Integer> asking = new HashMap<>();
   private long payloadBytes;
+  private long otherBytes;
   private boolean touched;
 
   AgentTasks(Fleet fleet, FleetTasks owner, String id) {
@@ -64,7 +65,8 @@ public final class AgentTasks {
 
   /** Whether it gets no further task until one of its running tasks ends. */
   public boolean isAtPayloadLimit(int featureLevel) {
-    return payloadBytes >= PAYLOAD_BYTES_MAX && featureLevel >= FeatureLevel.TABLES;
+    long bytes = payloadBytes + (featureLevel >= FeatureLevel.SAFEGUARDS ? otherBytes : 0);
+    return bytes >= PAYLOAD_BYTES_MAX && featureLevel >= FeatureLevel.TABLES;
   }
 
   /** What it can do, without that of which it runs as many tasks as it takes at once. */
@@ -135,6 +137,7 @@ public final class AgentTasks {
     touch();
     count(capability, 1);
     payloadBytes += timer.payloadBytes;
+    otherBytes += timer.otherBytes;
     if (running.put(timer.taskId(), timer) != null) {
       throw new IllegalStateException("task runs twice: " + timer.taskId());
     }
@@ -149,6 +152,7 @@ public final class AgentTasks {
     count(capability, -1);
     TaskTimer timer = running.remove(taskId);
     payloadBytes -= timer == null ? 0 : timer.payloadBytes;
+    otherBytes -= timer == null ? 0 : timer.otherBytes;
     return timer;
   }
 

@@ -1,6 +1,7 @@
 package io.caxton.state.queue;
 
 import com.google.protobuf.CodedOutputStream;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.replica.Progress;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Task;
@@ -61,6 +62,9 @@ public final class BareTask {
 
   /** Told by its size, so that a field which comes later is never overlooked. */
   public static boolean is(NewTask task) {
+    if (task.getPayload().size() > TaskContent.INLINE_BYTES_MAX) {
+      return false;
+    }
     int bytes = 0;
     if (!task.getId().isEmpty()) {
       bytes += CodedOutputStream.computeStringSize(NewTask.ID_FIELD_NUMBER, task.getId());

@@ -66,7 +66,7 @@ public final class QueueRoom implements Room {
   }
 
   @Override
-  public void levelRaised(Fleet fleet) {
+  public void safeguardsBegan(Fleet fleet) {
     // A timer may be due only because of the previous level's limit on dead letters.
     FleetQueues.of(fleet).all().forEach(queues::setRetention);
   }

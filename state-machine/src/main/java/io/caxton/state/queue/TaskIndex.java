@@ -1,6 +1,8 @@
 package io.caxton.state.queue;
 
+import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.order.TaskDeadline;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
@@ -50,9 +52,13 @@ public final class TaskIndex {
    * Replaces a row and reports the new one to the change feed.
    *
    * @param before null for a new task
-   * @param after null to remove the task
+   * @param changed null to remove the task
    */
-  void write(QueueState queue, Task before, Task after) {
+  void write(QueueState queue, Task before, Task changed) {
+    Task after = changed == null ? null : detachContent(queue.fleet(), changed);
+    if (before == null) {
+      replica.work().add(changed.getSerializedSize());
+    }
     boolean wasOpen = queue.isOpen(replica.progress());
     replica.fleets().touch(queue.fleet());
     queue.touch();
@@ -75,6 +81,17 @@ public final class TaskIndex {
     if (!wasOpen && before != null && after != null) {
       queues.tellAll(queue);
     }
+  }
+
+  private Task detachContent(Fleet fleet, Task task) {
+    Task row = task;
+    if (replica.progress().hasSafeguards()
+        && task.getSerializedSize() > TaskContent.INLINE_BYTES_MAX) {
+      for (TaskContent content : TaskContent.ALL) {
+        row = content.detach(fleet, row);
+      }
+    }
+    return row;
   }
 
   private void countRunningOfKey(QueueState queue, Task before, Task after) {
@@ -148,6 +165,9 @@ public final class TaskIndex {
       countPending(queue, task, change);
     } else if (change > 0) {
       putGranted(queue, task);
+      replica
+          .work()
+          .add(task.getSagaId().isEmpty() ? 0 : queue.fleet().sagas().rowBytes(task.getSagaId()));
     } else {
       takeGranted(queue, task);
     }

@@ -1,5 +1,7 @@
 package io.caxton.state.queue;
 
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.label.Labels;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Progress;
@@ -71,7 +73,8 @@ public final class TaskMaker {
   }
 
   /** A new task with the payload and settings of one that has ended. Its timeouts restart. */
-  public static Task.Builder again(Progress now, Task ended) {
+  public static Task.Builder again(Progress now, Fleet fleet, Task stored) {
+    Task ended = TaskContent.COMPENSATION.attach(fleet, TaskContent.PAYLOAD.attach(fleet, stored));
     Task.Builder task =
         begin(now, ended.getQueue())
             .setState(TaskState.TASK_STATE_PENDING)

@@ -3,6 +3,7 @@ package io.caxton.state.queue;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.pack.RowBytes;
@@ -51,6 +52,13 @@ public final class TaskStore {
     return index;
   }
 
+  /**
+   * The stored row, or null. It counts toward the work limit and has no large {@link TaskContent}.
+   */
+  public Task read(Fleet fleet, String id) {
+    return replica.work().read(fleet.tasks().get(id));
+  }
+
   /** False, and nothing is changed, if its id is taken. */
   public boolean insert(QueueState queue, Task task) {
     if (queue.fleet().tasks().contains(task.getId())) {
@@ -69,7 +77,10 @@ public final class TaskStore {
       return false;
     }
     byte[] key = TaskKeys.plain(queue.name(), task.priority()).number(task.order()).build();
-    replica.feed().add(fleet.name(), fleet.tasks().putEncoded(task.id(), task.row(), List.of(key)));
+    byte[] row = task.row();
+    replica.feed().add(fleet.name(), fleet.tasks().putEncoded(task.id(), row, List.of(key)));
+    // As for any other task, because replicas differ in which tasks are far back.
+    replica.work().add(row.length);
     queue.pendingTasks++;
     replica.fleets().touch(fleet);
     queue.touch();
@@ -103,12 +114,18 @@ public final class TaskStore {
       queue.spendRate(replica.progress().tick());
     }
     index.write(queue, before, after);
+    // The task's row may be deleted below, before its compensation is submitted.
+    Task undone =
+        ends && !after.getCompensationTaskId().isEmpty()
+            ? TaskContent.COMPENSATION.attach(queue.fleet(), changed)
+            : changed;
     tell(before, after);
     queue.totals.count(before, after);
     if (TaskPhase.isFinished(after)) {
       replica.output().add(new Effect.TaskEnded(queue.fleet().name(), after.getId()));
+      deleteUnusedContent(queue, after);
       // Two for one, so that a bound that was lowered is reached without a long command.
-      for (int i = 0; i < 2 && hasTooManyEnded(queue); i++) {
+      for (int i = 0; i < 2 && hasTooManyEnded(queue) && !replica.work().isExhausted(); i++) {
         expireOldest(queue);
       }
     }
@@ -118,9 +135,24 @@ public final class TaskStore {
       followers.forEach(follower -> follower.grantEnded(queue.fleet(), before));
     }
     if (ends) {
-      compensations.follow(queue.fleet(), changed, after);
+      compensations.follow(queue.fleet(), undone, after);
       ended(queue.fleet(), after);
     }
+  }
+
+  private static void deleteUnusedContent(QueueState queue, Task finished) {
+    boolean isDead =
+        finished.getState() == TaskState.TASK_STATE_DEAD && finished.getRedrivenTo().isEmpty();
+    if (!isDead && !queue.policy().keepsPayload()) {
+      TaskContent.PAYLOAD.delete(queue.fleet(), finished.getId());
+    }
+    if (!finished.hasCompensation()) {
+      TaskContent.COMPENSATION.delete(queue.fleet(), finished.getId());
+    }
+  }
+
+  private static void deleteContent(Fleet fleet, String taskId) {
+    TaskContent.ALL.forEach(content -> content.delete(fleet, taskId));
   }
 
   /** Ends many tasks faster than one at a time. The changes must not include a sweep. */
@@ -181,7 +213,12 @@ public final class TaskStore {
     ended(queue.fleet(), task);
   }
 
-  private void ended(Fleet fleet, Task task) {
+  private void ended(Fleet fleet, Task whole) {
+    // Consequences keep the task on the heap until the end of the command.
+    Task task =
+        whole.getSerializedSize() <= TaskContent.INLINE_BYTES_MAX
+            ? whole
+            : Feed.strip(whole).toBuilder().setResult(whole.getResult()).build();
     for (int i = 0; i < followers.size(); i++) {
       followers.get(i).taskEnded(fleet, task);
     }
@@ -216,6 +253,7 @@ public final class TaskStore {
     }
     RowBytes bytes = queue.ended.removeFirstFinished();
     replica.work().count(bytes.length());
+    deleteContent(queue.fleet(), bytes.key());
     queues.setRetention(queue);
     replica.fleets().touch(queue.fleet());
     queue.touch();
@@ -228,6 +266,7 @@ public final class TaskStore {
 
   private void drop(QueueState queue, Task task) {
     index.write(queue, task, null);
+    deleteContent(queue.fleet(), task.getId());
     queues.settle(queue);
     replica.feed().addRemoved(queue.fleet().name(), task);
   }

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetRows;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.frame.Demand;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.queue.FleetTasks;
@@ -167,7 +168,10 @@ public final class Demands {
   private static long copiedBytes(FleetRows fleet, ForkRunRequest fork) {
     Task task = fleet.row(FleetTable.TASKS, fork.getTaskId());
     StoredRun run = task == null ? null : fleet.row(FleetTable.RUNS, task.getRunId());
-    return sizeOf(task) + (run == null ? 0 : run.getBytes());
+    return sizeOf(task)
+        + TaskContent.PAYLOAD.separateBytes(fleet, fork.getTaskId())
+        + TaskContent.COMPENSATION.separateBytes(fleet, fork.getTaskId())
+        + (run == null ? 0 : run.getBytes());
   }
 
   private static long growth(FleetRows fleet, CommitRequest commit) {

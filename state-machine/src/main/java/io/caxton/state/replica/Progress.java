@@ -311,6 +311,10 @@ public final class Progress {
     return position;
   }
 
+  public boolean hasSafeguards() {
+    return featureLevel >= FeatureLevel.SAFEGUARDS;
+  }
+
   public boolean recordsHistory() {
     return featureLevel() >= FeatureLevel.HISTORY;
   }

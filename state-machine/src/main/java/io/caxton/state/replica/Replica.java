@@ -25,6 +25,7 @@ public final class Replica {
   private final Fleets fleets;
   private final BodyStore bodies;
   private final Feed feed;
+  private final Backlog backlog;
   private final Deque<Runnable> consequences = new ArrayDeque<>();
   private long stampedBytes;
 
@@ -33,6 +34,7 @@ public final class Replica {
     fleets = new Fleets(new TableContext(limits, progress::featureLevel));
     bodies = new BodyStore(() -> new StoredStreams(fleets.freeze().values()));
     feed = new Feed(limits.feedChangesMax(), limits.feedBytesMax());
+    backlog = new Backlog(this);
   }
 
   /** The stored bytes of the running command's fleet, as the leader measured them. */
@@ -54,6 +56,10 @@ public final class Replica {
 
   public WorkLimit work() {
     return work;
+  }
+
+  public Backlog backlog() {
+    return backlog;
   }
 
   public CommandOutput output() {

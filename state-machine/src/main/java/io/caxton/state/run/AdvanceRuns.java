@@ -68,7 +68,8 @@ final class AdvanceRuns {
     AdvanceRunsResponse.Builder response =
         AdvanceRunsResponse.newBuilder().setApplied(replica.applied());
     List<RunItem> items = request.getItemsList();
-    while (response.getResultsCount() < items.size()) {
+    while (response.getResultsCount() < items.size()
+        && replica.work().admits(response.getResultsCount())) {
       RunItem item = items.get(response.getResultsCount());
       RunResult.Builder result =
           item.hasMessage() ? ofMessage(fleet, agent, item) : ofTask(fleet, agent, item);
@@ -98,8 +99,8 @@ final class AdvanceRuns {
       return;
     }
     StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
-    for (RunItem item : items.subList(from, to)) {
-      response.addResults(act(fleet, run, agent, item).setRunId(runId));
+    for (int i = from; i < to && !replica.work().isExhausted(); i++) {
+      response.addResults(act(fleet, run, agent, items.get(i)).setRunId(runId));
     }
     runs.rows.put(fleet, run.build());
   }
@@ -115,7 +116,7 @@ final class AdvanceRuns {
   }
 
   private RunResult.Builder ofTask(Fleet fleet, Agent agent, RunItem item) {
-    Task task = fleet.tasks().get(item.getTaskId());
+    Task task = tasks.read(fleet, item.getTaskId());
     Optional<Refusal> lost =
         OwnerGuard.check(
             fleet, task, item.getTaskId(), item.getFence(), agent.getId(), agent.getEpoch());

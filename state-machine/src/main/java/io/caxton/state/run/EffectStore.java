@@ -8,6 +8,7 @@ import io.caxton.state.index.RowKeys;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.DiskTable;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.TableView;
 import io.caxton.v1.Agent;
@@ -20,7 +21,9 @@ import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
+import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredRun;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,6 +33,9 @@ import java.util.stream.Stream;
 
 /** Intents and results of calls. A try begins only for who knows of all tries before it. */
 final class EffectStore {
+  /** A larger entry has a result, so it has succeeded. */
+  private static final int FAILED_BYTES_MAX = 16 << 10;
+
   private final Replica replica;
   private final BudgetStore budgets;
   final IndexedRows<RecordedEffect> rows;
@@ -39,6 +45,11 @@ final class EffectStore {
     this.budgets = budgets;
     rows =
         new IndexedRows<>(replica, FleetTable.EFFECTS, row -> id(row.getRunId(), row.getIndex()));
+    replica
+        .backlog()
+        .on(
+            StoredJob.Kind.KIND_ABANDON_INTENTS,
+            (fleet, runId, position) -> abandonIntents(fleet, runId, Long.parseLong(position)));
   }
 
   static String id(String runId, int index) {
@@ -63,7 +74,8 @@ final class EffectStore {
     byte[] prefix = RowKeys.ownedBy(runId).build();
     return view.keys(prefix, prefix, IndexKey.after(prefix), false)
         .filter(matches)
-        .map(key -> withoutResult(view.get(id(runId, HistoryKeys.index(key)))));
+        .map(
+            key -> withoutResult(replica.work().read(view.get(id(runId, HistoryKeys.index(key))))));
   }
 
   static RecordedEffect withoutResult(RecordedEffect effect) {
@@ -71,7 +83,7 @@ final class EffectStore {
   }
 
   RecordedEffect find(Fleet fleet, String runId, String key) {
-    return rows.first(fleet, HistoryKeys.effect(runId, key));
+    return replica.work().read(rows.first(fleet, HistoryKeys.effect(runId, key)));
   }
 
   /** A new entry. It takes its place in the run when it is stored with {@link #put}. */
@@ -233,6 +245,45 @@ final class EffectStore {
                 .setSettled(end.getSettled().isEmpty() ? effect.getSettled() : end.getSettled())
                 .setEndedPosition(replica.progress().position())
                 .build()));
+  }
+
+  void abandonIntents(Fleet fleet, String runId) {
+    abandonIntents(fleet, runId, replica.progress().position());
+  }
+
+  /**
+   * Until a sweep gets to an intent of an ended attempt, reads and new tries treat it as unknown.
+   */
+  private void abandonIntents(Fleet fleet, String runId, long endPosition) {
+    Iterator<RecordedEffect> intents =
+        rows.scan(fleet, HistoryKeys.intents(runId))
+            .filter(effect -> effect.getBegunPosition() <= endPosition)
+            .iterator();
+    while (intents.hasNext()) {
+      if (replica.work().isExhausted()) {
+        replica
+            .backlog()
+            .add(fleet, StoredJob.Kind.KIND_ABANDON_INTENTS, runId, Long.toString(endPosition));
+        return;
+      }
+      abandon(fleet, intents.next());
+    }
+  }
+
+  /** Gives failed entries all their tries again. */
+  void forgive(Fleet fleet, String runId) {
+    DiskTable<RecordedEffect> table = fleet.table(FleetTable.EFFECTS);
+    byte[] prefix = HistoryKeys.unsuccessful(runId).build();
+    boolean skipsResults = replica.progress().hasSafeguards();
+    table
+        .freeze()
+        .keys(prefix, prefix, IndexKey.after(prefix), false)
+        .map(key -> id(runId, HistoryKeys.index(key)))
+        .filter(id -> !skipsResults || table.rowBytes(id) <= FAILED_BYTES_MAX)
+        .map(id -> replica.work().read(table.get(id)))
+        .filter(effect -> !skipsResults || effect.getState() != EffectState.EFFECT_STATE_DONE)
+        .filter(effect -> effect.getFailures() > 0)
+        .forEach(effect -> rows.put(fleet, effect.toBuilder().clearFailures().build()));
   }
 
   /** If it is an intent, nobody will tell its result: all that it reserved counts as spent. */

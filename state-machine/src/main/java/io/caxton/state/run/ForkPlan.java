@@ -45,6 +45,11 @@ public final class ForkPlan {
     return new ForkPlan(task, RunHistory.of(fleet, task.getRunId()), fromKey);
   }
 
+  /** The size of the history that was read for the plan. */
+  long bytes() {
+    return bytes;
+  }
+
   public Optional<Refusal> check() {
     if (!TaskPhase.isFinished(task)) {
       return Optional.of(

@@ -2,6 +2,7 @@ package io.caxton.state.run;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
 import io.caxton.state.question.Approvers;
@@ -40,14 +41,16 @@ record ForkRun(
           ? reply(existing.getId(), false)
           : Refusals.reply(Refusals.taken("task", existing.getId()));
     }
-    Task original = fleet == null ? null : fleet.tasks().get(request.getTaskId());
-    if (original == null) {
+    Task stored = fleet == null ? null : fleet.tasks().get(request.getTaskId());
+    if (stored == null) {
       return Refusals.reply(
           Refusals.notFound("task", Fleets.nameOf(request.getFleet()), request.getTaskId()));
     }
+    Task original = TaskContent.PAYLOAD.attach(fleet, stored);
     QueueState queue = FleetQueues.of(fleet).get(original.getQueue());
     ForkPlan plan =
         new ForkPlan(original, RunHistory.of(fleet, original.getRunId()), request.getFromKey());
+    replica.work().add(original.getSerializedSize() + plan.bytes());
     Optional<Refusal> refusal =
         plan.check()
             .or(() -> checkApprovals(plan))
@@ -57,7 +60,7 @@ record ForkRun(
       return Refusals.reply(refusal.get());
     }
     Task.Builder fork =
-        TaskMaker.again(replica.progress(), original)
+        TaskMaker.again(replica.progress(), fleet, original)
             .setId(freeId(fleet, request))
             .setContentHash(hash)
             .setPayload(request.hasPayload() ? request.getPayload() : original.getPayload());

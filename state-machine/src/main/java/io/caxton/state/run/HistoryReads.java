@@ -3,6 +3,7 @@ package io.caxton.state.run;
 import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
 import io.caxton.state.wait.Waits;
@@ -27,10 +28,11 @@ public final class HistoryReads {
     if (request.getTaskId().isEmpty()) {
       return Optional.ofNullable(runs.get(request.getRunId())).map(run -> summary(run).build());
     }
-    Task task = fleet.table(FleetTable.TASKS).get(request.getTaskId());
-    if (task == null) {
+    Task stored = fleet.table(FleetTable.TASKS).get(request.getTaskId());
+    if (stored == null) {
       return Optional.empty();
     }
+    Task task = TaskContent.whole(fleet, stored);
     Task.Builder shown =
         task.toBuilder()
             .setPayload(shortened(task.getPayload(), request))

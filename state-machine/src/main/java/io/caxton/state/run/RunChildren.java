@@ -77,6 +77,9 @@ record RunChildren(
    * if a later command must continue.
    */
   boolean taskCancelled(Fleet fleet, StoredRun.Builder run, WorkLimit work) {
+    if (work.isExhausted()) {
+      return false;
+    }
     Task task = run.getCancelledTask();
     byte[] prefix = HistoryKeys.waiting(run.getId()).build();
     Iterator<RecordedEffect> waiting =
@@ -86,7 +89,7 @@ record RunChildren(
             .scan(prefix, prefix, IndexKey.after(prefix), true)
             .iterator();
     while (waiting.hasNext() && !work.isReached()) {
-      RecordedEffect entry = waiting.next();
+      RecordedEffect entry = work.read(waiting.next());
       if (entry.hasCleanup()) {
         String id =
             tasks
@@ -107,8 +110,13 @@ record RunChildren(
   }
 
   /** Children continue, and their outcomes are still recorded. */
-  void runEnded(Fleet fleet, StoredRun.Builder run) {
+  void runEnded(Fleet fleet, StoredRun.Builder run, WorkLimit work) {
+    if (work.isExhausted()) {
+      return;
+    }
     waiting(fleet, run)
+        .takeWhile(entry -> !work.isExhausted())
+        .map(work::read)
         .filter(entry -> entry.getKind() != EntryKind.ENTRY_KIND_CHILD)
         .forEach(entry -> cancel(fleet, run, entry));
   }

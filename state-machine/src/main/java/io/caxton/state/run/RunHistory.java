@@ -116,7 +116,7 @@ record RunHistory(
             signal.getWallMillis())
         .setName(signal.getName())
         .setTruncated(true)
-        .setResultBytes(signal.getPayload().size())
+        .setResultBytes(signal.getPayload().size() + signal.getSeparateBytes())
         .build();
   }
 

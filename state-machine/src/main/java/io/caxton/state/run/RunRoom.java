@@ -75,6 +75,11 @@ public final class RunRoom implements Room {
   }
 
   @Override
+  public void safeguardsBegan(Fleet fleet) {
+    runs.wakeups.wakeSuspended(fleet);
+  }
+
+  @Override
   public boolean sweepFirst() {
     return runs.rows.sweepFirst(runs::due);
   }

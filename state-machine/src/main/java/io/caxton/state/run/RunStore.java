@@ -3,9 +3,9 @@ package io.caxton.state.run;
 import io.caxton.state.budget.BudgetStore;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
-import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
@@ -20,21 +20,18 @@ import io.caxton.state.task.SubmitTasks;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Question;
-import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunResult;
+import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredRunOrBuilder;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskOrBuilder;
 import io.caxton.v1.TaskState;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /** How runs begin, end with their task or message, and are forgotten. */
 public final class RunStore implements TaskFollower {
@@ -44,7 +41,7 @@ public final class RunStore implements TaskFollower {
   private static final long ROW_BYTES = 700;
 
   /** Dead letters and messages may go without a word: so often a run looks for its subject. */
-  private static final long LOOK_MILLIS = 86_400_000;
+  static final long LOOK_MILLIS = 86_400_000;
 
   /** Runs that lose their tasks within this interval are deleted by the same sweep. */
   private static final long DELETE_INTERVAL_MILLIS = 1_000;
@@ -60,7 +57,7 @@ public final class RunStore implements TaskFollower {
   final RunParts parts;
   final SignalStore signals;
   final RunChildren children;
-  private final Set<String> resuming = new HashSet<>();
+  final RunWakeups wakeups;
 
   // Only below FeatureLevel.TABLES, where finished runs share ENDED_BYTES_MAX of the heap.
   private final NavigableMap<Long, Ended> ended = new TreeMap<>();
@@ -83,6 +80,16 @@ public final class RunStore implements TaskFollower {
     parts = new RunParts(replica.bodies());
     signals = new SignalStore(replica);
     children = new RunChildren(tasks, submits, questions, effects);
+    wakeups = new RunWakeups(replica, waits, rows, effects, signals);
+    replica
+        .backlog()
+        .on(
+            StoredJob.Kind.KIND_WITHDRAW_WAITS,
+            (fleet, runId, cursor) -> {
+              StoredRun.Builder run = rows.get(fleet, runId).toBuilder();
+              withdrawWaits(fleet, run, cursor);
+              rows.put(fleet, run.build());
+            });
   }
 
   static boolean isFull(StoredRun.Builder run) {
@@ -99,7 +106,7 @@ public final class RunStore implements TaskFollower {
         fleet,
         task.getId(),
         Hash64.mix(task.getSubmittedWallMillis()) + task.getSubmittedPosition(),
-        replica.progress().recordsHistory() && task.getPayload().isEmpty());
+        replica.progress().recordsHistory() && TaskContent.PAYLOAD.bytes(fleet, task) == 0);
   }
 
   /**
@@ -153,7 +160,7 @@ public final class RunStore implements TaskFollower {
           }
         });
     if (!task.getParentRunId().isEmpty()) {
-      settleAfterwards(
+      wakeups.settleAfterwards(
           fleet,
           task.getParentRunId(),
           task.getParentKey(),
@@ -172,7 +179,7 @@ public final class RunStore implements TaskFollower {
 
   public void questionEnded(Fleet fleet, Question question) {
     if (!question.getRunId().isEmpty()) {
-      settleAfterwards(
+      wakeups.settleAfterwards(
           fleet,
           question.getRunId(),
           QuestionStore.keyInRun(question),
@@ -181,71 +188,27 @@ public final class RunStore implements TaskFollower {
     }
   }
 
-  private void settleAfterwards(
-      Fleet fleet,
-      String runId,
-      String key,
-      String childId,
-      UnaryOperator<RecordedEffect.Builder> outcome) {
-    replica.afterwards(
-        () -> {
-          RecordedEffect entry = effects.find(fleet, runId, key);
-          if (entry == null || !Entries.isWaiting(entry) || !entry.getChildId().equals(childId)) {
-            return;
-          }
-          RecordedEffect.Builder ended = outcome.apply(entry.toBuilder());
-          // A question from RunItem.ask may share its key and id with a child.
-          if (ended.hasQuestion() == entry.hasQuestion()) {
-            StoredRun.Builder run = rows.get(fleet, runId).toBuilder();
-            effects.put(fleet, run, ended);
-            resume(fleet, run);
-          }
-        });
-  }
-
-  WaitEvaluation evaluation(Fleet fleet, StoredRun.Builder run) {
-    return new WaitEvaluation(replica, effects, signals, fleet, run);
-  }
-
-  /** Evaluates the run's waits once, at the end of the command. */
-  void resumeAfterwards(Fleet fleet, String runId) {
-    if (resuming.add(runId)) {
-      replica.afterwards(
-          () -> {
-            resuming.remove(runId);
-            resume(fleet, rows.get(fleet, runId).toBuilder());
-          });
-    }
-  }
-
-  /**
-   * Wakes the run if an entry that it waits for can be settled, and stores it with its next timer.
-   */
-  private void resume(Fleet fleet, StoredRun.Builder run) {
-    if (run.getAwaitedCount() > 0) {
-      WaitEvaluation evaluation = evaluation(fleet, run);
-      long next = replica.progress().wallMillis() + LOOK_MILLIS;
-      if (run.getAwaitedList().stream().anyMatch(evaluation::settle)) {
-        run.clearAwaited().setDueWallMillis(next);
-        waits.wakeSubject(fleet, run.getSubject());
-      } else {
-        run.setDueWallMillis(Math.min(next, evaluation.nextWallMillis()));
-      }
-    }
-    rows.put(fleet, run.build());
-  }
-
   /** Its intents give up their reservations: the task may sleep until they do. */
   @Override
   public void grantEnded(Fleet fleet, Task task) {
-    afterwards(fleet, task.getRunId(), run -> abandonIntents(fleet, run.getId()));
+    attemptEnded(fleet, task.getRunId());
   }
 
   /** The same for a message: it may be dead, or wait for an agent that never comes back. */
   public void deliveryEnded(Fleet fleet, InboxMessage message) {
     if (replica.progress().featureLevel() >= FeatureLevel.APART) {
-      afterwards(fleet, message.getRunId(), run -> abandonIntents(fleet, run.getId()));
+      attemptEnded(fleet, message.getRunId());
     }
+  }
+
+  private void attemptEnded(Fleet fleet, String runId) {
+    afterwards(
+        fleet,
+        runId,
+        run -> {
+          effects.abandonIntents(fleet, runId);
+          wakeups.attemptEnded(fleet, run);
+        });
   }
 
   public void acked(Fleet fleet, InboxMessage message) {
@@ -255,6 +218,7 @@ public final class RunStore implements TaskFollower {
   /** Unless it has ended by then: the same sweep may have looked at it. */
   private void afterwards(Fleet fleet, String runId, Consumer<StoredRun.Builder> change) {
     if (!runId.isEmpty()) {
+      replica.work().add(fleet.table(FleetTable.RUNS).rowBytes(runId));
       replica.afterwards(
           () ->
               Optional.ofNullable(rows.get(fleet, runId))
@@ -274,29 +238,18 @@ public final class RunStore implements TaskFollower {
               .setSubject(task.getId())
               .clearEndedWallMillis()
               .build());
-      forgive(fleet, task.getRunId());
+      effects.forgive(fleet, task.getRunId());
     }
     afterwards(fleet, task.getParentRunId(), parent -> children.redriven(fleet, parent, task));
   }
 
   /** The same for a message that was put aside. */
   public void redelivered(Fleet fleet, InboxMessage message) {
-    afterwards(fleet, message.getRunId(), run -> forgive(fleet, run.getId()));
-  }
-
-  private void forgive(Fleet fleet, String runId) {
-    effects
-        .rows
-        .scan(fleet, HistoryKeys.unsuccessful(runId))
-        .filter(effect -> effect.getFailures() > 0)
-        .forEach(effect -> effects.rows.put(fleet, effect.toBuilder().clearFailures().build()));
-  }
-
-  private void abandonIntents(Fleet fleet, String runId) {
-    effects
-        .rows
-        .scan(fleet, HistoryKeys.intents(runId))
-        .forEach(effect -> effects.abandon(fleet, effect));
+    if (replica.progress().hasSafeguards()) {
+      effects.forgive(fleet, message.getRunId());
+    } else {
+      afterwards(fleet, message.getRunId(), run -> effects.forgive(fleet, run.getId()));
+    }
   }
 
   private void end(Fleet fleet, StoredRun.Builder run) {
@@ -304,10 +257,8 @@ public final class RunStore implements TaskFollower {
     if (Waits.isMessage(run.getSubject()) && !fleet.inbox().contains(run.getSubject())) {
       waits.forget(fleet, run.getSubject());
     }
-    abandonIntents(fleet, run.getId());
-    children.runEnded(fleet, run.clearAwaited());
-    questions.withdraw(fleet, run.getId());
-    groups.withdraw(fleet, run.getId());
+    effects.abandonIntents(fleet, run.getId());
+    withdrawWaits(fleet, run.clearAwaited(), "");
     run.setEndedOrder(now.nextOrder()).setDueWallMillis(now.wallMillis() + RETENTION_MILLIS);
     if (isOnDisk()) {
       if (!Waits.isMessage(run.getSubject())) {
@@ -323,13 +274,27 @@ public final class RunStore implements TaskFollower {
     }
   }
 
+  /** Ends the entries, questions and groups that a finished run has left open. */
+  private void withdrawWaits(Fleet fleet, StoredRun.Builder run, String fromQuestion) {
+    String next = fromQuestion;
+    children.runEnded(fleet, run, replica.work());
+    if (!replica.work().isExhausted()) {
+      next = questions.withdrawAll(fleet, run.getId(), fromQuestion);
+      groups.withdraw(fleet, run.getId());
+    }
+    if (replica.work().isExhausted()) {
+      replica.backlog().add(fleet, StoredJob.Kind.KIND_WITHDRAW_WAITS, run.getId(), next);
+    }
+  }
+
   /** A sweep deletes the history, because one command may remove many tasks with long runs. */
   @Override
   public void taskDeleted(Fleet fleet, Task task) {
-    if (isOnDisk() && !task.getRunId().isEmpty()) {
+    String runId = task.getRunId();
+    if (isOnDisk() && !runId.isEmpty()) {
       replica.afterwards(
           () -> {
-            StoredRun run = rows.get(fleet, task.getRunId());
+            StoredRun run = rows.get(fleet, runId);
             // A redrive passes the run on to another task.
             if (run != null && !hasTask(fleet, run)) {
               rows.put(fleet, run.toBuilder().setDueWallMillis(nextDeletion()).build());
@@ -361,6 +326,17 @@ public final class RunStore implements TaskFollower {
   }
 
   private void forget(Fleet fleet, StoredRun run) {
+    if (replica.backlog().has(fleet, StoredJob.Kind.KIND_WITHDRAW_WAITS, run.getId())
+        || replica.backlog().has(fleet, StoredJob.Kind.KIND_ABANDON_INTENTS, run.getId())) {
+      rows.put(fleet, run.toBuilder().setDueWallMillis(nextDeletion()).build());
+      return;
+    }
+    if (run.getChildren() > 0) {
+      groups.deleteAll(fleet, run.getId());
+      if (replica.work().isExhausted()) {
+        return; // The run is still due, so the next sweep continues.
+      }
+    }
     if (ended.remove(run.getEndedOrder()) != null) {
       endedBytes -= bytes(run);
     }
@@ -373,9 +349,6 @@ public final class RunStore implements TaskFollower {
         .bodies()
         .release(run.getOrder(), run.getParts() + 1, run.getParts(), run.getPartsBytes());
     signals.deleteAll(fleet, run);
-    if (run.getChildren() > 0) {
-      groups.deleteAll(fleet, run.getId());
-    }
     rows.remove(fleet, run);
   }
 
@@ -390,7 +363,7 @@ public final class RunStore implements TaskFollower {
           run.toBuilder().setDueWallMillis(replica.progress().wallMillis() + LOOK_MILLIS).build());
       // Questions and children that end in this sweep take part in the run's race.
       if (run.getAwaitedCount() > 0) {
-        resumeAfterwards(fleet, run.getId());
+        wakeups.resumeAfterwards(fleet, run.getId());
       }
     } else if (replica.progress().recordsHistory()
         && hasTask(fleet, run)

@@ -1,7 +1,9 @@
 package io.caxton.state.run;
 
+import com.google.protobuf.ByteString;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.hash.Hash64;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.replica.IndexedRows;
@@ -12,8 +14,10 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Signal;
 import io.caxton.v1.SignalResult;
+import io.caxton.v1.StoredDocumentValue;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredSignal;
+import io.caxton.v1.StoredSignalOrBuilder;
 import java.util.Optional;
 
 /** Buffers a run's signals until its handler consumes them. */
@@ -25,9 +29,11 @@ final class SignalStore {
 
   SignalStore(Replica replica) {
     this.replica = replica;
-    rows =
-        new IndexedRows<>(
-            replica, FleetTable.SIGNALS, row -> EffectStore.id(row.getRunId(), row.getIndex()));
+    rows = new IndexedRows<>(replica, FleetTable.SIGNALS, SignalStore::id);
+  }
+
+  private static String id(StoredSignalOrBuilder row) {
+    return EffectStore.id(row.getRunId(), row.getIndex());
   }
 
   /** The result of a signal whose id the run has seen. */
@@ -49,18 +55,26 @@ final class SignalStore {
     if (run.getSignals() >= SIGNALS_MAX) {
       return rejected(Refusals.limit("signals of a run", SIGNALS_MAX));
     }
-    rows.put(
-        fleet,
+    StoredSignal.Builder row =
         StoredSignal.newBuilder()
             .setRunId(run.getId())
             .setIndex(run.getSignals())
             .setId(signal.getId())
             .setName(signal.getName())
-            .setPayload(signal.getPayload())
             .setContentHash(hash(signal))
             .setWallMillis(replica.progress().wallMillis())
-            .setPosition(replica.progress().position())
-            .build());
+            .setPosition(replica.progress().position());
+    // A race compares the arrival of many signals, and must not read their payloads.
+    if (replica.progress().hasSafeguards()
+        && signal.getPayload().size() > TaskContent.INLINE_BYTES_MAX) {
+      fleet
+          .table(FleetTable.PAYLOADS)
+          .put(id(row), StoredDocumentValue.newBuilder().setValue(signal.getPayload()).build());
+      row.setSeparateBytes(signal.getPayload().size());
+    } else {
+      row.setPayload(signal.getPayload());
+    }
+    rows.put(fleet, row.build());
     run.setSignals(run.getSignals() + 1);
     return SignalResult.getDefaultInstance();
   }
@@ -86,17 +100,26 @@ final class SignalStore {
         .filter(signal -> due == 0 || signal.getWallMillis() <= due);
   }
 
-  void consume(Fleet fleet, StoredSignal signal) {
+  /** Returns its payload. */
+  ByteString consume(Fleet fleet, StoredSignal signal) {
+    ByteString payload = signal.getPayload();
+    if (signal.getSeparateBytes() > 0) {
+      payload = fleet.table(FleetTable.PAYLOADS).get(id(signal)).getValue();
+      fleet.table(FleetTable.PAYLOADS).remove(id(signal));
+    }
     if (signal.getId().isEmpty()) {
       rows.remove(fleet, signal);
     } else {
-      rows.put(fleet, signal.toBuilder().clearPayload().setConsumed(true).build());
+      rows.put(
+          fleet, signal.toBuilder().clearPayload().clearSeparateBytes().setConsumed(true).build());
     }
+    return payload;
   }
 
   void deleteAll(Fleet fleet, StoredRun run) {
     for (int i = 0; i < run.getSignals(); i++) {
       fleet.table(FleetTable.SIGNALS).remove(EffectStore.id(run.getId(), i));
+      fleet.table(FleetTable.PAYLOADS).remove(EffectStore.id(run.getId(), i));
       replica.work().count(0);
     }
   }

@@ -23,8 +23,9 @@ record SignalTasks(Replica replica, TaskStore tasks, RunStore runs) {
     SignalTasksResponse.Builder response =
         SignalTasksResponse.newBuilder().setApplied(replica.applied());
 
-    for (Signal signal : request.getSignalsList()) {
-      Task task = fleet == null ? null : fleet.tasks().get(signal.getTaskId());
+    for (int i = 0; i < request.getSignalsCount() && replica.work().admits(i); i++) {
+      Signal signal = request.getSignals(i);
+      Task task = fleet == null ? null : tasks.read(fleet, signal.getTaskId());
       response.addResults(
           task == null
               ? SignalStore.rejected(
@@ -57,7 +58,7 @@ record SignalTasks(Replica replica, TaskStore tasks, RunStore runs) {
     StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
     SignalResult result = runs.signals.add(fleet, run, signal);
     runs.rows.put(fleet, run.build());
-    runs.resumeAfterwards(fleet, runId);
+    runs.wakeups.resumeAfterwards(fleet, runId);
     return result;
   }
 }

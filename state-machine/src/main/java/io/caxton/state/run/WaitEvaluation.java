@@ -27,6 +27,9 @@ final class WaitEvaluation {
   private static final Comparator<Ready> EARLIEST =
       Comparator.comparingLong(Ready::wallMillis).thenComparingLong(Ready::position);
 
+  /** What one index lookup counts toward the work limit. */
+  private static final int LOOKUP_BYTES = 256;
+
   private final Replica replica;
   private final EffectStore effects;
   private final SignalStore signals;
@@ -113,8 +116,7 @@ final class WaitEvaluation {
             .setEndedWallMillis(ready.wallMillis());
     Optional<StoredSignal> signal = signals.next(fleet, entry);
     if (signal.isPresent()) {
-      signals.consume(fleet, signal.get());
-      ended.setResult(signal.get().getPayload()).setChildId(signal.get().getId());
+      ended.setResult(signals.consume(fleet, signal.get())).setChildId(signal.get().getId());
     } else if (entry.getKind() == EntryKind.ENTRY_KIND_SIGNAL) {
       ended.setState(EffectState.EFFECT_STATE_FAILED).setTimedOut(true).setFailure("timed out");
     }
@@ -174,6 +176,7 @@ final class WaitEvaluation {
   /** Reads only the index, because a join may have thousands of members with large results. */
   private Optional<Ready> recorded(String key) {
     byte[] prefix = HistoryKeys.effect(run.getId(), key).build();
+    replica.work().add(LOOKUP_BYTES);
     return Optional.ofNullable(fleet.table(FleetTable.EFFECTS).range(prefix).firstKey())
         .filter(found -> HistoryKeys.hasEnd(found, prefix))
         .map(

@@ -53,7 +53,7 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
     }
     if (run.getAwaitedCount() > 0) {
       // This item may settle an entry that another thread of the handler already waits for.
-      runs.resumeAfterwards(fleet, run.getId());
+      runs.wakeups.resumeAfterwards(fleet, run.getId());
     }
     return item.hasCancel()
         ? Entries.reply(runs.children.cancel(fleet, run, entry))
@@ -109,7 +109,7 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
         List<String> keys = item.getJoin().getKeysList();
         entry.clearMembers().clearMembersSettled().addAllMembers(keys);
         return keys.stream()
-            .map(runs.evaluation(fleet, run)::checkMember)
+            .map(runs.wakeups.evaluation(fleet, run)::checkMember)
             .flatMap(Optional::stream)
             .findFirst();
       }
@@ -141,9 +141,15 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
 
   private RunResult.Builder evaluate(
       Fleet fleet, StoredRun.Builder run, RecordedEffect started, RunItem item) {
-    WaitEvaluation evaluation = runs.evaluation(fleet, run);
+    WaitEvaluation evaluation = runs.wakeups.evaluation(fleet, run);
     RecordedEffect entry =
         (item.getWait() || item.hasJoin() || item.getPoll()) ? evaluation.settle(started) : started;
+    // The fence keeps a client that reuses its token from being mistaken for one invocation.
+    long invocation = Hash64.mix(item.getFence()) + item.getToken();
+    if (replica.progress().hasSafeguards() && abortsSuspension(run, entry, item, invocation)) {
+      run.clearAwaited().clearAwaitedToken();
+      waits.keepAwake(fleet, run.getSubject());
+    }
     if (!item.getWait() || Entries.isSettled(entry)) {
       return Entries.reply(entry);
     }
@@ -158,8 +164,6 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
               case ENTRY_KIND_CHILD, ENTRY_KIND_QUESTION -> entry.getChildId();
               default -> entry.getKey();
             };
-    // The fence keeps a client that reuses its token from being mistaken for one invocation.
-    long invocation = Hash64.mix(item.getFence()) + item.getToken();
     boolean first = run.getAwaitedToken() != invocation;
     if (first) {
       run.clearAwaited().setAwaitedToken(invocation);
@@ -168,8 +172,21 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
     if ((first || run.getAwaitedCount() > 0) && !run.getAwaitedList().contains(entry.getKey())) {
       run.addAwaited(entry.getKey())
           .setDueWallMillis(Math.min(run.getDueWallMillis(), evaluation.nextWallMillis()));
-      waits.add(fleet, run.getSubject(), waitsFor, 0);
+      waits.addAwaited(fleet, run.getSubject(), waitsFor);
     }
     return Entries.reply(entry).setWaitsFor(waitsFor);
+  }
+
+  /**
+   * A handler with parallel waits sends one item for each, in any order, and continues if one has
+   * settled. Only an outcome from this attempt counts, so that the next attempt can suspend.
+   */
+  private static boolean abortsSuspension(
+      StoredRun.Builder run, RecordedEffect entry, RunItem item, long invocation) {
+    boolean hasOtherWaits = run.getAwaitedCount() > 0 && run.getAwaitedToken() == invocation;
+    return item.getWait()
+        && Entries.isSettled(entry)
+        && entry.getEndedPosition() > item.getFence()
+        && (hasOtherWaits || item.getActionCase() == RunItem.ActionCase.ACTION_NOT_SET);
   }
 }

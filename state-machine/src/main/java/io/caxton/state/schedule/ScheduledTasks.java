@@ -31,7 +31,7 @@ final class ScheduledTasks {
     for (String id : taskIds) {
       request.addTasks(schedule.getTask().toBuilder().setId(id));
     }
-    Reply reply = submitTasks.apply(request.build());
+    Reply reply = submitTasks.applyWhole(request.build());
     if (!reply.hasSubmitTasks()) {
       throw new IllegalStateException("a fleet that is there is refused: " + reply.getRefusal());
     }

@@ -30,11 +30,13 @@ public final class DedupGate {
   /** What to do with a call. */
   public sealed interface Verdict {}
 
-  /** Execute it, then {@link #store} its reply. */
-  public record Execute(SessionState session) implements Verdict {}
+  /**
+   * Execute it, or the remainder of {@code earlier} if it has one, then {@link #store} its reply.
+   */
+  public record Execute(SessionState session, Reply earlier) implements Verdict {}
 
   /** Execute it, then pass its reply to {@link #storeKeyed}. */
-  public record ExecuteKeyed(OutcomeKey key) implements Verdict {}
+  public record ExecuteKeyed(OutcomeKey key, Reply earlier) implements Verdict {}
 
   /** It was executed before and answered so. */
   public record Replay(Reply reply) implements Verdict {}
@@ -66,15 +68,17 @@ public final class DedupGate {
 
     Outcome outcome = sessions.outcome(session, sequence);
     if (outcome != null) {
-      return outcome.getFingerprint() == fingerprint
-          ? new Replay(outcome.getReply())
-          : new Refuse(mismatch(sequence));
+      if (outcome.getFingerprint() != fingerprint) {
+        return new Refuse(mismatch(sequence));
+      }
+      Reply reply = outcome.getReply();
+      return reply.hasRemainder() ? new Execute(session, reply) : new Replay(reply);
     }
     int outcomesMax = replica.limits().outcomesPerSessionMax();
     if (session.outcomes() >= outcomesMax) {
       return new Refuse(Refusals.limit("outcomes of a session", outcomesMax));
     }
-    return new Execute(session);
+    return new Execute(session, Reply.getDefaultInstance());
   }
 
   private Verdict checkKeyed(Call call) {
@@ -89,10 +93,12 @@ public final class DedupGate {
     long tick = replica.progress().tick();
     Outcome outcome = sessions.keyed().use(key, tick);
     if (outcome != null) {
+      if (outcome.getFingerprint() != call.getKeyedFingerprint()) {
+        return new Refuse(mismatch(call.getSequence()));
+      }
       try {
-        return outcome.getFingerprint() == call.getKeyedFingerprint()
-            ? new Replay(Reply.parseFrom(outcome.getKeyedReply()))
-            : new Refuse(mismatch(call.getSequence()));
+        Reply reply = Reply.parseFrom(outcome.getKeyedReply());
+        return reply.hasRemainder() ? new ExecuteKeyed(key, reply) : new Replay(reply);
       } catch (InvalidProtocolBufferException e) {
         throw new IllegalStateException("a stored reply cannot be parsed", e);
       }
@@ -103,7 +109,7 @@ public final class DedupGate {
     }
     sessions.keyed().expireFirst(tick);
     return sessions.keyed().size() < IdempotencyKeys.OUTCOMES_MAX
-        ? new ExecuteKeyed(key)
+        ? new ExecuteKeyed(key, Reply.getDefaultInstance())
         : new Refuse(
             Refusals.of(
                 ErrorReason.OVERLOADED,

@@ -196,11 +196,13 @@ public final class Sessions {
   }
 
   void store(SessionState session, long sequence, Outcome outcome) {
-    if (outcomes.put(new OutcomeKey(session.id(), sequence), outcome) != null) {
+    Outcome earlier = outcomes.put(new OutcomeKey(session.id(), sequence), outcome);
+    if (earlier == null) {
+      session.outcomes++;
+    } else if (!earlier.getReply().hasRemainder()) {
       throw new IllegalStateException(
           "session " + session.id() + " executed sequence " + sequence + " twice");
     }
-    session.outcomes++;
     session.highestSequence = Math.max(session.highestSequence, sequence);
   }
 

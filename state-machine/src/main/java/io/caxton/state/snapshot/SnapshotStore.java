@@ -14,6 +14,7 @@ import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.snapshot.run.RunLayout;
 import io.caxton.state.snapshot.run.RunRepair;
 import io.caxton.state.snapshot.run.RunScanner;
+import io.caxton.state.snapshot.run.SpillFiles;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -114,6 +116,10 @@ public final class SnapshotStore {
 
   public OpenFiles openFiles() {
     return files.open();
+  }
+
+  public SpillFiles newSpillFiles(LongSupplier heapBytesMax) {
+    return new SpillFiles(files.directory().resolve("spill.tmp"), openFiles(), heapBytesMax);
   }
 
   /**

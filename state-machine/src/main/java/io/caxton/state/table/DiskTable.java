@@ -73,6 +73,12 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
     return locate(id) != null;
   }
 
+  /** The serialized size of the row, which is not read for this; 0 if there is none. */
+  public int rowBytes(String id) {
+    RowLocation<V> at = locate(id);
+    return at == null ? 0 : at.length();
+  }
+
   /** Adds or replaces a row. */
   public void put(String id, V row) {
     put(id, row, schema.indexKeys().apply(row));
@@ -116,7 +122,8 @@ public final class DiskTable<V extends MessageLite> implements StoredTable<Strin
       bodyBytesAdded += bodyBytes.applyAsLong(row.value(schema.parser()));
     }
     if (!context.isLegacy() || fitsLegacyPack(row)) {
-      context.unsavedBytes += (row.isParsed() ? layers.parsed : layers.encoded).add(id, row);
+      MemoryRow<V> kept = context.spillIfFull(row);
+      context.unsavedBytes += (kept.isParsed() ? layers.parsed : layers.encoded).add(id, kept);
     } else {
       layers.resident.add(id, row);
       layers.residentChanges.put(id, true, layers.resident.size());

@@ -6,8 +6,12 @@ import io.caxton.state.pack.RowBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** A row on the heap, either parsed or, to save memory and garbage collection time, encoded. */
+/**
+ * A row of a memtable. It is parsed, encoded to save memory and garbage collection time, or in a
+ * {@link RowSpill}.
+ */
 final class MemoryRow<V extends MessageLite> {
   private static final int ROW_OVERHEAD_BYTES = 150;
   private static final int KEY_OVERHEAD_BYTES = 44;
@@ -18,6 +22,7 @@ final class MemoryRow<V extends MessageLite> {
   private final V message;
   // The id in UTF-8, followed by the row.
   private final byte[] encoded;
+  private final Supplier<byte[]> spilled;
   private final int length;
 
   /** Its position in its memtable's current log; used only by the apply thread. */
@@ -26,7 +31,14 @@ final class MemoryRow<V extends MessageLite> {
   /** Set by the thread that flushes the row, and read once that flush is installed. */
   int numberInFile;
 
-  private MemoryRow(String id, List<byte[]> keys, V message, byte[] encoded, int length) {
+  private MemoryRow(
+      String id,
+      List<byte[]> keys,
+      V message,
+      byte[] encoded,
+      Supplier<byte[]> spilled,
+      int length) {
+    this.spilled = spilled;
     this.id = id;
     this.keys = keys;
     this.message = message;
@@ -35,11 +47,19 @@ final class MemoryRow<V extends MessageLite> {
   }
 
   static <V extends MessageLite> MemoryRow<V> parsed(String id, List<byte[]> keys, V row) {
-    return new MemoryRow<>(id, keys, row, null, row.getSerializedSize());
+    return new MemoryRow<>(id, keys, row, null, null, row.getSerializedSize());
   }
 
   static <V extends MessageLite> MemoryRow<V> encoded(String id, List<byte[]> keys, byte[] row) {
-    return new MemoryRow<>(null, keys, null, join(id, row), row.length);
+    return new MemoryRow<>(null, keys, null, join(id, row), null, row.length);
+  }
+
+  MemoryRow<V> spilled(Supplier<byte[]> reader) {
+    return new MemoryRow<>(id(), keys, null, null, reader, length);
+  }
+
+  int length() {
+    return length;
   }
 
   private static byte[] join(String id, byte[] row) {
@@ -50,7 +70,7 @@ final class MemoryRow<V extends MessageLite> {
   }
 
   String id() {
-    return isParsed() ? id : bytes().key();
+    return encoded == null ? id : bytes().key();
   }
 
   boolean isParsed() {
@@ -62,12 +82,13 @@ final class MemoryRow<V extends MessageLite> {
   }
 
   RowBytes bytes() {
-    byte[] array = isParsed() ? join(id, message.toByteArray()) : encoded;
+    byte[] array =
+        isParsed() ? join(id, message.toByteArray()) : encoded != null ? encoded : spilled.get();
     return new RowBytes(array, 0, array.length - length, array.length - length, length);
   }
 
   int storedBytes() {
-    return RowBytes.storedBytes(isParsed() ? idBytes() : encoded.length - length, length);
+    return RowBytes.storedBytes(encoded == null ? idBytes() : encoded.length - length, length);
   }
 
   /** Runs for every write, so an ASCII id is not encoded. */
@@ -83,7 +104,7 @@ final class MemoryRow<V extends MessageLite> {
   long heapBytes(int messageBytes) {
     long bytes =
         ROW_OVERHEAD_BYTES
-            + (isParsed() ? (long) messageBytes + id.length() + length : encoded.length);
+            + (encoded == null ? (long) messageBytes + id.length() + length : encoded.length);
     for (int i = 0; i < keys.size(); i++) {
       bytes += KEY_OVERHEAD_BYTES + keys.get(i).length;
     }

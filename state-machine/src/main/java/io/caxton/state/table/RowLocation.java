@@ -13,6 +13,8 @@ sealed interface RowLocation<V extends MessageLite> {
 
   RowBytes bytes();
 
+  int length();
+
   V value(Parser<V> parser);
 
   record InMemory<V extends MessageLite>(Memtable<V> memtable, MemoryRow<V> row)
@@ -25,6 +27,11 @@ sealed interface RowLocation<V extends MessageLite> {
     @Override
     public RowBytes bytes() {
       return row.bytes();
+    }
+
+    @Override
+    public int length() {
+      return row.length();
     }
 
     @Override
@@ -42,6 +49,11 @@ sealed interface RowLocation<V extends MessageLite> {
     @Override
     public RowBytes bytes() {
       return segment.section().at(row);
+    }
+
+    @Override
+    public int length() {
+      return segment.section().keyAt(row).length();
     }
 
     @Override

@@ -20,7 +20,7 @@ import java.util.Locale;
 
 /** Ends tasks whoever runs them; the log order decides against a complete. */
 public final class CancelTasks {
-  /** Payloads that a cancellation writes again stay on the heap until a snapshot. */
+  /** Rewritten payloads reach this size only at the feature levels that split no batches. */
   private static final int REWRITTEN_BYTES_MAX = 64 << 20;
 
   private final Replica replica;
@@ -36,9 +36,9 @@ public final class CancelTasks {
     CancelTasksResponse.Builder response =
         CancelTasksResponse.newBuilder().setApplied(replica.applied());
     long rewritten = 0;
-    for (int i = 0; i < request.getTaskIdsCount(); i++) {
+    for (int i = 0; i < request.getTaskIdsCount() && replica.work().admits(i); i++) {
       String taskId = request.getTaskIds(i);
-      Task task = fleet == null ? null : fleet.tasks().get(taskId);
+      Task task = fleet == null ? null : tasks.read(fleet, taskId);
       if (task == null) {
         response.addResults(
             ItemResults.of(Refusals.notFound("task", Fleets.nameOf(request.getFleet()), taskId)));

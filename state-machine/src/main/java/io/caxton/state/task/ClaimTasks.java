@@ -17,7 +17,6 @@ import io.caxton.v1.AgentState;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.ErrorReason;
-import io.caxton.v1.Grant;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.Task;
@@ -56,7 +55,7 @@ final class ClaimTasks {
     }
     ClaimTasksResponse.Builder response =
         ClaimTasksResponse.newBuilder().setApplied(replica.applied());
-    GrantBudget budget = new GrantBudget();
+    GrantBudget budget = new GrantBudget(replica.work());
     int left =
         replica.progress().holdsBack(agent.getCriticality())
             ? 0
@@ -112,8 +111,9 @@ final class ClaimTasks {
               .allMatch(follower -> follower.reserve(queue.fleet(), task))) {
         overdue++;
       } else {
-        into.addGrants(grant(queue, task, agent, leaseMillis));
-        budget.spend(task);
+        Task granted = grant(queue, task, agent, leaseMillis);
+        replica.output().addGranted(budget.spend(queue.fleet(), granted));
+        into.addGrants(Grants.remaining(granted, replica.progress().tick()));
         left--;
         if (running.isFull(task.getCapability())) {
           capabilities = running.freeCapabilities();
@@ -125,7 +125,7 @@ final class ClaimTasks {
     return left;
   }
 
-  private Grant grant(QueueState queue, Task task, Agent agent, int leaseMillis) {
+  private Task grant(QueueState queue, Task task, Agent agent, int leaseMillis) {
     Progress now = replica.progress();
     int lease = leaseMillis != 0 ? leaseMillis : task.getLeaseMillis();
     lease = lease != 0 ? lease : queue.policy().leaseMillis();
@@ -148,8 +148,7 @@ final class ClaimTasks {
             .setRevision(now.position())
             .build();
     tasks.replace(queue, task, granted);
-    replica.output().addGranted(granted);
-    return Grants.remaining(granted, now.tick());
+    return granted;
   }
 
   private static Refusal draining(Agent agent) {

@@ -45,9 +45,9 @@ public final class CompleteTasks {
 
   private void completeAll(
       Fleet fleet, CompleteTasksRequest request, CompleteTasksResponse.Builder response) {
-    for (int i = 0; i < request.getCompletionsCount(); i++) {
+    for (int i = 0; i < request.getCompletionsCount() && replica.work().admits(i); i++) {
       Completion completion = request.getCompletions(i);
-      Task task = fleet.tasks().get(completion.getTaskId());
+      Task task = tasks.read(fleet, completion.getTaskId());
       Optional<Refusal> lost =
           check(fleet, task, request.getAgentId(), request.getEpoch(), completion);
       boolean takes =
@@ -77,7 +77,7 @@ public final class CompleteTasks {
 
   /** Parks the result if its grant is lost and its task says so. */
   public void parkIfLate(Fleet fleet, String agentId, long epoch, Completion completion) {
-    Task task = fleet.tasks().get(completion.getTaskId());
+    Task task = tasks.read(fleet, completion.getTaskId());
     check(fleet, task, agentId, epoch, completion)
         .ifPresent(lost -> late.refuseOrPark(fleet, task, agentId, completion, lost));
   }

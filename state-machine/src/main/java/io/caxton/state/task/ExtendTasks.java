@@ -33,9 +33,9 @@ final class ExtendTasks {
     }
     ExtendTasksResponse.Builder response =
         ExtendTasksResponse.newBuilder().setApplied(replica.applied());
-    for (int i = 0; i < request.getExtensionsCount(); i++) {
+    for (int i = 0; i < request.getExtensionsCount() && replica.work().admits(i); i++) {
       Extension extension = request.getExtensions(i);
-      Task task = fleet.tasks().get(extension.getTaskId());
+      Task task = tasks.read(fleet, extension.getTaskId());
       Optional<Refusal> lost =
           OwnerGuard.check(
               fleet,

@@ -33,14 +33,14 @@ final class FailTasks {
     }
     FailTasksResponse.Builder response =
         FailTasksResponse.newBuilder().setApplied(replica.applied());
-    for (int i = 0; i < request.getFailuresCount(); i++) {
+    for (int i = 0; i < request.getFailuresCount() && replica.work().admits(i); i++) {
       response.addResults(apply(fleet, request, request.getFailures(i)));
     }
     return Reply.newBuilder().setFailTasks(response.build()).build();
   }
 
   private ItemResult apply(Fleet fleet, FailTasksRequest request, Failure item) {
-    Task task = fleet.tasks().get(item.getTaskId());
+    Task task = replica.work().read(fleet.tasks().get(item.getTaskId()));
     Optional<Refusal> refusal =
         OwnerGuard.check(
             fleet,

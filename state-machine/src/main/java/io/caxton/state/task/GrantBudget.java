@@ -1,5 +1,8 @@
 package io.caxton.state.task;
 
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.TaskContent;
+import io.caxton.state.replica.WorkLimit;
 import io.caxton.v1.Label;
 import io.caxton.v1.Task;
 
@@ -15,16 +18,24 @@ public final class GrantBudget {
   // Id, fence, attempt, lease and queue, roughly.
   private static final int GRANT_BYTES = 64;
 
+  private final WorkLimit work;
   private long left = BYTES_MAX;
 
-  boolean isSpent() {
-    return left <= 0;
+  public GrantBudget(WorkLimit work) {
+    this.work = work;
   }
 
-  void spend(Task task) {
+  boolean isSpent() {
+    return left <= 0 || work.isRecordFull() || work.isExhausted();
+  }
+
+  /** Returns the task with its payload, as the agent gets it. */
+  Task spend(Fleet fleet, Task stored) {
+    Task task = work.read(TaskContent.PAYLOAD.attach(fleet, stored));
     left -= GRANT_BYTES + task.getPayload().size() + task.getProgressBytes().size();
     for (Label label : task.getLabelsList()) {
       left -= label.getSerializedSize();
     }
+    return task;
   }
 }

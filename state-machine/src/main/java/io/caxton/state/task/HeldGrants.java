@@ -22,7 +22,7 @@ public final class HeldGrants {
   public static List<Task> missing(
       Fleet fleet, Agent agent, List<HeldGrant> held, GrantBudget budget) {
     AgentTasks running = FleetTasks.of(fleet).at(agent.getId());
-    if (running.runningTasks() == 0) {
+    if (running.runningTasks() == 0 || budget.isSpent()) {
       return List.of();
     }
     Map<String, Long> fences = new HashMap<>();
@@ -36,9 +36,7 @@ public final class HeldGrants {
       }
       Long fence = fences.get(taskId);
       if (fence == null || fence != running.fenceOf(taskId)) {
-        Task task = fleet.tasks().get(taskId);
-        missing.add(task);
-        budget.spend(task);
+        missing.add(budget.spend(fleet, fleet.tasks().get(taskId)));
       }
     }
     return missing;

@@ -2,7 +2,9 @@ package io.caxton.state.task;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.replica.Replica;
 import io.caxton.v1.Command;
 import io.caxton.v1.Grant;
 import io.caxton.v1.RenewalResult;
@@ -16,7 +18,8 @@ public final class Regrants {
   private Regrants() {}
 
   /** One task for each grant, in order; the default instance where the grant is not valid now. */
-  public static List<Task> stillValid(Fleets fleets, Command command, Reply reply) {
+  public static List<Task> stillValid(Replica replica, Command command, Reply reply) {
+    Fleets fleets = replica.fleets();
     List<Task> tasks = new ArrayList<>();
     switch (reply.getReplyCase()) {
       case CLAIM_TASKS -> {
@@ -36,6 +39,7 @@ public final class Regrants {
         // No other stored reply has grants.
       }
     }
+    tasks.forEach(replica.work()::read);
     return tasks;
   }
 
@@ -43,6 +47,6 @@ public final class Regrants {
     Task task = fleet == null ? null : fleet.tasks().get(grant.getTaskId());
     boolean valid =
         task != null && TaskPhase.isGranted(task) && task.getFence() == grant.getFence();
-    return valid ? task : Task.getDefaultInstance();
+    return valid ? TaskContent.PAYLOAD.attach(fleet, task) : Task.getDefaultInstance();
   }
 }

@@ -40,14 +40,14 @@ final class ReleaseTasks {
     }
     ReleaseTasksResponse.Builder response =
         ReleaseTasksResponse.newBuilder().setApplied(replica.applied());
-    for (int i = 0; i < request.getReleasesCount(); i++) {
+    for (int i = 0; i < request.getReleasesCount() && replica.work().admits(i); i++) {
       response.addResults(apply(fleet, request, request.getReleases(i)));
     }
     return Reply.newBuilder().setReleaseTasks(response.build()).build();
   }
 
   private ItemResult apply(Fleet fleet, ReleaseTasksRequest request, Release item) {
-    Task task = fleet.tasks().get(item.getTaskId());
+    Task task = replica.work().read(fleet.tasks().get(item.getTaskId()));
     Optional<Refusal> refusal =
         OwnerGuard.check(
             fleet,
@@ -65,7 +65,8 @@ final class ReleaseTasks {
       return ItemResults.of(
           returns.charge(queue, task, cause, "", cause == FailureCause.TOTAL_TIMEOUT));
     }
-    return ItemResults.of(returns.release(queue, task, item.getDelayMillis()));
+    Task released = item.getDelayMillis() == 0 ? task : returns.interrupt(fleet, task);
+    return ItemResults.of(returns.release(queue, released, item.getDelayMillis()));
   }
 
   /**

@@ -24,6 +24,7 @@ import io.caxton.v1.Submitted;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 
 /** Puts new tasks into their queues. */
@@ -46,6 +47,15 @@ public final class SubmitTasks {
   }
 
   public Reply apply(SubmitTasksRequest request) {
+    return submitWhile(request, replica.work()::admits);
+  }
+
+  /** For a command that cannot be split, and that limits the size of its tasks itself. */
+  public Reply applyWhole(SubmitTasksRequest request) {
+    return submitWhile(request, index -> true);
+  }
+
+  private Reply submitWhile(SubmitTasksRequest request, IntPredicate admitted) {
     Fleet fleet = replica.fleets().get(request.getFleet());
     if (fleet == null) {
       Optional<Refusal> refusal = replica.checkFleets();
@@ -58,9 +68,9 @@ public final class SubmitTasks {
         SubmitTasksResponse.newBuilder().setApplied(replica.applied());
     Allowance allowance = new Allowance(replica, fleet);
     QueueState queue = null;
-    for (int i = 0; i < request.getTasksCount(); i++) {
+    for (int i = 0; i < request.getTasksCount() && admitted.test(i); i++) {
       NewTask task = request.getTasks(i);
-      Task existing = task.getId().isEmpty() ? null : fleet.tasks().get(task.getId());
+      Task existing = task.getId().isEmpty() ? null : tasks.read(fleet, task.getId());
       if (existing != null) {
         response.addResults(again(existing, task));
         continue;
@@ -97,7 +107,7 @@ public final class SubmitTasks {
    * will have taken, to which this one is added. Empty if it is new or there already.
    */
   public Optional<Refusal> check(Fleet fleet, NewTask task, PlannedSubmits taken) {
-    Task existing = task.getId().isEmpty() ? null : fleet.tasks().get(task.getId());
+    Task existing = task.getId().isEmpty() ? null : tasks.read(fleet, task.getId());
     if (existing != null) {
       taken.existing(task.getId());
       SubmitResult result = again(existing, task);

@@ -66,7 +66,7 @@ public final class TaskReturns {
     List<String> running = FleetTasks.of(fleet).at(agent.getId()).runningIds();
     for (String taskId : running) {
       Task task = fleet.tasks().get(taskId);
-      release(FleetQueues.of(fleet).get(task.getQueue()), task, 0);
+      release(FleetQueues.of(fleet).get(task.getQueue()), interrupt(fleet, task), 0);
     }
     return running.size();
   }
@@ -84,6 +84,18 @@ public final class TaskReturns {
       return endLate(queue, task, late.get());
     }
     return put(queue, task, back(task).setNotBeforeTick(notBeforeTick));
+  }
+
+  /**
+   * Clears the waiting mark of an attempt that is not ending in a suspension. Returns the new row.
+   */
+  Task interrupt(Fleet fleet, Task granted) {
+    if (granted.getWaitsFor().isEmpty() || !replica.progress().hasSafeguards()) {
+      return granted;
+    }
+    Task awake = granted.toBuilder().clearWaitsFor().build();
+    tasks.extend(fleet, awake);
+    return awake;
   }
 
   /** Takes back the charge of an attempt that did not fail by itself, unless the task has ended. */
@@ -118,11 +130,12 @@ public final class TaskReturns {
   /** A delay other than 0 replaces the backoff. */
   TaskState charge(
       QueueState queue,
-      Task task,
+      Task granted,
       FailureCause cause,
       String message,
       boolean isFinal,
       long delayMillis) {
+    Task task = interrupt(queue.fleet(), granted);
     Backoff backoff =
         Backoff.atLevel(replica.progress().featureLevel(), task.getRetry(), queue.policy().retry());
     int charged = task.getAttemptsCharged() + 1;

@@ -5,6 +5,7 @@ import io.caxton.state.fleet.AgentLoad;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.snapshot.SnapshotSource;
 import io.caxton.state.table.TableView;
@@ -131,10 +132,15 @@ public final class State {
 
   /** With payload and result. */
   public Optional<Task> task(String fleet, String taskId) {
+    return taskRow(fleet, taskId).map(task -> TaskContent.whole(fleet(fleet), task));
+  }
+
+  /** Without large {@link TaskContent}. */
+  public Optional<Task> taskRow(String fleet, String taskId) {
     return Optional.ofNullable(tasks(fleet).get(taskId));
   }
 
-  /** By id, with payloads and results. */
+  /** By id, without large {@link TaskContent}. */
   public TableView<Task> tasks(String fleet) {
     return fleet(fleet).table(FleetTable.TASKS);
   }

@@ -2,6 +2,7 @@ package io.caxton.state.wait;
 
 import io.caxton.state.conversation.FleetMail;
 import io.caxton.state.conversation.InboxStore;
+import io.caxton.state.conversation.MailKeys;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.RowKeys;
@@ -25,6 +26,9 @@ import java.util.function.UnaryOperator;
  */
 public final class Waits implements TaskFollower {
 
+  /** The row of a subject that was woken while an agent had it. That attempt cannot suspend it. */
+  private static final String AWAKE = "";
+
   private final Replica replica;
   private final TaskStore tasks;
   private final InboxStore inboxes;
@@ -43,7 +47,25 @@ public final class Waits implements TaskFollower {
 
   /** In place of what it waited for before. */
   public void add(Fleet fleet, String subject, String what, long amount) {
-    forget(fleet, subject);
+    StoredWait row = rows.get(fleet, subject);
+    if (row == null || !row.getWhat().equals(AWAKE)) {
+      forget(fleet, subject);
+      put(fleet, subject, what, amount);
+    }
+    mark(fleet, subject, what);
+  }
+
+  /** For a wait that ends with {@link #wakeSubject}. Another branch keeps its place at a budget. */
+  public void addAwaited(Fleet fleet, String subject, String what) {
+    StoredWait row = rows.get(fleet, subject);
+    if (replica.progress().hasSafeguards() && row != null && row.getWhat().startsWith("budget ")) {
+      mark(fleet, subject, row.getWhat());
+    } else {
+      add(fleet, subject, what, 0);
+    }
+  }
+
+  private void put(Fleet fleet, String subject, String what, long amount) {
     rows.put(
         fleet,
         StoredWait.newBuilder()
@@ -52,7 +74,10 @@ public final class Waits implements TaskFollower {
             .setAmount(amount)
             .setOrder(replica.progress().nextOrder())
             .build());
-    mark(fleet, subject, what);
+  }
+
+  public boolean isWaiting(Fleet fleet, String subject) {
+    return rows.get(fleet, subject) != null;
   }
 
   /** The smallest amount first, then who came first. */
@@ -62,20 +87,65 @@ public final class Waits implements TaskFollower {
 
   /** Wakes the first; a question or a group has no second. */
   public void wake(Fleet fleet, String what) {
-    first(fleet, what)
-        .ifPresent(
-            row -> {
-              rows.remove(fleet, row);
-              mark(fleet, row.getSubject(), "");
-            });
+    first(fleet, what).ifPresent(row -> wakeSubject(fleet, row.getSubject()));
   }
 
   /** Wakes the subject, whatever it waits for. */
   public void wakeSubject(Fleet fleet, String subject) {
-    if (rows.get(fleet, subject) != null) {
+    if (!isWaiting(fleet, subject)) {
+      return;
+    }
+    if (replica.progress().hasSafeguards() && isHeld(fleet, subject)) {
+      keepAwake(fleet, subject);
+    } else {
       forget(fleet, subject);
       mark(fleet, subject, "");
     }
+  }
+
+  /** A branch of the running handler can advance, whatever its other branches wait for. */
+  public void keepAwake(Fleet fleet, String subject) {
+    put(fleet, subject, AWAKE, 0);
+    mark(fleet, subject, "");
+  }
+
+  private static boolean isHeld(Fleet fleet, String subject) {
+    if (!isMessage(subject)) {
+      return TaskPhase.isGranted(fleet.tasks().get(subject));
+    }
+    InboxMessage message = fleet.inbox().get(subject);
+    return message != null && message.getDeadTick() == 0 && message.getDeliveredEpoch() != 0;
+  }
+
+  @Override
+  public void grantEnded(Fleet fleet, Task task) {
+    if (endsAwake(fleet, task.getId(), task.getWaitsFor())) {
+      Task now = fleet.tasks().get(task.getId());
+      if (now != null && !TaskPhase.isFinished(now)) {
+        mark(fleet, task.getId(), "");
+      }
+    }
+  }
+
+  public void deliveryEnded(Fleet fleet, InboxMessage message) {
+    if (!message.getRunId().isEmpty()) {
+      String subject = MailKeys.of(message.getConversationId(), message.getSeq());
+      if (endsAwake(fleet, subject, message.getWaitsFor())) {
+        mark(fleet, subject, "");
+      }
+    }
+  }
+
+  /**
+   * Forgets the wait of an attempt that is not suspended. Returns whether its mark is still set.
+   */
+  private boolean endsAwake(Fleet fleet, String subject, String mark) {
+    StoredWait row = replica.progress().hasSafeguards() ? rows.get(fleet, subject) : null;
+    if (row == null || !(mark.isEmpty() || row.getWhat().equals(AWAKE))) {
+      return false;
+    }
+    rows.remove(fleet, row);
+    return !mark.isEmpty();
   }
 
   public void forget(Fleet fleet, String subject) {
@@ -112,6 +182,11 @@ public final class Waits implements TaskFollower {
     Progress now = replica.progress();
     if (TaskPhase.isGranted(task)) {
       tasks.extend(fleet, marked.build());
+    } else if (now.hasSafeguards() && isInBackoff(task)) {
+      tasks.amend(
+          FleetQueues.of(fleet).get(task.getQueue()),
+          task,
+          marked.setRevision(now.position()).build());
     } else {
       tasks.replace(
           FleetQueues.of(fleet).get(task.getQueue()),
@@ -122,5 +197,12 @@ public final class Waits implements TaskFollower {
               .setRevision(now.position())
               .build());
     }
+  }
+
+  /** Earlier feature levels left the mark on a task that is delayed for a retry. */
+  private boolean isInBackoff(Task task) {
+    long farMillis = replica.progress().farTick() - replica.progress().tick();
+    return task.getNotBeforeTick() != 0
+        && task.getNotBeforeTick() - task.getGrantedTick() < farMillis;
   }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What holds of budgets, waits and groups after every record of random histories. */
-class RunInvariantsTest {
+public class RunInvariantsTest {
   static long[] seeds() {
     return Seeds.of(RunInvariantsTest.class, Integer.getInteger("caxton.rounds", 3));
   }
@@ -45,16 +45,21 @@ class RunInvariantsTest {
             }
           });
       FleetView fleet = replica.machine.freeze().fleet("");
-      List<Task> tasks =
-          fleet.rows(FleetTable.TASKS).values().stream()
-              .filter(task -> !TaskPhase.isFinished(task))
-              .toList();
-      reservationsAddUp(fleet, tasks);
-      tasks.forEach(task -> isLookedAfter(fleet, task));
-      fleet.rows(FleetTable.EFFECTS).values().forEach(entry -> canBeSettled(fleet, entry));
+      check(fleet);
       ran |= !fleet.rows(FleetTable.RUNS).isEmpty();
     }
     assertThat(ran).isTrue();
+  }
+
+  /** The fleet must have no deferred work. */
+  public static void check(FleetView fleet) {
+    List<Task> tasks =
+        fleet.rows(FleetTable.TASKS).values().stream()
+            .filter(task -> !TaskPhase.isFinished(task))
+            .toList();
+    reservationsAddUp(fleet, tasks);
+    tasks.forEach(task -> isLookedAfter(fleet, task));
+    fleet.rows(FleetTable.EFFECTS).values().forEach(entry -> canBeSettled(fleet, entry));
   }
 
   private static void reservationsAddUp(FleetView fleet, List<Task> tasks) {
@@ -95,12 +100,12 @@ class RunInvariantsTest {
   }
 
   private static void isLookedAfter(FleetView fleet, Task task) {
-    assertThat(
-            fleet
-                .rows(FleetTable.WAITS)
-                .getOrDefault(task.getId(), StoredWait.getDefaultInstance())
-                .getWhat())
-        .isEqualTo(task.getWaitsFor());
+    StoredWait wait = fleet.rows(FleetTable.WAITS).get(task.getId());
+    if (wait != null && wait.getWhat().isEmpty()) {
+      assertThat(task).as("a task that is kept awake").matches(TaskPhase::isGranted);
+      return;
+    }
+    assertThat(wait == null ? "" : wait.getWhat()).isEqualTo(task.getWaitsFor());
     if (task.getWaitsFor().startsWith("question ")) {
       assertThat(fleet.rows(FleetTable.QUESTIONS).get(task.getWaitsFor().split(" ")[1]))
           .matches(QuestionStore::isOpen);

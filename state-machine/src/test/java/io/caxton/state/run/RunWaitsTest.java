@@ -54,9 +54,9 @@ class RunWaitsTest extends RunFixture {
     NewTask large =
         NewTask.newBuilder()
             .setQueue("children")
-            .setPayload(ByteString.copyFrom(new byte[1 << 20]))
+            .setPayload(ByteString.copyFrom(new byte[4_000]))
             .build();
-    for (int i = 0; i < 24; i++) {
+    for (int i = 0; i < 3_000; i++) {
       send(item("c" + i).setChild(StartChild.newBuilder().setTask(large)));
     }
     replica.apply(

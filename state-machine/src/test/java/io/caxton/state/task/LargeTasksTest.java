@@ -3,6 +3,7 @@ package io.caxton.state.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.result.Effect;
 import io.caxton.state.task.read.StuckTasks;
 import io.caxton.state.testing.TestReplica;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** One command rewrites only a limited amount of stored tasks. */
+/** The work limits of the feature levels that store payloads in the rows of tasks. */
 class LargeTasksTest {
   private static final int TASKS = 70;
   private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[1 << 20]);
@@ -39,7 +40,7 @@ class LargeTasksTest {
 
   @Test
   void shouldSweepInSeveralCommands() {
-    replica.raiseLevel();
+    replica.raiseLevel(FeatureLevel.TENANTS);
     submit(NewTask.newBuilder().setDelayMillis(1));
     replica.tick++;
     assertThat(IntStream.range(0, 6).map(i -> replica.sweep()))
@@ -48,7 +49,7 @@ class LargeTasksTest {
 
   @Test
   void shouldSuspendAndWakeBudgetWaitersInSeveralCommands() {
-    replica.raiseLevel();
+    replica.raiseLevel(FeatureLevel.TENANTS);
     Agent agent = replica.register("a");
     submit(
         NewTask.newBuilder().addCharges(Charge.newBuilder().setKey("k").setUnit("u").setAmount(2)));
@@ -87,7 +88,7 @@ class LargeTasksTest {
 
   @Test
   void shouldLimitThePayloadsThatRunAtOneAgent() {
-    replica.raiseLevel();
+    replica.raiseLevel(FeatureLevel.TENANTS);
     Agent agent = replica.register("a");
     List<Grant> grants = new ArrayList<>();
     for (int i = 0; i < 130; i++) {
@@ -104,7 +105,7 @@ class LargeTasksTest {
 
   @Test
   void shouldRejectIdsBeyondTheLimitOfOneCancellation() {
-    replica.raiseLevel();
+    replica.raiseLevel(FeatureLevel.TENANTS);
     submit(NewTask.newBuilder().setCompensation(Compensation.newBuilder().setQueue("undo")));
     Command.Builder all = Command.newBuilder();
     IntStream.range(0, TASKS).forEach(i -> all.getCancelTasksBuilder().addTaskIds("t" + i));
@@ -125,7 +126,7 @@ class LargeTasksTest {
   private void submitDeadLetters() {
     submit(NewTask.newBuilder().setTotalTimeoutMillis(1));
     replica.pass(1);
-    replica.raiseLevel();
+    replica.raiseLevel(FeatureLevel.TENANTS);
   }
 
   private RedriveTasksResponse redrive(DeadSelection.Builder selection) {

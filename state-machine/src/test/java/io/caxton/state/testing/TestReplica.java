@@ -2,6 +2,8 @@ package io.caxton.state.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.Batches;
+import io.caxton.state.Commands;
 import io.caxton.state.StateMachine;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
@@ -76,7 +78,16 @@ public final class TestReplica {
   }
 
   public Reply reply(Command.Builder command) {
-    return apply(command).reply();
+    Reply reply = apply(command).reply();
+    // As the leader continues a batch that was split.
+    while (reply.hasRemainder()) {
+      Reply later = apply(reply.getRemainder()).reply();
+      reply =
+          Commands.call(reply.getRemainder()).getSessionId() == 0
+              ? Batches.join(reply, later)
+              : later;
+    }
+    return reply;
   }
 
   public Refusal refusal(Command.Builder command) {
@@ -115,9 +126,12 @@ public final class TestReplica {
 
   /** Applies the commands of this build's newest feature level from here on. */
   public void raiseLevel() {
+    raiseLevel(FeatureLevel.NEWEST);
+  }
+
+  public void raiseLevel(int level) {
     apply(
-        Command.newBuilder()
-            .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevel.NEWEST)));
+        Command.newBuilder().setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)));
   }
 
   public Agent register(String agentId) {

@@ -28,7 +28,7 @@ public final class PartSource implements SequencePump.Source<ReadPartsResponse> 
   public SequencePump.Range range(State state) {
     Task task =
         state
-            .task(request.getFleet(), request.getTaskId())
+            .taskRow(request.getFleet(), request.getTaskId())
             .orElseThrow(() -> RefusedException.notFound("task", request.getTaskId()));
     StoredRun run =
         task.getRunId().isEmpty()

@@ -3,6 +3,7 @@ package io.caxton.server.grpc.wait;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.view.State;
 import io.caxton.v1.AwaitTaskRequest;
 import io.caxton.v1.AwaitTaskResponse;
@@ -119,7 +120,8 @@ public final class AwaitedTasks {
 
   private static Task task(State state, AwaitTaskRequest request) {
     return state
-        .task(request.getFleet(), request.getTaskId())
+        .taskRow(request.getFleet(), request.getTaskId())
+        .map(task -> TaskContent.withoutPayload(state.fleet(request.getFleet()), task))
         .orElseThrow(() -> RefusedException.notFound("task", request.getTaskId()));
   }
 

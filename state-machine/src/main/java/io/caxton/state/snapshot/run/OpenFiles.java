@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,9 +31,17 @@ public final class OpenFiles {
     private final RandomAccessFile in;
     private boolean closed;
 
-    private Handle(Path path) throws IOException {
+    private Handle(Path path, String mode) throws IOException {
       this.path = path;
-      in = new RandomAccessFile(path.toFile(), "r");
+      in = new RandomAccessFile(path.toFile(), mode);
+    }
+
+    /** Returns the offset at which the bytes were written. */
+    synchronized long append(byte[] bytes) throws IOException {
+      long at = in.length();
+      in.seek(at);
+      in.write(bytes);
+      return at;
     }
 
     /** Reads a whole page and checks it. A corrupt page is repaired if that is possible. */
@@ -60,7 +69,7 @@ public final class OpenFiles {
     /**
      * A closed file throws an {@link UncheckedIOException}, so that it is not taken for corrupt.
      */
-    private synchronized void read(long at, byte[] to, int from, int length) throws IOException {
+    synchronized void read(long at, byte[] to, int from, int length) throws IOException {
       if (closed) {
         throw new UncheckedIOException(
             new IOException("compaction deleted a file during a long read"));
@@ -109,7 +118,7 @@ public final class OpenFiles {
   }
 
   synchronized Handle open(Path path) throws IOException {
-    Handle handle = new Handle(path);
+    Handle handle = new Handle(path, "r");
     List<WeakReference<Handle>> handles = open.computeIfAbsent(path, first -> new ArrayList<>());
     handles.removeIf(known -> known.refersTo(null));
     handles.add(new WeakReference<>(handle));
@@ -122,6 +131,17 @@ public final class OpenFiles {
     if (repair.isPresent()) {
       repair.get().deleted(path);
     }
+  }
+
+  /** Creates a file without a name. It occupies disk space until it is released. */
+  Handle openScratch(Path path) throws IOException {
+    Handle handle = new Handle(path, "rw");
+    Files.deleteIfExists(path);
+    return handle;
+  }
+
+  synchronized void release(Handle unlinked) {
+    justDeleted.add(new WeakReference<>(unlinked));
   }
 
   /** Closes no file until the returned action has run. */
