@@ -82,7 +82,7 @@ groups:
 
       - alert: CaxtonFileCorrupt
         expr: caxton_scrub_corrupt_files > 0
-        for: 15m
+        for: 5m
         labels: {severity: page}
         annotations:
           summary: "Node {{ $labels.instance }} has a corrupt snapshot file that it cannot repair"

@@ -26,6 +26,8 @@ tests:
       - {series: 'caxton_leader_terms_total{job="caxton-4"}', values: 1x60 2+1x70}
       - {series: 'caxton_replicas_undecided{job="caxton-5"}', values: 0x60 1x70}
       - {series: 'caxton_state_replacements_total{job="caxton-6"}', values: 0x60 1x70}
+      - {series: 'caxton_scrub_repairs_total{job="caxton-scrub"}', values: 0x60 1x70}
+      - {series: 'caxton_scrub_corrupt_files{job="caxton-scrub"}', values: 0x60 1x70}
       - {series: 'caxton_refused_calls_total{job="caxton-7", reason="OVERLOADED"}', values: 0x60 1+1x70}
       - {series: 'caxton_refused_calls_total{job="caxton-8", reason="INTERNAL"}', values: 0x60 1x70}
       - {series: 'caxton_disk_free_bytes{job="caxton-9"}', values: 5000000000x60 900000000x70}
@@ -79,6 +81,8 @@ tests:
           - {labels: '{alertname="CaxtonLeaderChangesOften", job="caxton-4"}', value: 25}
           - {labels: '{alertname="CaxtonReplicasDiffer", job="caxton-5"}', value: 29}
           - {labels: '{alertname="CaxtonStateRebuilt", job="caxton-6"}', value: 30}
+          - {labels: '{alertname="CaxtonFileRepaired", job="caxton-scrub"}', value: 30}
+          - {labels: '{alertname="CaxtonFileCorrupt", job="caxton-scrub"}', value: 25}
           - {labels: '{alertname="CaxtonCallsRefused", job="caxton-7"}', value: 25}
           - {labels: '{alertname="CaxtonServerFault", job="caxton-8"}', value: 30}
           - {labels: '{alertname="CaxtonDiskLow", job="caxton-9"}', value: 25}

@@ -92,6 +92,7 @@ final class NodeFaults {
                         "CaxtonAnswerOverdue")),
                 List.of(
                     fault(this::fillTheHeap, "CaxtonMemoryLow", "CaxtonCallsRefused"),
+                    fault(this::corruptFiles, "CaxtonFileRepaired", "CaxtonFileCorrupt"),
                     fault(this::blockSnapshots, "CaxtonSnapshotFailed"),
                     fault(this::meetABug, "CaxtonServerFault")))));
   }
@@ -269,5 +270,18 @@ final class NodeFaults {
   /** Not waited for: the client may try again until its time is over. */
   private void meetABug() {
     client.cluster().references(Page.getDefaultInstance());
+  }
+
+  /** A manifest is rewritten from memory, but a single node has no other copy of its events. */
+  private void corruptFiles() throws IOException {
+    join(client.cluster().node(node.addresses().client()).takeSnapshot());
+    try (Stream<Path> files = Files.list(node.dataDir().resolve("snapshots"))) {
+      for (Path file : files.toList()) {
+        if (file.getFileName().toString().matches("bodies-.*[.]run|.*[.]manifest")) {
+          Files.writeString(file, "corrupt");
+        }
+      }
+    }
+    join(client.cluster().node(node.addresses().client()).verifyFiles());
   }
 }
