@@ -24,6 +24,8 @@ THREADS = "threads/"
 
 _PART_BYTES = 150
 _ANCESTORS_PER_READ = 32
+# Stored as an empty channel, because released savers cannot read a Head with another field.
+_HIDDEN = "__caxton_hidden__"
 
 
 def path(*parts: object) -> str:
@@ -58,6 +60,18 @@ class Head(NamedTuple):
     @property
     def key(self) -> str:
         return CHECKPOINTS + path(self.thread, self.namespace, self.id)
+
+    @property
+    def parent_key(self) -> str:
+        return CHECKPOINTS + path(self.thread, self.namespace, self.parent) if self.parent else ""
+
+    @property
+    def hidden(self) -> bool:
+        """Whether it was deleted, and remains only to rebuild a descendant's DeltaChannel."""
+        return _HIDDEN in self.inline
+
+    def hide(self) -> Head:
+        return self._replace(inline={**self.inline, _HIDDEN: None})
 
     def value_keys(self, channels: Iterable[str] | None = None) -> dict[str, str]:
         """Maps keys to channels. A channel that is empty at its version has no record."""

@@ -172,7 +172,7 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
         await _maintenance.copy_thread(self._records, source_thread_id, str(target_thread_id))
 
     async def aprune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
-        """Deletes old checkpoints, except those from which a DeltaChannel is rebuilt."""
+        """Deletes old checkpoints. The newest one of each namespace keeps its whole state."""
         actions = {"keep_latest": _maintenance.keep_latest, "delete": _maintenance.delete_thread}
         if strategy not in actions:
             raise ValueError(f"strategy is {strategy!r}, but must be 'keep_latest' or 'delete'")
@@ -214,17 +214,21 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
             )
             for scan in scans:
                 async for found in scan:
-                    yield found
+                    if not found[0].hidden:
+                        yield found
             return
         prefix = CHECKPOINTS + path(*place)
         end = prefix + path(below) if below else ""
         prefix, first_page = (prefix + path(only), 1000) if only else (prefix, 1)
         async for found in checkpoints(self._records, prefix, end, first_page):
-            yield found
+            if not found[0].hidden:
+                yield found
 
     async def _tuple(self, head: Head, writes: Sequence[Write]) -> CheckpointTuple:
         values = {channel: value for channel, value in head.inline.items() if value}
-        if channels := head.value_keys(head.versions.keys() - head.inline.keys()):
+        # A DeltaChannel that was saved as empty can still have the version of an earlier snapshot.
+        stored = (head.versions.keys() - head.inline.keys()) | {*head.delta_channels}
+        if channels := head.value_keys(stored - values.keys()):
             values |= {channels[k]: v for k, v in (await self._records.get(channels)).items()}
         checkpoint = self._load(head.checkpoint)
         checkpoint["channel_versions"] = head.versions
