@@ -1,8 +1,10 @@
 import { Documents } from "./documents.js";
+import * as environment from "./environment.js";
 import { checkOptions } from "./options.js";
 import { Schedules } from "./schedules.js";
 import { type Duration, millis } from "./time.js";
 import { secureContext, type Tls } from "./tls.js";
+import { parseAddresses } from "./transport/addresses.js";
 import { type TokenSettings, tokenSettings } from "./transport/token.js";
 import { Transport } from "./transport/transport.js";
 
@@ -11,7 +13,8 @@ export interface ClientOptions {
   addresses?: string | readonly string[];
   /** The namespace. The default is CAXTON_FLEET, or "default". */
   fleet?: string;
-  tls?: Tls;
+  /** The default comes from CAXTON_TLS_CA and the other TLS variables, which `false` ignores. */
+  tls?: Tls | false;
   /** An API token, which needs `tls` except on loopback. The default is CAXTON_TOKEN. */
   token?: string;
   /** A file with the token, which can be replaced while in use. The default is CAXTON_TOKEN_FILE. */
@@ -24,7 +27,7 @@ export interface ClientOptions {
 export class Client {
   readonly documents: Documents = new Documents(this);
   readonly schedules: Schedules = new Schedules(this);
-  readonly #tls?: Tls;
+  readonly #tls?: Tls | false;
   readonly #token?: TokenSettings;
   readonly #timeout: number;
   #addresses?: string[];
@@ -43,11 +46,11 @@ export class Client {
   }
 
   get addresses(): string[] {
-    return this.#addresses ?? parseAddresses(process.env.CAXTON_ADDRESSES || "127.0.0.1:7001");
+    return this.#addresses ?? environment.addresses();
   }
 
   get fleet(): string {
-    return this.#fleet || process.env.CAXTON_FLEET || "default";
+    return this.#fleet || environment.fleet();
   }
 
   /** @internal */
@@ -55,13 +58,11 @@ export class Client {
     if (!this.#transport) {
       this.#addresses = this.addresses;
       this.#fleet = this.fleet;
-      const { CAXTON_TOKEN, CAXTON_TOKEN_FILE } = process.env;
       this.#transport = new Transport({
         addresses: this.#addresses,
         fleet: this.#fleet,
-        tls: this.#tls,
-        token:
-          this.#token ?? tokenSettings(CAXTON_TOKEN || undefined, CAXTON_TOKEN_FILE || undefined),
+        tls: this.#tls === false ? undefined : environment.tls(this.#tls),
+        token: this.#token ?? environment.token(),
         timeout: this.#timeout,
       });
     }
@@ -72,14 +73,4 @@ export class Client {
   close(): Promise<void> {
     return this.transport.close();
   }
-}
-
-function parseAddresses(text: string): string[] {
-  const addresses = text.split(",").map((address) => {
-    const [, host, port = "7001"] = /^([\w.-]+|\[[\w:.]+\])(?::(\d+))?$/.exec(address.trim()) ?? [];
-    if (!host || Number(port) > 65_535)
-      throw new TypeError(`the address is '${address}', but must have the form host:port`);
-    return `${host}:${port}`;
-  });
-  return [...new Set(addresses)];
 }

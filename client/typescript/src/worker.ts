@@ -46,7 +46,11 @@ export class Worker {
       .off("unhandledRejection", ignoreHandlerExit)
       .on("unhandledRejection", ignoreHandlerExit);
     const thread = new Thread(new URL("./worker/lease-thread.js", import.meta.url), {
-      workerData: { ...transport.settings, addresses: [...transport.leader.addresses] },
+      workerData: {
+        ...transport.settings,
+        addresses: [...transport.leader.addresses],
+        cluster: transport.leader.guard.chosen,
+      },
       execArgv: [],
     }).on("error", this.#fail);
     this.#stopped = this.#drainWhenStopping(thread, grace);

@@ -1,14 +1,14 @@
 """The connection to a cluster."""
 
 import os
-import re
 import weakref
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, Literal
 
-from caxton import _codec
+from caxton import _codec, _environment
 from caxton._runtime import blocking, io_loop
 from caxton._time import Duration, seconds
+from caxton._transport.addresses import parse_addresses
 from caxton._transport.token import Token
 from caxton._transport.transport import Transport
 from caxton.budgets import Budgets
@@ -16,8 +16,6 @@ from caxton.documents import Documents
 from caxton.schedules import Schedules
 from caxton.store.references import ObjectStore, References
 from caxton.tls import Tls
-
-_ADDRESS = re.compile(r"([\w.-]+|\[[\w:.%]+\])(?::(\d+))?")
 
 
 class Client:
@@ -28,7 +26,8 @@ class Client:
     than `store_above` bytes go to `store`, if there is one.
 
     `token` or `token_file` authenticates the client. They default to CAXTON_TOKEN and
-    CAXTON_TOKEN_FILE, and need `tls` unless the addresses are loopback addresses.
+    CAXTON_TOKEN_FILE, and need `tls` unless the addresses are loopback addresses. `tls` defaults
+    to CAXTON_TLS_CA and the other TLS variables, which `tls=False` ignores.
     """
 
     def __init__(
@@ -36,29 +35,30 @@ class Client:
         addresses: str | Sequence[str] | None = None,
         *,
         fleet: str | None = None,
-        tls: Tls | None = None,
+        tls: Tls | Literal[False] | None = None,
         token: str | None = None,
         token_file: str | os.PathLike[str] | None = None,
         store: ObjectStore | str | os.PathLike[str] | None = None,
         store_above: int = 65_536,
         timeout: Duration = 30,
     ) -> None:
-        self._addresses = None if addresses is None else _parse(addresses)
+        self._addresses = None if addresses is None else parse_addresses(addresses)
         self._fleet = fleet
         self._tls = tls
         has_token = token is not None or token_file is not None
-        self._token = Token(token, token_file, bool(tls)) if has_token else None
+        self._token = Token(token, token_file) if has_token else None
+        self._plaintext_token = has_token and _environment.allows_plaintext_token()
         self._timeout = seconds(timeout)
         self._references = References(store, store_above)
         self._transports: dict[object, Transport] = {}
 
     @property
     def addresses(self) -> list[str]:
-        return self._addresses or _parse(os.environ.get("CAXTON_ADDRESSES") or "127.0.0.1:7001")
+        return self._addresses or _environment.addresses()
 
     @property
     def fleet(self) -> str:
-        return self._fleet or os.environ.get("CAXTON_FLEET") or "default"
+        return self._fleet or _environment.fleet()
 
     @property
     def documents(self) -> Documents:
@@ -96,10 +96,12 @@ class Client:
         loop = io_loop()
         if loop not in self._transports:
             self._addresses, self._fleet = self.addresses, self.fleet
-            self._token = self._token or Token.from_environment(bool(self._tls))
-            transport = Transport(
-                self._addresses, self._fleet, self._tls, self._token, self._timeout
-            )
+            self._token = self._token or _environment.token()
+            tls = None if self._tls is False else _environment.tls(self._tls)
+            if self._token:
+                self._plaintext_token |= _environment.allows_plaintext_token()
+                self._token.may_leave_host = bool(tls) or self._plaintext_token
+            transport = Transport(self._addresses, self._fleet, tls, self._token, self._timeout)
             self._transports.setdefault(loop, transport)
             weakref.finalize(self, transport.close).atexit = False
         return self._transports[loop]
@@ -109,13 +111,3 @@ class Client:
 
     async def _unpack(self, data: bytes, type: Any, what: str, strict: bool = False) -> Any:
         return _codec.decode(await self._references.load(data), type, what, strict)
-
-
-def _parse(addresses: str | Sequence[str]) -> list[str]:
-    parsed = []
-    for address in (addresses if isinstance(addresses, str) else ",".join(addresses)).split(","):
-        match = _ADDRESS.fullmatch(address.strip())
-        if not match or int(match[2] or 0) > 65_535:
-            raise ValueError(f"the address is {address!r}, but must have the form host:port")
-        parsed.append(f"{match[1]}:{match[2] or 7001}")
-    return list(dict.fromkeys(parsed))

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 
 import type { App } from "../app.js";
 import { Client } from "../client.js";
+import { TLS_VARIABLES } from "../environment.js";
 import { checkOptions } from "../options.js";
 import { millis, type Duration } from "../time.js";
 import type { Worker } from "../worker.js";
@@ -73,7 +74,14 @@ export class TestServer {
 
   /** The variables that connect a child process to this fleet. */
   get env(): Record<string, string> {
-    return { CAXTON_ADDRESSES: this.address, CAXTON_FLEET: this.fleet };
+    const cleared = TLS_VARIABLES.filter((name) => process.env[name]).map(
+      (name) => [name, ""] as const,
+    );
+    return {
+      ...Object.fromEntries(cleared),
+      CAXTON_ADDRESSES: this.address,
+      CAXTON_FLEET: this.fleet,
+    };
   }
 
   /** Returns an empty fleet on the same server. */
@@ -89,7 +97,12 @@ export class TestServer {
 
   /** Returns a new client for this fleet. */
   client(options: { timeout?: Duration } = {}): Client {
-    const client = new Client({ ...options, addresses: this.address, fleet: this.fleet });
+    const client = new Client({
+      tls: false,
+      ...options,
+      addresses: this.address,
+      fleet: this.fleet,
+    });
     this.#cleanups.push(() => client.close());
     return client;
   }

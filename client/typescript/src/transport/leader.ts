@@ -1,10 +1,11 @@
-import { CaxtonError, Unavailable } from "../errors.js";
+import { CaxtonError, InvalidArgument, Unavailable } from "../errors.js";
 import { asError } from "../failures.js";
 import { Latch } from "../latch.js";
 import { EMPTY, method, pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import type { Tls } from "../tls.js";
 import { Channel } from "./channel.js";
+import { type ChosenCluster, ClusterGuard, peers } from "./cluster-guard.js";
 import type { Token } from "./token.js";
 
 // With this header, a node responds when it becomes the leader, or after 200 ms.
@@ -23,6 +24,7 @@ export class LeaderFinder {
   urgentCalls = 0;
   reached = false;
   readonly addresses: Set<string>;
+  readonly guard: ClusterGuard;
   readonly #channels = new Map<string, Channel>();
   readonly #problems = new Map<string, string>();
   readonly #probing = new Set<string>();
@@ -37,7 +39,9 @@ export class LeaderFinder {
     addresses: readonly string[],
     private readonly tls?: Tls,
     private readonly token?: Token,
+    cluster?: ChosenCluster,
   ) {
+    this.guard = new ClusterGuard(addresses, cluster);
     this.addresses = new Set(addresses);
   }
 
@@ -51,6 +55,8 @@ export class LeaderFinder {
     const begun = now();
     for (;;) {
       if (this.#closed) throw new CaxtonError("the client is closed");
+      if (this.guard.rejection)
+        throw new InvalidArgument(this.guard.rejection, "INVALID_ARGUMENT", false, {}, "addresses");
       const leader = this.current();
       if (leader) return leader;
       const absent = !this.reached && this.#problems.size === this.addresses.size;
@@ -117,6 +123,7 @@ export class LeaderFinder {
   #endSearch(): void {
     this.#probing.clear();
     this.#problems.clear();
+    this.guard.endSearch();
     this.#found.set();
     this.#found = new Latch();
   }
@@ -133,15 +140,23 @@ export class LeaderFinder {
         const node = await this.#describe(channel, responded);
         if (found.done) return;
         this.reached = responded = true;
+        const objection = this.guard.objection(address, node);
+        if (this.guard.rejection) {
+          this.#endSearch();
+          return;
+        }
+        if (!objection) for (const peer of peers(node)) this.addresses.add(peer);
         const current = node.term >= (this.#node?.term ?? 0) || now() - begun > OLD_TERM_MILLIS;
-        if (node.role === pb.NodeRole.LEADER && node.ready && current) {
+        if (node.role === pb.NodeRole.LEADER && node.ready && current && !objection) {
           this.#adopt(channel, node);
           return;
         }
-        this.#problems.set(address, `${address}: not the leader`);
+        this.#problems.set(address, objection || `${address}: not the leader`);
         this.#search();
       } catch (error) {
-        if (!found.done) this.#problems.set(address, asError(error).message);
+        if (found.done) return;
+        this.#problems.set(address, asError(error).message);
+        this.guard.down(address);
         responded = false;
       }
     } while (!(await found.wait(responded ? 10 : 100)));
@@ -151,13 +166,9 @@ export class LeaderFinder {
     const { path, response } = method("GetNode");
     const { received } = channel;
     try {
-      const node = response.decode(
+      return response.decode(
         await channel.unary(path, EMPTY, DEAD_CONNECTION_MILLIS, false, longPoll ? LONG_POLL : {}),
       );
-      for (const { nodeId, clientAddress } of node.members) {
-        if (clientAddress && nodeId !== node.nodeId) this.addresses.add(clientAddress);
-      }
-      return node;
     } catch (error) {
       if (channel.received === received) channel.close("no response");
       throw error;

@@ -29,9 +29,9 @@ export class Token {
   readonly #mayLeaveHost: boolean;
   #readAt = now();
 
-  constructor(settings: TokenSettings, secure: boolean) {
+  constructor(settings: TokenSettings, mayLeaveHost: boolean) {
     this.#settings = settings;
-    this.#mayLeaveHost = secure || process.env.CAXTON_TOKEN_PLAINTEXT === "true";
+    this.#mayLeaveHost = mayLeaveHost;
   }
 
   secret(ageMax = REFRESH_MILLIS): string {
@@ -66,11 +66,15 @@ export class Token {
   }
 }
 
+export function redact(message: string): string {
+  return message.replace(/caxton_[\w-]{32,}/g, "[token hidden]");
+}
+
 function read(file: string): string {
   try {
     return checked(readFileSync(file, "utf8"), file);
   } catch (error) {
-    const problem = asError(error).message.replace(/caxton_[\w-]{32,}/g, "[token hidden]");
+    const problem = redact(asError(error).message);
     throw new TypeError(`cannot read the token file: ${problem}`);
   }
 }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CaxtonError, OutcomeUnknown, Unavailable } from "../errors.js";
 import { asError } from "../failures.js";
 import { Latch } from "../latch.js";
+import { allowsPlaintextToken } from "../environment.js";
 import {
   type Init,
   type Method,
@@ -14,6 +15,7 @@ import {
 import { now } from "../time.js";
 import type { Tls } from "../tls.js";
 import { Batcher } from "./batcher.js";
+import type { ChosenCluster } from "./cluster-guard.js";
 import { LeaderFinder } from "./leader.js";
 import { Session } from "./session.js";
 import { CONCLUSIVE, errorFor, hasReason, NO_LEADER, RETRIED } from "./status.js";
@@ -29,6 +31,8 @@ export interface Settings {
   tls?: Tls;
   token?: TokenSettings;
   timeout: number;
+  /** Keeps the lease thread on the cluster that the main thread chose. */
+  cluster?: ChosenCluster;
 }
 
 /** Sends calls to the leader and retries them until they have an outcome. */
@@ -48,11 +52,12 @@ export class Transport {
   #opening?: Promise<void>;
 
   constructor(settings: Settings) {
-    const token = settings.token && new Token(settings.token, Boolean(settings.tls));
+    const token =
+      settings.token && new Token(settings.token, Boolean(settings.tls) || allowsPlaintextToken());
     const objection = settings.addresses.map((address) => token?.objection(address)).find(Boolean);
     if (objection) throw new TypeError(objection);
     this.#settings = settings;
-    this.leader = new LeaderFinder(settings.addresses, settings.tls, token);
+    this.leader = new LeaderFinder(settings.addresses, settings.tls, token, settings.cluster);
   }
 
   /** A getter keeps the token out of logged objects. */

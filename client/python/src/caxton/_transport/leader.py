@@ -9,8 +9,9 @@ from collections.abc import Sequence
 from caxton._protocol import Message, method, pb
 from caxton._runtime import Job, Promise, start_io
 from caxton._transport.channel import Channel
+from caxton._transport.cluster_guard import ClusterGuard, peers
 from caxton._transport.token import Token
-from caxton.errors import CaxtonError, Unavailable
+from caxton.errors import CaxtonError, InvalidArgument, Unavailable
 from caxton.tls import Tls
 
 # With this header, a node responds when it becomes the leader, or after 200 ms.
@@ -31,6 +32,7 @@ class LeaderFinder:
         self.urgent_calls = 0
         self.reached = False
         self._addresses = list(addresses)
+        self._guard = ClusterGuard(addresses)
         self._tls = tls
         self._token = token
         self._channels: dict[str, Channel] = {}
@@ -51,6 +53,8 @@ class LeaderFinder:
         while self._leader is None or self._leader.closed:
             if self._closed:
                 raise CaxtonError("the client is closed")
+            if self._guard.rejection:
+                raise InvalidArgument(self._guard.rejection, "INVALID_ARGUMENT", field="addresses")
             now = time.monotonic()
             absent = not self.reached and len(self._problems) == len(self._addresses)
             if now >= deadline or (absent and now - begun >= _NO_SERVER_SECONDS):
@@ -108,6 +112,7 @@ class LeaderFinder:
             probe.cancel()
         self._probes.clear()
         self._problems.clear()
+        self._guard.end_search()
         self._found.set(None)
         self._found = Promise()
 
@@ -122,20 +127,26 @@ class LeaderFinder:
                 node = await self._describe(channel, responded)
             except CaxtonError as error:
                 self._problems[address], responded = str(error), False
+                self._guard.down(address)
             else:
                 if found.done:
                     return
                 self.reached = responded = True
+                objection = self._guard.objection(address, node)
+                if self._guard.rejection:
+                    return self._end_search()
+                if not objection:
+                    self._addresses += [a for a in peers(node) if a not in self._addresses]
                 current = node.term >= self._term or time.monotonic() - begun > _OLD_TERM_SECONDS
-                if node.role == pb.NODE_ROLE_LEADER and node.ready and current:
+                if node.role == pb.NODE_ROLE_LEADER and node.ready and current and not objection:
                     return self._adopt(channel, node)
-                self._problems[address] = f"{address}: not the leader"
+                self._problems[address] = objection or f"{address}: not the leader"
                 self._search()
             await asyncio.sleep(0.01 if responded else 0.1)
 
     async def _describe(self, channel: Channel, long_poll: bool) -> Message:
         try:
-            node = await channel.unary(
+            return await channel.unary(
                 method("GetNode"),
                 b"",
                 _DEAD_CONNECTION_SECONDS,
@@ -145,11 +156,6 @@ class LeaderFinder:
             if time.monotonic() - channel.heard >= _DEAD_CONNECTION_SECONDS:
                 channel.close("no response")
             raise
-        others = [
-            member.client_address for member in node.members if member.node_id != node.node_id
-        ]
-        self._addresses += [a for a in others if a and a not in self._addresses]
-        return node
 
     def _adopt(self, channel: Channel, node: Message) -> None:
         # One node can have two addresses, and its working connection must be kept.

@@ -13,9 +13,7 @@ _REFRESH_SECONDS = 5
 
 
 class Token:
-    def __init__(
-        self, secret: str | None, file: str | os.PathLike[str] | None, secure: bool
-    ) -> None:
+    def __init__(self, secret: str | None, file: str | os.PathLike[str] | None) -> None:
         if secret is not None and file is not None:
             raise ValueError(
                 "set either token (CAXTON_TOKEN) or token_file (CAXTON_TOKEN_FILE), but not both"
@@ -23,12 +21,7 @@ class Token:
         self._file = None if file is None else Path(file).absolute()
         self._secret = _read(self._file) if self._file else _checked(secret or "", "the token")
         self._read_at = time.monotonic()
-        self._may_leave_host = secure or os.environ.get("CAXTON_TOKEN_PLAINTEXT") == "true"
-
-    @classmethod
-    def from_environment(cls, secure: bool) -> "Token | None":
-        secret, file = os.environ.get("CAXTON_TOKEN"), os.environ.get("CAXTON_TOKEN_FILE")
-        return cls(secret or None, file or None, secure) if secret or file else None
+        self.may_leave_host = False
 
     def secret(self, age_max: float = _REFRESH_SECONDS) -> str:
         if self._file and time.monotonic() - self._read_at >= age_max:
@@ -41,7 +34,7 @@ class Token:
 
     def objection(self, address: str) -> str:
         """Returns why the token must not be sent to this address, if there is a reason."""
-        if self._may_leave_host or _LOOPBACK.fullmatch(address):
+        if self.may_leave_host or _LOOPBACK.fullmatch(address):
             return ""
         return (
             f"the token is not sent to {address} without TLS; pass tls=Tls(...) to Client, or set "
@@ -58,11 +51,15 @@ class Token:
         return error
 
 
+def redact(message: str) -> str:
+    return re.sub(r"caxton_[\w-]{32,}", "[token hidden]", message)
+
+
 def _read(file: Path) -> str:
     try:
         text = file.read_text(encoding="utf-8-sig", errors="replace")
     except OSError as error:
-        name = re.sub(r"caxton_[\w-]{32,}", "[token hidden]", str(file))
+        name = redact(str(file))
         raise ValueError(f"cannot read the token file {name}: {error.strerror}") from None
     return _checked(text, f"the token in {file}")
 

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 
+from caxton._environment import TLS_VARIABLES
 from caxton.testing.server import TestServer
 
 
@@ -26,4 +27,6 @@ def caxton_server(caxton_session_server: TestServer, monkeypatch: pytest.MonkeyP
     server = replace(caxton_session_server, fleet=f"test-{uuid.uuid4().hex[:12]}")
     monkeypatch.setenv("CAXTON_ADDRESSES", server.address)
     monkeypatch.setenv("CAXTON_FLEET", server.fleet)
+    for name in TLS_VARIABLES:
+        monkeypatch.delenv(name, raising=False)
     return server

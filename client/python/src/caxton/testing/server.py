@@ -52,7 +52,7 @@ class TestServer:
 
     def client(self, **options: Any) -> Client:
         """Returns a new client for this fleet, which the caller closes."""
-        return Client(self.address, fleet=self.fleet, **options)
+        return Client(self.address, fleet=self.fleet, **{"tls": False, **options})
 
     def serve(self, app: App, *, client: Client | None = None, **options: Any) -> ServedApp:
         """Connects `app` to this fleet and runs a worker, for a `with` or `async with` block.

@@ -2,6 +2,7 @@ package io.caxton.client;
 
 import io.caxton.client.call.Calls;
 import io.caxton.client.node.ClientConfig;
+import io.caxton.client.node.ClientEnvironment;
 import io.caxton.client.node.SystemTimer;
 import io.caxton.client.node.TokenCredentials;
 import io.caxton.client.node.TokenSource;
@@ -14,15 +15,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Builds a {@link CaxtonClient}. Only the addresses are needed. */
+/** Builds a {@link CaxtonClient}. Connection settings default to the {@link #environment}. */
 public final class ClientBuilder {
   private final List<String> addresses = new ArrayList<>();
-  private String fleet = "default";
+  private boolean addressesGiven;
+  private ClientEnvironment environment = new ClientEnvironment(System.getenv());
+  private Supplier<String> fleet = () -> environment.fleet();
   private String clientName = "java pid " + ProcessHandle.current().pid();
   private Duration callTimeout = Duration.ofSeconds(30);
   private Duration tryTimeout = Duration.ofSeconds(1);
@@ -34,16 +38,26 @@ public final class ClientBuilder {
   private boolean blockWhenFull = true;
   private References references = References.NONE;
   private Optional<TlsFiles> tls = Optional.empty();
-  private Supplier<Optional<TokenSource>> token = () -> TokenSource.from(System.getenv());
-  private boolean plaintextToken = "true".equals(System.getenv("CAXTON_TOKEN_PLAINTEXT"));
+  private Supplier<Optional<TokenSource>> token = () -> environment.token();
+  private boolean plaintextToken;
   private Optional<Executor> callbackExecutor = Optional.empty();
   private Optional<Supplier<List<String>>> discovery = Optional.empty();
 
   ClientBuilder() {}
 
   /**
+   * Replaces the process's environment as the source of CAXTON_ADDRESSES, CAXTON_FLEET and the
+   * token and TLS variables. With an empty map, the client uses only what is set on this builder.
+   */
+  public ClientBuilder environment(Map<String, String> variables) {
+    environment = new ClientEnvironment(variables);
+    return this;
+  }
+
+  /**
    * host:port of the client API of any of the nodes, port 7001 unless named; one string may hold
-   * several, separated by commas. Nodes not named are found through these.
+   * several, separated by commas. Nodes not named are found through these. The default is
+   * CAXTON_ADDRESSES, or 127.0.0.1:7001.
    */
   public ClientBuilder addresses(String... hostPorts) {
     return addresses(Arrays.asList(hostPorts));
@@ -52,6 +66,7 @@ public final class ClientBuilder {
   /** See {@link #addresses(String...)}. */
   public ClientBuilder addresses(Collection<String> hostPorts) {
     addresses.addAll(hostPorts);
+    addressesGiven = true;
     return this;
   }
 
@@ -64,9 +79,12 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** The fleet that {@link CaxtonClient}'s own calls work in; "default" unless set. */
+  /**
+   * The fleet that {@link CaxtonClient}'s own calls work in. The default is CAXTON_FLEET, or
+   * "default".
+   */
   public ClientBuilder fleet(String name) {
-    fleet = name;
+    fleet = () -> name;
     return this;
   }
 
@@ -150,6 +168,7 @@ public final class ClientBuilder {
     return this;
   }
 
+  /** Encrypts the connections. The default comes from CAXTON_TLS_CA and the other TLS variables. */
   public ClientBuilder tls(TlsFiles files) {
     tls = Optional.of(files);
     return this;
@@ -215,9 +234,12 @@ public final class ClientBuilder {
   }
 
   ClientConfig config() {
+    Optional<PemFiles> pemFiles =
+        environment.tls(
+            tls.map(files -> new PemFiles(files.trusted(), files.own(), files.ownKey())));
     return new ClientConfig(
-        addresses,
-        fleet,
+        addressesGiven ? addresses : environment.addresses().orElse(List.of("127.0.0.1:7001")),
+        fleet.get(),
         clientName,
         callTimeout,
         tryTimeout,
@@ -227,8 +249,16 @@ public final class ClientBuilder {
         callsInFlight,
         itemsWaitingMax,
         blockWhenFull,
-        tls.map(files -> new PemFiles(files.trusted(), files.own(), files.ownKey())),
-        token.get().map(source -> new TokenCredentials(source, tls.isPresent() || plaintextToken)),
+        pemFiles,
+        token
+            .get()
+            .map(
+                source ->
+                    new TokenCredentials(
+                        source,
+                        pemFiles.isPresent()
+                            || plaintextToken
+                            || environment.allowsPlaintextToken())),
         callbackExecutor,
         discovery,
         references);

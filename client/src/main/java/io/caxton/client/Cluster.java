@@ -9,6 +9,7 @@ import io.caxton.v1.ChangeMembersRequest;
 import io.caxton.v1.ChangeMembersResponse;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.GetNodeRequest;
+import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.IncidentsGrpc;
 import io.caxton.v1.ListIncidentsRequest;
 import io.caxton.v1.ListIncidentsResponse;
@@ -28,8 +29,10 @@ import io.caxton.v1.VerifyReplicasResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +68,22 @@ public final class Cluster {
       asked.add(new ClusterNode(calls, node).status());
     }
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .thenRun(() -> requireOneCluster(asked))
         .thenApply(all -> distinct(asked));
+  }
+
+  private void requireOneCluster(List<CompletableFuture<NodeStatus>> answered) {
+    Map<String, GetNodeResponse> views = new HashMap<>();
+    for (CompletableFuture<NodeStatus> one : answered) {
+      one.join().view().ifPresent(view -> views.put(one.join().address(), view));
+    }
+    calls
+        .leader()
+        .rejection(views)
+        .ifPresent(
+            mixed -> {
+              throw calls.exception(mixed);
+            });
   }
 
   /** A node may be known under two addresses: as it was configured, and as it calls itself. */

@@ -82,9 +82,15 @@ public final class Request<Q, R> implements LeaderFinder.Waiting {
       giveUp("the client was closed");
       return;
     }
+    Optional<CallFailure> rejection = calls.leader().rejection();
+    if (rejection.isPresent()) {
+      settle(rejection.get());
+      return;
+    }
     long leftNanos = deadlineNanos - calls.timer().nanoTime();
     if (leftNanos <= 0) {
-      giveUp("no response in " + (calls.timer().nanoTime() - begunNanos) / 1_000_000 + " ms");
+      long millis = (calls.timer().nanoTime() - begunNanos) / 1_000_000;
+      giveUp(calls.leader().explain("no response in " + millis + " ms"));
       return;
     }
     Optional<Node> node = choice.pick();

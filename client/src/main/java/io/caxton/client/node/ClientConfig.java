@@ -77,6 +77,7 @@ public record ClientConfig(
         .flatMap(some -> Arrays.stream(some.split("[,;]")))
         .filter(address -> !address.isBlank())
         .map(ClientConfig::address)
+        .distinct()
         .toList();
   }
 

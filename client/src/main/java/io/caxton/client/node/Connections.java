@@ -25,6 +25,7 @@ public final class Connections implements AutoCloseable {
 
   private final Channels channels;
   private final Nodes nodes;
+  private final ClusterGuard guard;
   private final LeaderFinder leader;
   private final HomeNode home;
   private volatile int featureLevel;
@@ -34,9 +35,10 @@ public final class Connections implements AutoCloseable {
     this.timer = timer;
     channels = new Channels(config.tls(), config.token(), virtual);
     nodes = new Nodes(this);
-    config.addresses().forEach(nodes::at);
+    guard = new ClusterGuard(config.addresses(), timer);
     leader = new LeaderFinder(this, config.silence().toNanos());
-    home = new HomeNode(nodes);
+    config.addresses().forEach(nodes::at);
+    home = new HomeNode(nodes, guard, leader);
     timer.every(
         TimeUnit.SECONDS.toNanos(TLS_SECONDS), () -> virtual.execute(channels::refreshCredentials));
     config.discovery().ifPresent(this::discoverLater);
@@ -55,7 +57,7 @@ public final class Connections implements AutoCloseable {
       if (leader.isSearching()) {
         ClientConfig.parse(discovery.get()).stream()
             .takeWhile(address -> !closed)
-            .forEach(nodes::at);
+            .forEach(address -> guard.discovered(nodes.at(address).address()));
       }
     } catch (RuntimeException e) {
       System.getLogger("io.caxton.client")
@@ -84,6 +86,10 @@ public final class Connections implements AutoCloseable {
 
   public LeaderFinder leader() {
     return leader;
+  }
+
+  ClusterGuard guard() {
+    return guard;
   }
 
   public HomeNode home() {

@@ -10,16 +10,27 @@ import java.util.Optional;
  */
 public final class HomeNode implements NodeChoice {
   private final Nodes nodes;
+  private final ClusterGuard guard;
+  private final LeaderFinder leader;
   private volatile Node home;
 
-  HomeNode(Nodes nodes) {
+  HomeNode(Nodes nodes, ClusterGuard guard, LeaderFinder leader) {
+    this.guard = guard;
+    this.leader = leader;
     this.nodes = nodes;
     home = nodes.random();
   }
 
   @Override
   public Optional<Node> pick() {
-    return Optional.of(home);
+    for (int left = nodes.all().size(); left > 0; left--) {
+      Node node = home;
+      if (guard.allows(node.address())) {
+        return Optional.of(node);
+      }
+      moveFrom(node);
+    }
+    return leader.pick();
   }
 
   @Override

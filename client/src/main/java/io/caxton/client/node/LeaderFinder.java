@@ -99,9 +99,38 @@ public final class LeaderFinder implements NodeChoice {
       return Optional.empty();
     }
     Node hinted = connections.nodes().at(address);
-    return hinted == node || hinted.refusedWithin(HINT_DOUBTFUL_NANOS)
+    return hinted == node
+            || connections.guard().isForeign(address)
+            || hinted.refusedWithin(HINT_DOUBTFUL_NANOS)
         ? Optional.empty()
         : Optional.of(hinted);
+  }
+
+  /** gRPC reconnects silently, but another cluster's node may have the address by then. */
+  synchronized void disconnected(Node node) {
+    if (leader.isPresent() && leader.get() == node && !connections.closed()) {
+      leader = Optional.empty();
+      search();
+    }
+  }
+
+  /** The failure of every request, if the addresses named two clusters from the start. */
+  public Optional<CallFailure> rejection() {
+    return connections
+        .guard()
+        .rejection()
+        .map(why -> CallFailure.refused(ErrorReason.INVALID_ARGUMENT, "addresses", why));
+  }
+
+  /** As {@link #rejection()}, for a caller that has asked the nodes before the search did. */
+  public Optional<CallFailure> rejection(Map<String, GetNodeResponse> viewsByAddress) {
+    connections.guard().compare(viewsByAddress);
+    return rejection();
+  }
+
+  /** Adds to a timeout's message that another cluster responded, if one did. */
+  public String explain(String timeout) {
+    return connections.guard().warning().map(mixed -> timeout + "; " + mixed).orElse(timeout);
   }
 
   /** Asks the others, while requests still go to the node that is late. */
@@ -121,8 +150,9 @@ public final class LeaderFinder implements NodeChoice {
   }
 
   public synchronized void search() {
-    if (search == null && !connections.closed()) {
+    if (search == null && !connections.closed() && rejection().isEmpty()) {
       long rest = foundNanos + Pauses.shortNanos() - timer.nanoTime();
+      connections.guard().beginSearch();
       search = new LeaderSearch(connections, this);
       searchedSinceNanos = timer.nanoTime();
       timer.later(Math.max(0, rest), search::start);
@@ -217,7 +247,10 @@ public final class LeaderFinder implements NodeChoice {
       }
     }
     for (Waiting request : waiting) {
-      if ((request.overdue(nowNanos) || connections.closed() || request.hasNode())
+      if ((request.overdue(nowNanos)
+              || connections.closed()
+              || rejection().isPresent()
+              || request.hasNode())
           && waiting.remove(request)) {
         request.next();
       }

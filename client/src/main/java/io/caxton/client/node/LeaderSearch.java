@@ -9,6 +9,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -67,7 +68,7 @@ final class LeaderSearch {
   }
 
   private void ask(Node node, boolean longPoll) {
-    if (over || connections.closed()) {
+    if (over || connections.closed() || finder.rejection().isPresent()) {
       return;
     }
     // A busy leader may need longer, and would never be found if every answer came too late.
@@ -103,6 +104,17 @@ final class LeaderSearch {
     @Override
     public void onNext(GetNodeResponse answer) {
       node.heard();
+      if (over) {
+        return;
+      }
+      if (!connections.guard().admits(node.address(), answer)) {
+        finder.notApart(node);
+        if (connections.guard().isForeign(node.address())) {
+          // A stale DNS record may have led to the other cluster.
+          connections.later(0, node::resolveAgain);
+        }
+        return;
+      }
       finder.described(LeaderSearch.this, node, answer);
       if (answer.getRole() == NodeRole.NODE_ROLE_LEADER && answer.getReady()) {
         connections.atLevel(answer.getFeatureLevel());
@@ -119,6 +131,14 @@ final class LeaderSearch {
 
     @Override
     public void onError(Throwable error) {
+      if (over) {
+        return;
+      }
+      if (Status.fromThrowable(error).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        connections.guard().silent(node.address());
+      } else {
+        connections.guard().down(node.address());
+      }
       finder.notApart(node);
       askAgain(node, false);
     }

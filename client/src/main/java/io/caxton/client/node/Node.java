@@ -107,7 +107,14 @@ public final class Node {
             keepWarm(warm);
           });
     } else {
-      warm.notifyWhenStateChanged(state, () -> keepWarm(warm));
+      warm.notifyWhenStateChanged(
+          state,
+          () -> {
+            if (state == ConnectivityState.READY && warm.equals(channel)) {
+              connections.leader().disconnected(this);
+            }
+            keepWarm(warm);
+          });
     }
   }
 

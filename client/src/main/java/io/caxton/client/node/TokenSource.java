@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -41,25 +40,12 @@ public final class TokenSource {
     }
   }
 
-  public static Optional<TokenSource> from(Map<String, String> environment) {
-    String token = environment.getOrDefault("CAXTON_TOKEN", "");
-    String file = environment.getOrDefault("CAXTON_TOKEN_FILE", "");
-    if (token.isEmpty()) {
-      return file.isEmpty() ? Optional.empty() : Optional.of(in(Path.of(file)));
-    }
-    if (!file.isEmpty()) {
-      throw new IllegalArgumentException(
-          "CAXTON_TOKEN and CAXTON_TOKEN_FILE are both set; unset one of them");
-    }
-    return Optional.of(of(token));
-  }
-
   /** Hides anything that looks like a token in a message that quotes the user's input. */
   public static String redact(String message) {
     return SECRET.matcher(message).replaceAll("[token hidden]");
   }
 
-  String secret() {
+  public String secret() {
     return secret;
   }
 

@@ -93,6 +93,7 @@ public final class CursorStream<Q, R> implements AutoCloseable {
     }
     Optional<Node> node = choice.pick();
     if (node.isEmpty()) {
+      calls.leader().rejection().ifPresent(mixed -> end(Optional.of(calls.exception(mixed))));
       calls.leader().search();
       if (!over && !tooLong()) {
         calls.later(Pauses.shortNanos(), this::open);

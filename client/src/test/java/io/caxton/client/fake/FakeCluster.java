@@ -1,11 +1,13 @@
 package io.caxton.client.fake;
 
+import io.caxton.v1.NodeAddress;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
@@ -23,6 +25,8 @@ public final class FakeCluster implements AutoCloseable {
   private final AtomicLong term = new AtomicLong();
   private volatile int leaseMillis = 10_000;
 
+  private volatile String key = "caxton/" + UUID.randomUUID();
+
   public FakeCluster(int size) {
     this(size, InsecureServerCredentials.create());
   }
@@ -38,6 +42,21 @@ public final class FakeCluster implements AutoCloseable {
     return nodes.get(i);
   }
 
+  String key() {
+    return key;
+  }
+
+  List<NodeAddress> members() {
+    return nodes.stream()
+        .map(
+            node ->
+                NodeAddress.newBuilder()
+                    .setNodeId(node.id)
+                    .setClientAddress(node.address())
+                    .build())
+        .toList();
+  }
+
   public String[] addresses() {
     return nodes.stream().map(FakeNode::address).toArray(String[]::new);
   }
@@ -51,6 +70,7 @@ public final class FakeCluster implements AutoCloseable {
    * As another cluster would at the same addresses: it knows no session, and its terms begin anew.
    */
   public void beginAnew() {
+    key = "caxton/" + UUID.randomUUID();
     state.forgetSessions();
     term.set(0);
     lead(0);

@@ -24,6 +24,8 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                   .setRole(leads ? NodeRole.NODE_ROLE_LEADER : NodeRole.NODE_ROLE_FOLLOWER)
                   .setReady(true)
                   .setTerm(node.cluster.term())
+                  .setClusterKey(node.cluster.key())
+                  .addAllMembers(node.cluster.members())
                   .setLeaderClientAddress(node.cluster.leader().map(FakeNode::address).orElse(""))
                   .build());
           out.onCompleted();

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.ClientTestBase;
+import io.caxton.client.fake.FakeCluster;
 import io.caxton.v1.ErrorReason;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +63,51 @@ class LeaderFinderTest extends ClientTestBase {
                 client.cluster().status().join().stream()
                     .allMatch(node -> node.view().isPresent()));
     assertThat(client.tasks().submit(task("b")).join().getCreated()).isTrue();
+  }
+
+  @Test
+  void shouldRejectTheAddressesOfTwoClusters() {
+    try (FakeCluster other = new FakeCluster(1)) {
+      CaxtonClient client = openManual(builder().addresses(other.addresses()));
+
+      assertThat(failure(client.cluster().status())).hasMessageContaining("different clusters");
+      assertThat(failure(client.tasks().submit(task("a"))).reason())
+          .isEqualTo(ErrorReason.INVALID_ARGUMENT);
+      assertThat(cluster.node(0).requests() + other.node(0).requests()).isZero();
+    }
+  }
+
+  @Test
+  void shouldNotFailOverToAnotherCluster() {
+    try (FakeCluster other = new FakeCluster(1)) {
+      other.node(0).pause();
+      CaxtonClient client = open(builder().addresses(other.addresses()));
+      client.tasks().submit(task("a")).join();
+
+      other.node(0).resume();
+      cluster.leadNobody();
+      var submitted = client.tasks().submit(task("b"));
+      await().during(Duration.ofMillis(500)).until(() -> !submitted.isDone());
+      cluster.lead(1);
+
+      assertThat(submitted.join().getCreated()).isTrue();
+      assertThat(other.node(0).requests()).isZero();
+    }
+  }
+
+  @Test
+  void shouldFollowDiscoveryToARestoredCluster() {
+    try (FakeCluster restored = new FakeCluster(1)) {
+      CaxtonClient client = open(builder().discovery(() -> List.of(restored.addresses())));
+      client.tasks().submit(task("a")).join();
+
+      for (int i = 0; i < 3; i++) {
+        cluster.node(i).kill();
+      }
+
+      String address = restored.node(0).address();
+      await().until(() -> client.cluster().leaderAddress().orElse("").equals(address));
+    }
   }
 
   @Test

@@ -20,7 +20,8 @@ class TokenSourceTest {
   void shouldFollowAFileAndKeepTheTokenWhileItIsReplaced() throws IOException {
     Path file = Files.writeString(folder.resolve("token"), "\uFEFFfirst\r\n");
     TokenSource source =
-        TokenSource.from(Map.of("CAXTON_TOKEN", "", "CAXTON_TOKEN_FILE", file.toString()))
+        new ClientEnvironment(Map.of("CAXTON_TOKEN", "", "CAXTON_TOKEN_FILE", file.toString()))
+            .token()
             .orElseThrow();
     TokenCredentials credentials = new TokenCredentials(source, false);
 
@@ -40,7 +41,7 @@ class TokenSourceTest {
             Map.of("CAXTON_TOKEN", "Bearer " + SECRET),
             Map.of("CAXTON_TOKEN_FILE", folder.resolve(SECRET).toString()),
             Map.of("CAXTON_TOKEN", SECRET, "CAXTON_TOKEN_FILE", "token"))) {
-      assertThatThrownBy(() -> TokenSource.from(environment))
+      assertThatThrownBy(() -> new ClientEnvironment(environment).token())
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageNotContaining(SECRET)
           .hasNoCause();

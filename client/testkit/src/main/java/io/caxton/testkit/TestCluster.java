@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -76,7 +77,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** For further clients, with settings of their own; whoever builds one closes it. */
   public ClientBuilder newClient() {
-    return CaxtonClient.builder().addresses(address()).withoutToken();
+    return CaxtonClient.builder().environment(Map.of()).addresses(address());
   }
 
   /** {@code host:port}, for programs that are told where their cluster is. */

@@ -1,6 +1,7 @@
 package io.caxton.client.cli;
 
 import io.caxton.client.CaxtonException;
+import io.caxton.client.cli.call.ClientCommand;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -58,6 +59,10 @@ final class Failures implements IExecutionExceptionHandler {
     if (!error.get("advice").equals("")) {
       err.println("  " + error.get("advice"));
     }
+    if (command.getCommand() instanceof ClientCommand client && client.namedFleet().isPresent()) {
+      error.put("fleet", client.namedFleet().get());
+      err.println("  fleet: " + error.get("fleet"));
+    }
     if (command.getParseResult().hasMatchedOption("--json")) {
       error.put("exit_code", exitCode);
       command.getOut().println(Json.of(Map.of("error", error)));
@@ -66,6 +71,9 @@ final class Failures implements IExecutionExceptionHandler {
   }
 
   private static String advice(CaxtonException failure) {
+    if (failure.getMessage().contains("belong to different clusters")) {
+      return "Correct --addresses or CAXTON_ADDRESSES.";
+    }
     if (failure.details().containsKey("current_position")) {
       return "Omit --from to watch from now on.";
     }

@@ -1,5 +1,6 @@
 package io.caxton.client.cluster;
 
+import io.caxton.client.node.ClientEnvironment;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,13 @@ public final class JavaProgram {
   public static List<String> server(List<String> arguments) {
     return command(
         "CAXTON_SERVER_FLAGS", SERVER_FLAGS, serverClassPath(), "io.caxton.server.Main", arguments);
+  }
+
+  /** A server of a local cluster, which must not take a client's TLS variables as its settings. */
+  static ProcessBuilder localServer(List<String> arguments) {
+    ProcessBuilder builder = new ProcessBuilder(server(arguments));
+    ClientEnvironment.removeTls(builder.environment());
+    return builder;
   }
 
   public static List<String> agent(Class<?> main, List<String> arguments) {

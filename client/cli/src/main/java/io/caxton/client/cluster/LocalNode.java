@@ -88,7 +88,7 @@ public final class LocalNode {
       arguments.add("--exit-with-stdin");
     }
     Process process =
-        new ProcessBuilder(JavaProgram.server(arguments))
+        JavaProgram.localServer(arguments)
             .redirectInput(bound ? Redirect.PIPE : Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(Redirect.appendTo(log().toFile()))
             .redirectErrorStream(true)
@@ -123,7 +123,7 @@ public final class LocalNode {
     Path output = Files.createTempFile("caxton-" + command, ".txt");
     try {
       Process process =
-          new ProcessBuilder(JavaProgram.server(arguments))
+          JavaProgram.localServer(arguments)
               .redirectOutput(output.toFile())
               .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
               .start();

@@ -56,6 +56,15 @@ class CommandsTest {
   }
 
   @Test
+  void shouldNameTheFleetWhenItAsksForConfirmation() {
+    assertThat(runAt("queue", "purge", "mail", "--fleet=staging", "--json"))
+        .isEqualTo(ExitCode.USAGE);
+
+    assertThat(err.toString()).contains("--yes", "fleet: staging");
+    assertThat(json().getAsJsonObject("error").get("fleet").getAsString()).isEqualTo("staging");
+  }
+
+  @Test
   void shouldNameTheNearestRightWordAndEndWithUsage() {
     assertThat(run("tsk")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("Did you mean: caxton task?");

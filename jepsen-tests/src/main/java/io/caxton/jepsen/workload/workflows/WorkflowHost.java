@@ -8,6 +8,7 @@ import io.caxton.client.durable.Workflow;
 import io.caxton.jepsen.demo.process.ParentWatch;
 import io.caxton.jepsen.workload.Calls;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,7 +45,7 @@ public final class WorkflowHost {
 
   public static void main(String[] args) {
     ParentWatch.start();
-    CaxtonClient client = CaxtonClient.builder().addresses(args[0]).build();
+    CaxtonClient client = CaxtonClient.builder().environment(Map.of()).addresses(args[0]).build();
     String prefix = args[1];
     Worker.Builder worker =
         Worker.builder(client)

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -126,7 +127,10 @@ public final class TestCluster implements AutoCloseable {
   /** The same, set up further. */
   public CaxtonClient client(Consumer<ClientBuilder> more) {
     ClientBuilder builder =
-        CaxtonClient.builder().addresses(clientAddresses()).callTimeout(Duration.ofSeconds(60));
+        CaxtonClient.builder()
+            .environment(Map.of())
+            .addresses(clientAddresses())
+            .callTimeout(Duration.ofSeconds(60));
     more.accept(builder);
     return builder.build();
   }

@@ -2,6 +2,7 @@ package io.caxton.client.cli.access;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
@@ -16,6 +17,7 @@ import io.caxton.v1.ListIdentitiesRequest;
 import io.caxton.v1.ListIdentitiesResponse;
 import io.caxton.v1.RoleBinding;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,6 +68,7 @@ public final class IdentityCommand {
       name = "revoke",
       description = "Removes roles from an identity.",
       footer = {"", "Example:", "  caxton identity revoke finance approver --fleet billing"})
+  @Destructive
   static final class RevokeRoles extends ClientCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The identity's name.")
     private String name;
@@ -79,6 +82,11 @@ public final class IdentityCommand {
     private List<FleetScope.Role> roles;
 
     @Mixin private FleetScope scope;
+
+    @Override
+    protected Optional<String> fleetToName(CaxtonClient client) {
+      return Optional.of(scope.fleet(client));
+    }
 
     @Override
     public int run(CaxtonClient client) {

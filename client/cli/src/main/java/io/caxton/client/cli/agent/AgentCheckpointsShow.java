@@ -2,6 +2,7 @@ package io.caxton.client.cli.agent;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.ExitCode;
@@ -11,6 +12,7 @@ import io.caxton.client.console.Table;
 import io.caxton.client.console.Text;
 import io.caxton.v1.Checkpoint;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,6 +31,7 @@ import picocli.CommandLine.Parameters;
       "  caxton agent checkpoints worker-1",
       "  caxton agent checkpoints worker-1 --pin 17"
     })
+@Destructive
 final class AgentCheckpointsShow extends ClientCommand {
   @Parameters(paramLabel = "ID", description = "The agent's id.")
   private String id;
@@ -58,6 +61,11 @@ final class AgentCheckpointsShow extends ClientCommand {
             "Delete this checkpoint. The request is rejected if it would leave fewer than two"
                 + " restorable checkpoints.")
     private Long delete;
+  }
+
+  @Override
+  protected Optional<String> fleetToName(CaxtonClient client) {
+    return given("--delete") || given("--unpin") ? super.fleetToName(client) : Optional.empty();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.caxton.client.cli.agent;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.cli.text.Sheet;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
           + " agent explain'."
     },
     footer = {"", "Example:", "  caxton agent recover worker-1"})
+@Destructive
 final class AgentRecover extends ClientCommand {
   @Parameters(paramLabel = "ID", description = "The agent's id.")
   private String id;

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
           + " output: at most 1 MiB, or 256 MiB with --store. An exit code other than 0 fails the"
           + " attempt, and the last 1 KiB of standard error is recorded as the reason. The program"
           + " gets your environment, plus CAXTON_TASK_ID, CAXTON_TASK_QUEUE, CAXTON_TASK_ATTEMPT,"
-          + " CAXTON_TASK_FENCE and CAXTON_TASK_FAIRNESS_KEY.",
+          + " CAXTON_TASK_FLEET, CAXTON_TASK_FENCE and CAXTON_TASK_FAIRNESS_KEY.",
       "",
       "To choose the delay before the next attempt, write one of these lines to standard error and"
           + " exit with a code other than 0:",
@@ -129,7 +129,8 @@ final class AgentRun extends ClientCommand {
     }
     StopSignals signals = new StopSignals();
     try (OrphanGuard guard = new OrphanGuard(killAfter)) {
-      ProgramHandler handler = new ProgramHandler(program, killAfter, guard, signals, err());
+      ProgramHandler handler =
+          new ProgramHandler(program, client.fleet().name(), killAfter, guard, signals, err());
       try (Agent agent =
           Agent.builder(client)
               .id(id)

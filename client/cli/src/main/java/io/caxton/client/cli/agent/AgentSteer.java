@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.caxton.client.AgentEpoch;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
@@ -35,6 +36,7 @@ abstract class AgentSteer<R extends Message> extends ClientCommand {
       name = "drain",
       description = "Stops giving an agent new tasks and lets it finish its running tasks.",
       footer = {"", "Example:", "  caxton agent drain worker-1"})
+  @Destructive
   static final class Drain extends AgentSteer<DrainAgentResponse> {
     @Override
     DrainAgentResponse steer(CaxtonClient client, AgentEpoch agent) {
@@ -59,6 +61,7 @@ abstract class AgentSteer<R extends Message> extends ClientCommand {
         "Example:",
         "  caxton agent drain worker-1 && caxton agent deregister worker-1"
       })
+  @Destructive
   static final class Deregister extends AgentSteer<DeregisterAgentResponse> {
     @Override
     DeregisterAgentResponse steer(CaxtonClient client, AgentEpoch agent) {

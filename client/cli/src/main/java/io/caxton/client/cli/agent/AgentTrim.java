@@ -3,6 +3,7 @@ package io.caxton.client.cli.agent;
 import io.caxton.client.AgentEpoch;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
           + " agent checkpoints' shows the last event that each checkpoint covers."
     },
     footer = {"", "Example:", "  caxton agent trim worker-1 --through 1000"})
+@Destructive
 final class AgentTrim extends ClientCommand {
   @Parameters(paramLabel = "ID", description = "The agent's id.")
   private String id;

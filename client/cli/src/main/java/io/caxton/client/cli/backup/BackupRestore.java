@@ -105,7 +105,7 @@ final class BackupRestore extends StoredBackupsCommand {
       object.put("new_position", Restoring.restore(backups, backup, Restoring.data(cluster)));
       cluster.startAll();
       try (CaxtonClient client =
-          CaxtonClient.builder().addresses(cluster.addresses()).withoutToken().build()) {
+          CaxtonClient.builder().environment(Map.of()).addresses(cluster.addresses()).build()) {
         new Readiness(cluster, client).awaitLeader(START);
       }
       object.put("addresses", cluster.addresses());

@@ -7,6 +7,7 @@ import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
 import io.caxton.v1.ErrorReason;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -23,14 +24,28 @@ public abstract class ClientCommand implements Callable<Integer> {
   @Mixin protected Connection connection;
   @Spec protected CommandSpec spec;
 
+  private Optional<String> namedFleet = Optional.empty();
+
   /** Does the work; gives the exit code. */
   public abstract int run(CaxtonClient client) throws Exception;
 
   @Override
   public final Integer call() throws Exception {
     try (CaxtonClient client = connection.open()) {
+      namedFleet = fleetToName(client);
       return run(client);
     }
+  }
+
+  /** Returns the fleet that this invocation changes, if the command is {@link Destructive}. */
+  protected Optional<String> fleetToName(CaxtonClient client) {
+    return getClass().isAnnotationPresent(Destructive.class)
+        ? Optional.of(client.fleet().name())
+        : Optional.empty();
+  }
+
+  public Optional<String> namedFleet() {
+    return namedFleet;
   }
 
   public static <T> T join(CompletableFuture<T> call) {
@@ -75,9 +90,12 @@ public abstract class ClientCommand implements Callable<Integer> {
   public void print(Supplier<Map<String, Object>> object, Supplier<?> text) {
     PrintWriter out = out();
     if (connection.json()) {
-      out.println(Json.of(object.get()));
+      Map<String, Object> fields = new LinkedHashMap<>(object.get());
+      namedFleet.ifPresent(fleet -> fields.putIfAbsent("fleet", fleet));
+      out.println(Json.of(fields));
     } else {
       out.println(text.get().toString().stripTrailing());
+      namedFleet.ifPresent(fleet -> out.println("fleet: " + fleet));
     }
     out.flush();
   }

@@ -9,14 +9,15 @@ import io.caxton.client.cluster.LocalCluster;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
+import io.caxton.client.node.ClientEnvironment;
 import io.caxton.client.store.ObjectStore;
-import io.caxton.text.Quoted;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -24,8 +25,6 @@ import picocli.CommandLine.Spec;
 
 /** Which cluster a command talks to, and how: the same options everywhere. */
 public final class Connection {
-  private static final String ADDRESSES = "CAXTON_ADDRESSES";
-
   private final Map<String, String> environment;
 
   @Spec(Spec.Target.MIXEE)
@@ -62,7 +61,7 @@ public final class Connection {
       names = "--fleet",
       paramLabel = "NAME",
       defaultValue = "default",
-      description = "The fleet (namespace) to use (default: ${DEFAULT-VALUE}).")
+      description = "The fleet (namespace) to use (default: $CAXTON_FLEET, or ${DEFAULT-VALUE}).")
   private String fleet;
 
   @Option(
@@ -87,19 +86,22 @@ public final class Connection {
       names = "--tls-ca",
       paramLabel = "FILE",
       description =
-          "Use TLS, and trust server certificates signed by this certificate authority (PEM).")
+          "Use TLS, and trust server certificates signed by this certificate authority (PEM;"
+              + " default: $CAXTON_TLS_CA).")
   private Path tlsCa;
 
   @Option(
       names = "--tls-certificate",
       paramLabel = "FILE",
-      description = "The client's certificate chain for mutual TLS (PEM).")
+      description =
+          "The client's certificate chain for mutual TLS (PEM; default: $CAXTON_TLS_CERTIFICATE).")
   private Path tlsCertificate;
 
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
-      description = "The private key for --tls-certificate (PEM, PKCS#8).")
+      description =
+          "The private key for --tls-certificate (PEM, PKCS#8; default: $CAXTON_TLS_KEY).")
   private Path tlsKey;
 
   @Option(names = "--json", description = "Print JSON instead of text, for scripts.")
@@ -143,27 +145,36 @@ public final class Connection {
   /** A client; close it. */
   public CaxtonClient open() throws IOException {
     try {
-      ClientBuilder builder = builder(resolve());
+      ClientBuilder builder = builder();
+      requireCluster();
       store().ifPresent(large -> builder.store(large, 64 << 10));
-      return token.build(builder);
+      return builder.build();
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(
-          ExitCode.USAGE, e.getMessage(), "Check --addresses, --store and the TLS options.");
+          ExitCode.USAGE,
+          e.getMessage(),
+          "Check --addresses, --store, the token and the TLS options.");
     }
   }
 
   /** A client's settings as this command line gives them. */
-  ClientBuilder builder(List<String> hostPorts) {
+  ClientBuilder builder() throws IOException {
     if (timeout.isZero()) {
       throw new CommandFailure(
           ExitCode.USAGE, "--timeout is 0", "Use a duration above 0, such as 10s.");
     }
+    Optional<LocalCluster> local = remote() ? Optional.empty() : LocalCluster.open(dir);
     ClientBuilder builder =
         CaxtonClient.builder()
-            .addresses(hostPorts)
-            .fleet(fleet)
+            .environment(
+                local.isPresent() ? ClientEnvironment.withoutTls(environment) : environment)
+            .fleet(typed("--fleet") ? fleet : fromEnvironment(ClientEnvironment::fleet))
             .clientName("caxton command, pid " + ProcessHandle.current().pid())
             .callTimeout(timeout);
+    local.ifPresent(cluster -> builder.addresses(cluster.addresses()));
+    if (remote()) {
+      builder.addresses(named());
+    }
     if (tls || tlsCa != null || tlsCertificate != null || tlsKey != null) {
       builder.tls(
           new TlsFiles(
@@ -171,19 +182,14 @@ public final class Connection {
               Optional.ofNullable(tlsCertificate),
               Optional.ofNullable(tlsKey)));
     }
-    return builder;
+    return token.applyTo(builder);
   }
 
-  private List<String> resolve() throws IOException {
-    if (remote()) {
-      return named();
-    }
-    Optional<LocalCluster> local = LocalCluster.open(dir);
-    if (local.isPresent()) {
-      return local.get().addresses();
-    }
-    if (!dirTyped() && !FreePorts.isFree(ForegroundNode.PORT)) {
-      return List.of("127.0.0.1:" + ForegroundNode.PORT);
+  private void requireCluster() throws IOException {
+    if (remote()
+        || LocalCluster.open(dir).isPresent()
+        || (!typed("--dir") && !FreePorts.isFree(ForegroundNode.PORT))) {
+      return;
     }
     throw new CommandFailure(
         ExitCode.UNAVAILABLE,
@@ -191,22 +197,23 @@ public final class Connection {
         "Start one with 'caxton dev' or 'caxton cluster start', or give --addresses HOST:PORT.");
   }
 
-  private boolean dirTyped() {
-    return command.commandLine().getParseResult().hasMatchedOption("--dir");
+  private boolean typed(String option) {
+    return command.commandLine().getParseResult().hasMatchedOption(option);
   }
 
   /** What is typed counts before what the environment says. */
   private List<String> named() {
-    if (!addresses.isEmpty() || dirTyped()) {
+    if (!addresses.isEmpty() || typed("--dir")) {
       return addresses;
     }
-    String variable = environment.getOrDefault(ADDRESSES, "");
+    return fromEnvironment(ClientEnvironment::addresses).orElse(List.of());
+  }
+
+  private <T> T fromEnvironment(Function<ClientEnvironment, T> setting) {
     try {
-      String value = Quoted.value(variable);
-      return value.isEmpty() ? List.of() : List.of(value);
+      return setting.apply(new ClientEnvironment(environment));
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, ADDRESSES + "=" + variable + " " + e.getMessage(), "");
+      throw new CommandFailure(ExitCode.USAGE, e.getMessage(), "");
     }
   }
 }

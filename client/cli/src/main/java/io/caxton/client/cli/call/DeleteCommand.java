@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
 /**
  * Deletes, or ends, the things that are named; or all that meet conditions, after it showed which.
  */
+@Destructive
 public abstract class DeleteCommand extends ClientCommand {
   private static final int EXAMPLES = 10;
 

@@ -20,10 +20,14 @@ public final class TokenOption {
               + " $CAXTON_TOKEN_FILE).")
   private Path file;
 
+  ClientBuilder applyTo(ClientBuilder builder) {
+    return file == null ? builder : builder.tokenFile(file);
+  }
+
   /** Builds a client that has the token. */
   public CaxtonClient build(ClientBuilder builder) {
     try {
-      return (file == null ? builder : builder.tokenFile(file)).build();
+      return applyTo(builder).build();
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(
           ExitCode.USAGE, e.getMessage(), "Check --addresses, the token and the TLS options.");

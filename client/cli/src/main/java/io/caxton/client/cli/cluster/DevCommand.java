@@ -17,6 +17,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -152,7 +153,10 @@ public final class DevCommand implements Callable<Integer> {
 
   private void awaitReady(ForegroundNode server) throws IOException {
     try (CaxtonClient client =
-        CaxtonClient.builder().addresses(server.cluster().addresses()).withoutToken().build()) {
+        CaxtonClient.builder()
+            .environment(Map.of())
+            .addresses(server.cluster().addresses())
+            .build()) {
       new Readiness(server.cluster(), client).awaitLeader(timeout);
     }
   }

@@ -9,6 +9,7 @@ import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.DurationConverter;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
+import io.caxton.client.node.ClientEnvironment;
 import io.caxton.v1.GetNodeResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -64,7 +65,11 @@ abstract class LocalCommand implements Callable<Integer> {
 
   CaxtonClient client(LocalCluster cluster) {
     return token.build(
-        CaxtonClient.builder().addresses(cluster.addresses()).clientName("caxton cluster"));
+        CaxtonClient.builder()
+            .environment(ClientEnvironment.withoutTls(System.getenv()))
+            .fleet("default")
+            .addresses(cluster.addresses())
+            .clientName("caxton cluster"));
   }
 
   /** The node of this name; 'leader' is whoever leads now. */

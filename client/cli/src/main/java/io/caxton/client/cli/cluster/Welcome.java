@@ -3,6 +3,7 @@ package io.caxton.client.cli.cluster;
 import io.caxton.client.cluster.ForegroundNode;
 import io.caxton.client.cluster.LocalNode;
 import io.caxton.client.console.Programs;
+import io.caxton.client.node.ClientEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,6 +27,10 @@ record Welcome(LocalNode node, Path dir, Map<String, String> environment) {
   }
 
   private String addressOption() {
+    if (!ClientEnvironment.withoutTls(environment).equals(environment)) {
+      // With an address, commands would use TLS, which this server does not offer.
+      return " --dir " + shellWord(dir.toString());
+    }
     return found() ? "" : " --addresses " + address();
   }
 
@@ -70,7 +75,10 @@ record Welcome(LocalNode node, Path dir, Map<String, String> environment) {
     if (home == null || Programs.exists("caxton", environment.getOrDefault("PATH", ""))) {
       return "caxton";
     }
-    String path = Path.of(home, "bin", "caxton").toString();
+    return shellWord(Path.of(home, "bin", "caxton").toString());
+  }
+
+  private static String shellWord(String path) {
     return path.matches("[\\w/.+,:@%-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
   }
 

@@ -2,6 +2,7 @@ package io.caxton.client.cli.conversation;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
@@ -68,6 +69,7 @@ abstract class ConversationSettle extends ClientCommand {
         "Example:",
         "  caxton conversation drop --agent worker-1"
       })
+  @Destructive
   static final class Drop extends ConversationSettle {
     Drop() {
       super(Action.ACTION_DROP, "dropped");

@@ -2,6 +2,7 @@ package io.caxton.client.cli.dead;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.v1.DeadResult;
 import io.caxton.v1.PurgeDeadTasksResponse;
 import java.util.List;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Mixin;
       "Example:",
       "  caxton dead purge --queue reviews --prefix test-"
     })
+@Destructive
 final class DeadPurge extends ClientCommand {
   @Mixin private DeadChoice choice;
 

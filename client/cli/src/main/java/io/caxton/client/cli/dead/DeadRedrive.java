@@ -2,6 +2,7 @@ package io.caxton.client.cli.dead;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.v1.DeadResult;
 import io.caxton.v1.RedriveTasksResponse;
 import java.util.List;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Mixin;
       "  caxton dead redrive order-17",
       "  caxton dead redrive --queue reviews --cause lease_ended"
     })
+@Destructive
 final class DeadRedrive extends ClientCommand {
   @Mixin private DeadChoice choice;
 

@@ -2,6 +2,7 @@ package io.caxton.client.cli.dead;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
           + " completes the task, even if the task is dead-lettered or another agent is running it."
     },
     footer = {"", "Example:", "  caxton dead settle order-17 --fence 4711 --by accept"})
+@Destructive
 final class DeadSettle extends ClientCommand {
   /** What to do with the result. */
   enum Way {

@@ -12,6 +12,7 @@ import io.caxton.client.run.Budgets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The demo's durable agent. Its model is scripted: it calls no LLM, and its token counts are made
@@ -97,7 +98,8 @@ public final class RefundAgent {
   }
 
   public static void main(String[] args) throws IOException {
-    CaxtonClient client = CaxtonClient.builder().addresses(args).clientName("bookshop").build();
+    CaxtonClient client =
+        CaxtonClient.builder().environment(Map.of()).addresses(args).clientName("bookshop").build();
     Worker.builder(client)
         .concurrency(1) // The crash then interrupts only one run.
         .lease(Duration.ofSeconds(3))

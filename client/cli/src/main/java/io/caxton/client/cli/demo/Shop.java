@@ -14,6 +14,7 @@ import io.caxton.v1.Performative;
 import io.caxton.v1.RegisterAgentRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
@@ -47,7 +48,12 @@ public final class Shop implements AutoCloseable {
    */
   public Shop(String address) {
     this.address = address;
-    client = CaxtonClient.builder().addresses(address).clientName("bookshop").build();
+    client =
+        CaxtonClient.builder()
+            .environment(Map.of())
+            .addresses(address)
+            .clientName("bookshop")
+            .build();
     customers.setDaemon(true);
   }
 

@@ -13,6 +13,7 @@ import io.caxton.v1.Capability;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The shop's agents, in a process of their own: it is killed now and then, and they come back. */
@@ -36,7 +37,8 @@ public final class Staff {
   }
 
   public static void main(String[] args) throws IOException {
-    CaxtonClient client = CaxtonClient.builder().addresses(args).clientName("bookshop").build();
+    CaxtonClient client =
+        CaxtonClient.builder().environment(Map.of()).addresses(args).clientName("bookshop").build();
     Thread.startVirtualThread(() -> bookkeeper(client));
     clerk(client, "clerk-anna", 2);
     clerk(client, "clerk-ben", 1);

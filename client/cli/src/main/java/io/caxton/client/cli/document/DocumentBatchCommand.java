@@ -1,6 +1,7 @@
 package io.caxton.client.cli.document;
 
 import io.caxton.client.DocumentBatch;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.v1.WriteDocumentsResponse;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
       "Example:",
       "  caxton document write --delete drafts/7 --put final/7=text --if-absent final/7"
     })
+@Destructive
 final class DocumentBatchCommand extends DocumentWriteCommand {
   @Option(
       names = "--put",

@@ -1,6 +1,7 @@
 package io.caxton.client.cli.document;
 
 import io.caxton.client.DocumentBatch;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.console.Text;
 import io.caxton.v1.WriteDocumentsResponse;
 import java.util.List;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Parameters;
       "A key without a document is not an error. To delete by prefix, use 'caxton document purge'."
     },
     footer = {"", "Example:", "  caxton document delete users/7/language"})
+@Destructive
 final class DocumentDelete extends DocumentWriteCommand {
   @Parameters(
       arity = "1..*",

@@ -2,6 +2,7 @@ package io.caxton.client.cli.document;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Option;
       "Documents are deleted 1,000 at a time. If the command is interrupted, run it again."
     },
     footer = {"", "Example:", "  caxton document purge --prefix chats/7/ --yes"})
+@Destructive
 final class DocumentPurge extends ClientCommand {
   @Option(
       names = "--prefix",

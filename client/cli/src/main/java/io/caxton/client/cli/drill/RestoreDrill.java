@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -95,6 +96,7 @@ final class RestoreDrill extends Drill {
         // The backup may have access control, and be older than this command's token.
         CaxtonClient restored =
             CaxtonClient.builder()
+                .environment(Map.of())
                 .addresses(trial.cluster().addresses())
                 .token(trial.newOperatorToken())
                 .build()) {

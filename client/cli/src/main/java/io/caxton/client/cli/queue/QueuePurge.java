@@ -2,6 +2,7 @@ package io.caxton.client.cli.queue;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Json;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Parameters;
       "Example:",
       "  caxton queue drain reviews && caxton queue purge reviews --yes"
     })
+@Destructive
 final class QueuePurge extends ClientCommand {
   private static final int BATCH = 1_000;
 

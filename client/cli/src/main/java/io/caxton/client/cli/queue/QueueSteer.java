@@ -2,6 +2,7 @@ package io.caxton.client.cli.queue;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
 import io.caxton.v1.Queue;
@@ -30,6 +31,7 @@ abstract class QueueSteer extends ClientCommand {
         "Running tasks continue, and the queue still accepts submissions."
       },
       footer = {"", "Example:", "  caxton queue pause reviews"})
+  @Destructive
   static final class Pause extends QueueSteer {
     @Override
     CompletableFuture<Queue> steer(CaxtonClient client, String queue) {
@@ -49,6 +51,7 @@ abstract class QueueSteer extends ClientCommand {
       name = "drain",
       description =
           "Rejects new submissions to a queue until it is resumed. Existing tasks still run.")
+  @Destructive
   static final class Drain extends QueueSteer {
     @Override
     CompletableFuture<Queue> steer(CaxtonClient client, String queue) {

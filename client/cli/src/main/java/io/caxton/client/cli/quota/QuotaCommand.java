@@ -2,6 +2,7 @@ package io.caxton.client.cli.quota;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
@@ -126,6 +127,7 @@ public final class QuotaCommand {
       name = "delete",
       description = "Removes all limits of a fleet, and keeps its data. For operators.",
       footer = {"", "Example:", "  caxton quota delete --fleet search"})
+  @Destructive
   static final class Delete extends ClientCommand {
     @Override
     public int run(CaxtonClient client) {

@@ -2,6 +2,7 @@ package io.caxton.client.cli.route;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
@@ -173,6 +174,7 @@ public final class RouteCommand {
   }
 
   @Command(name = "delete", description = "Deletes a route.")
+  @Destructive
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The route's name.")
     private String name;

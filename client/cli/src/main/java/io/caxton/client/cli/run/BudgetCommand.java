@@ -2,6 +2,7 @@ package io.caxton.client.cli.run;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Resets;
 import io.caxton.client.console.CommandFailure;
@@ -183,6 +184,7 @@ public final class BudgetCommand {
             + " cannot be deleted while part of it is reserved."
       },
       footer = {"", "Example:", "  caxton budget delete acme tokens"})
+  @Destructive
   static final class Delete extends ClientCommand {
     @Parameters(
         index = "0",

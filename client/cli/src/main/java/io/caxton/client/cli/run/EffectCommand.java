@@ -2,6 +2,7 @@ package io.caxton.client.cli.run;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.ExitCode;
@@ -95,6 +96,7 @@ public final class EffectCommand {
         "  caxton effect discard order-17 model/3",
         "  caxton dead redrive order-17"
       })
+  @Destructive
   static final class Discard extends ClientCommand {
     @Parameters(
         index = "0",

@@ -2,6 +2,7 @@ package io.caxton.client.cli.run;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.JsonInput;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
       "  caxton effect settle order-17 pay --result '\"receipt-88\"'",
       "  caxton effect settle order-18 pay --retry"
     })
+@Destructive
 final class EffectSettle extends ClientCommand {
   @Parameters(
       index = "0",

@@ -2,6 +2,7 @@ package io.caxton.client.cli.saga;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
@@ -125,6 +126,7 @@ public final class SagaCommand {
   @Command(
       name = "cancel",
       description = "Cancels a saga's current step and runs the compensations that undo its work.")
+  @Destructive
   static final class Cancel extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The saga's id.")
     private String id;
@@ -168,6 +170,7 @@ public final class SagaCommand {
         "  caxton saga resolve trip-17 --step 2 --as retry",
         "  caxton saga resolve --task order-3/undo --as done    # by task id"
       })
+  @Destructive
   static final class Resolve extends ClientCommand {
     @Parameters(paramLabel = "ID", arity = "0..1", description = "The saga's id. Requires --step.")
     private String id;

@@ -2,6 +2,7 @@ package io.caxton.client.cli.schedule;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.console.CommandFailure;
@@ -147,6 +148,7 @@ public final class ScheduleCommand {
   @Command(
       name = "delete",
       description = "Deletes a schedule. Tasks that it has already submitted are not affected.")
+  @Destructive
   static final class Delete extends OfOne {
     @Option(
         names = "--expect",

@@ -3,6 +3,7 @@ package io.caxton.client.cli.task;
 import io.caxton.client.BulkResult;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
@@ -41,6 +42,7 @@ final class TaskBulk {
   private static final int EXAMPLES = 10;
 
   /** What the four have in common. */
+  @Destructive
   abstract static class Change extends ClientCommand {
     @Mixin private TaskCommand.TaskFilterOptions filter;
 

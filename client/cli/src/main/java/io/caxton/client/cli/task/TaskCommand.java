@@ -3,6 +3,7 @@ package io.caxton.client.cli.task;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
@@ -142,6 +143,7 @@ public final class TaskCommand {
             + " already finished.",
         "To cancel tasks by queue, label or age, use 'caxton task bulk cancel'."
       })
+  @Destructive
   static final class Cancel extends ClientCommand {
     @Parameters(paramLabel = "ID", arity = "1..*", description = "The ids of the tasks to cancel.")
     private List<String> ids;

@@ -2,6 +2,7 @@ package io.caxton.client.cli.value;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
@@ -135,6 +136,7 @@ public final class ConflictCommand {
         "  caxton conflict resolve stock/owner --side 2",
         "  caxton conflict resolve stock/owner --text both"
       })
+  @Destructive
   static final class Resolve extends ClientCommand {
     @Parameters(
         paramLabel = "ID",

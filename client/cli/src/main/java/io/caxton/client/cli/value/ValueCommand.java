@@ -2,6 +2,7 @@ package io.caxton.client.cli.value;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.cli.call.ListOptions;
 import io.caxton.client.cli.call.Pages;
 import io.caxton.client.cli.text.Names;
@@ -111,6 +112,7 @@ public final class ValueCommand {
             + " partition heals."
       },
       footer = {"", "Example:", "  caxton value delete stock"})
+  @Destructive
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "NAME", description = "The name of the shared value.")
     private String name;

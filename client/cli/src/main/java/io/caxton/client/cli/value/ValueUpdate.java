@@ -2,6 +2,7 @@ package io.caxton.client.cli.value;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.cli.call.ClientCommand;
+import io.caxton.client.cli.call.Destructive;
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.ProtoJson;
@@ -104,6 +105,7 @@ abstract class ValueUpdate extends ClientCommand {
       name = "remove",
       description = "Removes an element from a set field of a shared value.",
       footer = {"", "Example:", "  caxton value remove stock tags sale"})
+  @Destructive
   static final class Remove extends WithText {
     @Override
     FieldChange change(String of) {
@@ -132,6 +134,7 @@ abstract class ValueUpdate extends ClientCommand {
         "The field must have the merge rule 'newest' or 'all', or no rule."
       },
       footer = {"", "Example:", "  caxton value clear stock price"})
+  @Destructive
   static final class Clear extends ValueUpdate {
     @Override
     FieldChange change(String of) {

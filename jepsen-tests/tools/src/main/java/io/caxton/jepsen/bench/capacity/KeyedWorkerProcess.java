@@ -6,6 +6,7 @@ import io.caxton.client.durable.KeyedMethod;
 import io.caxton.client.durable.Worker;
 import io.caxton.jepsen.demo.process.ParentWatch;
 import java.util.List;
+import java.util.Map;
 
 /** A worker of {@link KeyedAgentMeasurement}, written with the public API. */
 public final class KeyedWorkerProcess {
@@ -22,7 +23,7 @@ public final class KeyedWorkerProcess {
 
   public static void main(String[] addresses) {
     ParentWatch.start();
-    Worker.builder(CaxtonClient.builder().addresses(addresses).build())
+    Worker.builder(CaxtonClient.builder().environment(Map.of()).addresses(addresses).build())
         .concurrency(1_000)
         .handle(
             APPEND,

@@ -104,6 +104,7 @@ public final class BenchOptions {
 
   ClientBuilder client(List<String> hostPorts) {
     return CaxtonClient.builder()
+        .environment(addresses.isEmpty() ? Map.of() : System.getenv())
         .addresses(hostPorts)
         .clientName("caxton bench")
         .callTimeout(Duration.ofSeconds(60))

@@ -79,6 +79,7 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
                 CaxtonWorkerProcess.class.getName()));
     command.addAll(home.cluster().addresses());
     ProcessBuilder process = new ProcessBuilder(command);
+    process.environment().keySet().removeIf(name -> name.startsWith("CAXTON_"));
     process.environment().putAll(environment);
     return LoggedProcess.start(home.own(), "caxton-worker", process);
   }

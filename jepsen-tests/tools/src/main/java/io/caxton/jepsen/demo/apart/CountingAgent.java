@@ -12,6 +12,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -48,7 +49,8 @@ public final class CountingAgent {
     Semaphore go = new Semaphore(0);
     Set<String> begun = ConcurrentHashMap.newKeySet();
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    CaxtonClient client = CaxtonClient.builder().addresses(List.of(args[0])).build();
+    CaxtonClient client =
+        CaxtonClient.builder().environment(Map.of()).addresses(List.of(args[0])).build();
     StatefulAgent.builder(client, COUNT)
         .id(args[1])
         .apart(Path.of(args[2]))

@@ -11,6 +11,7 @@ import io.caxton.v1.Capability;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** An agent process of the demo: each task names a file, each result says what is in it. */
 public final class FilesAgent {
@@ -37,6 +38,7 @@ public final class FilesAgent {
     long workMillis = Long.parseLong(args[4]);
     CaxtonClient client =
         CaxtonClient.builder()
+            .environment(Map.of())
             .addresses(args[0].split(","))
             .clientName("demo agent " + args[1])
             .callTimeout(Duration.ofMinutes(1))

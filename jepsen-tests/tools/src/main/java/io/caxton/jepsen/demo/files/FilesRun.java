@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -56,6 +57,7 @@ public final class FilesRun {
     try (TemporaryCluster home = new TemporaryCluster("demo", NODES, options.keep(), List.of());
         CaxtonClient client =
             CaxtonClient.builder()
+                .environment(Map.of())
                 .addresses(home.cluster().addresses())
                 .clientName("demo driver")
                 .callTimeout(Duration.ofMinutes(2))

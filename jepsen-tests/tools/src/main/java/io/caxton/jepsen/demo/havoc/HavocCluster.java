@@ -7,6 +7,7 @@ import io.caxton.client.console.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Three servers for a run through havoc, and a client; they end with it. */
 public final class HavocCluster {
@@ -24,6 +25,7 @@ public final class HavocCluster {
     try (TemporaryCluster home = new TemporaryCluster(name, 3, keep, List.of());
         CaxtonClient client =
             CaxtonClient.builder()
+                .environment(Map.of())
                 .addresses(home.cluster().addresses())
                 .clientName("caxton demo " + name)
                 .callTimeout(Duration.ofMinutes(2))

@@ -11,6 +11,7 @@ import io.caxton.jepsen.demo.state.Tally;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -53,6 +54,7 @@ public final class HundredAgent {
     HundredAgent counter = new HundredAgent(args[2], Integer.parseInt(args[3]));
     CaxtonClient client =
         CaxtonClient.builder()
+            .environment(Map.of())
             .addresses(args[0].split(","))
             .clientName("hundred " + args[1])
             .callTimeout(Duration.ofMinutes(1))

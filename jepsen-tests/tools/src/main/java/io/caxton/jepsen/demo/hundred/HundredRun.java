@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
@@ -55,6 +56,7 @@ final class HundredRun {
     try (TemporaryCluster home = new TemporaryCluster("hundred", 3, options.keep(), List.of());
         CaxtonClient client =
             CaxtonClient.builder()
+                .environment(Map.of())
                 .addresses(home.cluster().addresses())
                 .clientName("caxton demo hundred")
                 .callTimeout(PATIENCE)

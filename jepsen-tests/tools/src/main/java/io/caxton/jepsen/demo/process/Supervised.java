@@ -11,6 +11,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -63,6 +64,7 @@ public final class Supervised {
     List<String> agents = List.of(args[1].split(","));
     CaxtonClient client =
         CaxtonClient.builder()
+            .environment(Map.of())
             .addresses(args[0].split(","))
             .clientName("agents' host")
             .callTimeout(Duration.ofMinutes(1))

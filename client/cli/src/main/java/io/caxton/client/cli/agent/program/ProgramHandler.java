@@ -22,6 +22,7 @@ public final class ProgramHandler implements TaskHandler {
   private static final Duration READ_TIME = Duration.ofSeconds(2);
 
   private final List<String> command;
+  private final String fleet;
   private final Duration killAfter;
   private final OrphanGuard guard;
   private final StopSignals signals;
@@ -33,11 +34,13 @@ public final class ProgramHandler implements TaskHandler {
 
   public ProgramHandler(
       List<String> command,
+      String fleet,
       Duration killAfter,
       OrphanGuard guard,
       StopSignals signals,
       PrintWriter log) {
     this.command = List.copyOf(command);
+    this.fleet = fleet;
     this.killAfter = killAfter;
     this.guard = guard;
     this.signals = signals;
@@ -75,7 +78,7 @@ public final class ProgramHandler implements TaskHandler {
 
   private ByteString run(TaskContext task, String marker) throws Exception {
     try (ProgramPipes pipes =
-        new ProgramPipes(ProgramLauncher.program(command, task, marker), task.payload())) {
+        new ProgramPipes(ProgramLauncher.program(command, fleet, task, marker), task.payload())) {
       int exitCode = supervise(task, pipes, marker);
       pipes.awaitEnd(READ_TIME);
       if (signals.explain(exitCode) || signals.explain(pipes.relayExitCode())) {

@@ -48,7 +48,8 @@ final class ProgramLauncher {
   }
 
   /** The user's program, in the user's environment. */
-  static ProcessBuilder program(List<String> command, TaskContext task, String marker) {
+  static ProcessBuilder program(
+      List<String> command, String fleet, TaskContext task, String marker) {
     ProcessBuilder builder = inNewSession(command);
     Map<String, String> environment = builder.environment();
     // bin/caxton sets this property when it overrides LC_ALL for the JVM.
@@ -59,6 +60,7 @@ final class ProgramLauncher {
       environment.put("LC_ALL", locale.substring(1));
     }
     environment.put("CAXTON_TASK_ID", task.taskId());
+    environment.put("CAXTON_TASK_FLEET", fleet);
     environment.put("CAXTON_TASK_QUEUE", task.queue());
     environment.put("CAXTON_TASK_FAIRNESS_KEY", task.fairnessKey());
     environment.put("CAXTON_TASK_ATTEMPT", Integer.toString(task.attempt()));
