@@ -1,8 +1,5 @@
 package io.caxton.jepsen;
 
-import io.caxton.v1.Call;
-import io.caxton.v1.SessionsGrpc;
-import io.caxton.v1.OpenSessionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +10,7 @@ import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Agent;
+import io.caxton.v1.Call;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetTaskRequest;
 import io.caxton.v1.GetTaskResponse;
@@ -21,10 +19,12 @@ import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.ListTasksResponse;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.OpenSessionRequest;
 import io.caxton.v1.Page;
 import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunsGrpc;
+import io.caxton.v1.SessionsGrpc;
 import io.caxton.v1.TasksGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -145,8 +145,11 @@ class ReaderMemoryTest {
           .setStep(RecordStep.getDefaultInstance());
     }
     RunsGrpc.RunsBlockingStub runs = RunsGrpc.newBlockingStub(channel).withWaitForReady();
-    long session = SessionsGrpc.newBlockingStub(channel).openSession(OpenSessionRequest.getDefaultInstance()).getSessionId();
-runs.advanceRuns(steps.setCall(Call.newBuilder().setSessionId(session).setSequence(1)).build());
+    long session =
+        SessionsGrpc.newBlockingStub(channel)
+            .openSession(OpenSessionRequest.getDefaultInstance())
+            .getSessionId();
+    runs.advanceRuns(steps.setCall(Call.newBuilder().setSessionId(session).setSequence(1)).build());
     Page.Builder page = Page.newBuilder().setSize(2);
     GetRunRequest.Builder history = GetRunRequest.newBuilder().setTaskId("run").setPage(page);
     ListEffectsRequest.Builder effects =
