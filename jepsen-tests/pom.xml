@@ -15,7 +15,7 @@
 
   <properties>
     <!-- Whose Java API must go on working: the newest folder in src/released. -->
-    <caxton.released>1a072859</caxton.released>
+    <caxton.released>7c72a15c</caxton.released>
   </properties>
 
   <dependencies>
@@ -136,6 +136,8 @@
                   <include>io.caxton.client</include>
                   <include>io.caxton.client.agent</include>
                   <include>io.caxton.client.agent.state</include>
+                  <include>io.caxton.client.codec</include>
+                  <include>io.caxton.client.durable</include>
                   <include>io.caxton.client.langchain4j</include>
                   <include>io.caxton.client.run</include>
                   <include>io.caxton.client.store</include>

@@ -79,7 +79,7 @@ class JepsenTest {
 
   /** From the build that was released to this one, back, and forth again, as operators do it. */
   @ParameterizedTest
-  @ValueSource(strings = {"upgrade", "upgrade-1a072859"})
+  @ValueSource(strings = {"upgrade", "upgrade-1a072859", "upgrade-7c72a15c"})
   @Tag("long")
   void shouldServeAndAgreeWhileNodesAreUpgradedOneByOne(String nemesis)
       throws InterruptedException {

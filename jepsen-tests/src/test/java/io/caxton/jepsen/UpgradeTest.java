@@ -13,6 +13,7 @@ import io.caxton.jepsen.client.RawSession;
 import io.caxton.jepsen.node.ReleasedBuild;
 import io.caxton.jepsen.node.TestCluster;
 import io.caxton.jepsen.node.TestNode;
+import io.caxton.jepsen.released.TestedReleases;
 import io.caxton.jepsen.sample.BadCall;
 import io.caxton.jepsen.sample.Sample;
 import io.caxton.jepsen.sample.Samples;
@@ -24,12 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of the released build and of this one in one cluster, on the same data. */
 @Tag("compatibility")
@@ -49,10 +51,16 @@ class UpgradeTest {
     Needs.programs("tar", "xz");
   }
 
-  @Test
-  void shouldKeepDigestsEqualThroughARollingUpgradeWithRejectedRequests() {
+  /** The first release lacks many of the calls that are sent. */
+  static Stream<ReleasedBuild> releases() {
+    return TestedReleases.ofThisTier().stream().filter(build -> build != ReleasedBuild.FIRST);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void shouldKeepDigestsEqualThroughARollingUpgradeWithRejectedRequests(ReleasedBuild build) {
     cluster = clusters.withSteadyLeader(3);
-    cluster.nodes().forEach(node -> node.runOn(Optional.of(ReleasedBuild.SECOND)));
+    cluster.nodes().forEach(node -> node.runOn(Optional.of(build)));
     CaxtonClient client = clusters.closing(cluster.start().client());
     ask = new Ask(client);
     submit();
@@ -66,7 +74,7 @@ class UpgradeTest {
     int level = CaxtonException.join(client.cluster().raiseFeatureLevel(0));
     submit();
 
-    assertThat(level).isGreaterThan(ReleasedBuild.SECOND.featureLevel());
+    assertThat(level).isGreaterThan(build.featureLevel());
     assertThat(ask.queue("upgraded").getSubmittedTotal()).isEqualTo(submitted);
     agree();
   }

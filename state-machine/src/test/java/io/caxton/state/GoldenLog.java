@@ -66,9 +66,13 @@ final class GoldenLog {
 
   /** Applies the record; gives the replies to its commands. */
   static Entry apply(StateMachine machine, Record record) {
+    return new Entry(record, replies(machine, record), machine.freeze().digest());
+  }
+
+  static List<Reply> replies(StateMachine machine, Record record) {
     List<Reply> replies = new ArrayList<>();
     machine.apply(record, (index, result) -> replies.add(result.reply()));
-    return new Entry(record, replies, machine.freeze().digest());
+    return replies;
   }
 
   static List<Entry> read(Path file) throws IOException {

@@ -25,6 +25,9 @@ class GoldenLogTest {
   private static final Path RELEASED = Path.of("src/test/resources/released");
   private static final int LOADS = 5;
 
+  /** A digest reads the whole state, so only the long tier takes one after every record. */
+  private static final int RECORDS_PER_DIGEST = Boolean.getBoolean("caxton.long") ? 1 : 7;
+
   @TempDir Path directory;
 
   /** Of every released build. */
@@ -40,7 +43,7 @@ class GoldenLogTest {
     StateMachine machine = new StateMachine(GoldenLog.Under.of(log).limits());
     List<GoldenLog.Entry> entries = GoldenLog.read(log);
     for (int i = 0; i < entries.size(); i++) {
-      check(log, i, entries.get(i), GoldenLog.apply(machine, entries.get(i).record()));
+      replay(log, entries, i, machine);
     }
   }
 
@@ -53,13 +56,22 @@ class GoldenLogTest {
     SnapshotStore store = SnapshotStore.open(directory);
     List<GoldenLog.Entry> entries = GoldenLog.read(log);
     for (int i = 0; i < entries.size(); i++) {
-      check(log, i, entries.get(i), GoldenLog.apply(machine, entries.get(i).record()));
+      replay(log, entries, i, machine);
       if ((i + 1) % (entries.size() / LOADS) == 0) {
         store.write(machine.freezeForSnapshot().source(), 1, i + 1, Pacer.UNLIMITED);
         machine =
             store.loadNewestWhole(() -> new StateLoader(limits)).newest().orElseThrow().machine();
       }
     }
+  }
+
+  private static void replay(
+      Path log, List<GoldenLog.Entry> entries, int index, StateMachine machine) {
+    GoldenLog.Entry then = entries.get(index);
+    List<Reply> replies = GoldenLog.replies(machine, then.record());
+    boolean compared = (entries.size() - 1 - index) % RECORDS_PER_DIGEST == 0;
+    long digest = compared ? machine.freeze().digest() : then.digest();
+    check(log, index, then, new GoldenLog.Entry(then.record(), replies, digest));
   }
 
   private static void check(Path log, int index, GoldenLog.Entry then, GoldenLog.Entry now) {
@@ -82,6 +94,7 @@ class GoldenLogTest {
             + " "
             + index
             + " [the other build's lib folder]"
+            + "\nAdd -Dcaxton.long=true to find the first record after which it differs."
             + "\nThe record: "
             + then.record());
   }

@@ -7,8 +7,11 @@ import io.caxton.state.view.State;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.Command;
 import io.caxton.v1.ConfirmDigest;
+import io.caxton.v1.DeleteQueueRequest;
 import io.caxton.v1.LateResults;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.PutQueueRequest;
+import io.caxton.v1.Queue;
 import io.caxton.v1.RaiseFeatureLevel;
 import io.caxton.v1.Record;
 import io.caxton.v1.RegisterAgentRequest;
@@ -37,7 +40,12 @@ final class GoldenLogWriter {
   private final Set<Command.RequestCase> toBeRefused = allCommands();
   private boolean repeated;
 
-  private GoldenLogWriter(GoldenLog.Under under) {
+  private GoldenLogWriter(GoldenLog.Under under, Set<Command.RequestCase> covered) {
+    toSucceed.removeAll(covered);
+    // A random history rarely reaches these, and the logs of release 1a072859 have them.
+    toSucceed.remove(Command.RequestCase.DELETE_QUEUE);
+    toSucceed.remove(Command.RequestCase.RESOLVE_COMPENSATION);
+    toBeRefused.remove(Command.RequestCase.KEEP_SESSION);
     if (under == GoldenLog.Under.BUILT_IN) {
       // Only when there are too many.
       toBeRefused.remove(Command.RequestCase.OPEN_SESSION);
@@ -62,15 +70,19 @@ final class GoldenLogWriter {
   /** The folder to write to. */
   public static void main(String[] args) throws IOException {
     Path folder = Files.createDirectories(Path.of(args[0]));
+    Path runs = GoldenLog.Under.BUILT_IN.file(Files.createDirectories(folder.resolve("runs")));
+    Set<Command.RequestCase> covered = new GoldenRunLogWriter().write(runs);
     for (GoldenLog.Under under : GoldenLog.Under.values()) {
       Path file = under.file(folder);
       long seed = 1;
-      while (!new GoldenLogWriter(under).write(under, seed, file)) {
+      while (!new GoldenLogWriter(under, covered).write(under, seed, file)) {
         seed++;
         if (seed > SEEDS_MAX) {
           throw new IllegalStateException("no seed makes a history with every command");
         }
       }
+      // The first log has every command succeed, so the small limits need only add their errors.
+      covered = allCommands();
       System.out.println(file + ": seed " + seed + ", " + Files.size(file) + " bytes");
     }
   }
@@ -84,6 +96,10 @@ final class GoldenLogWriter {
       for (int i = 0; i < RECORDS_MAX && (i < RECORDS_MIN || !isComplete()); i++) {
         State state = machine.freeze();
         Record.Builder record = history.next(state).toBuilder();
+        // A random raise would skip levels.
+        record.getCommandsBuilderList().stream()
+            .filter(Command.Builder::hasRaiseFeatureLevel)
+            .forEach(command -> command.getRaiseFeatureLevelBuilder().setLevel(FeatureLevel.FIRST));
         if (i % RECORDS_BETWEEN_RARE_MOVES == 0) {
           rareMoves
               .in(state, i / RECORDS_BETWEEN_RARE_MOVES)
@@ -133,6 +149,17 @@ final class GoldenLogWriter {
                       .addQueues("late")
                       .setLeaseMillis(500)));
     }
+    if (index % 100 == 3) {
+      return List.of(
+          Command.newBuilder()
+              .setPutQueue(
+                  PutQueueRequest.newBuilder()
+                      .setCall(history.call())
+                      .setQueue(Queue.newBuilder().setName("empty"))),
+          Command.newBuilder()
+              .setDeleteQueue(
+                  DeleteQueueRequest.newBuilder().setCall(history.call()).setQueue("empty")));
+    }
     int level = 1 + index / RECORDS_PER_LEVEL;
     if (index % RECORDS_PER_LEVEL == 0 && level > 1 && level <= FeatureLevel.NEWEST) {
       return List.of(
@@ -142,7 +169,7 @@ final class GoldenLogWriter {
     return List.of();
   }
 
-  private static Command marked(Command command) {
+  static Command marked(Command command) {
     return Commands.call(command).getSessionId() == 0
         ? command
         : command.toBuilder().setFingerprint(Fingerprint.of(command)).build();

@@ -31,7 +31,8 @@ public final class Nemeses {
         new Corrupt(),
         new Transfer(),
         new Upgrade(ReleasedBuild.FIRST),
-        new Upgrade(ReleasedBuild.SECOND));
+        new Upgrade(ReleasedBuild.SECOND),
+        new Upgrade(ReleasedBuild.THIRD));
   }
 
   /** What {@link #ALL_NAME} stands for: all that hurt today's build and no other. */

@@ -49,6 +49,10 @@ record CampaignEntry(
     List<String> fromSecond = List.of("upgrade-" + ReleasedBuild.SECOND.commit());
     UPGRADED.forEach(workload -> all.add(of(workload, fromSecond, 3, FileSystem.XFS)));
     all.add(of("runs", fromSecond, 3, FileSystem.XFS));
+    List<String> fromThird = List.of("upgrade-" + ReleasedBuild.THIRD.commit());
+    for (String workload : List.of("tasks", "runs", "keys", "documents")) {
+      all.add(of(workload, fromThird, 3, FileSystem.XFS));
+    }
     all.add(of("tasks", List.of("kill", "upgrade"), 3, FileSystem.XFS));
     all.add(of("register", List.of("disk-error"), 3, FileSystem.EXT4));
     all.add(of("tasks", POWER, 3, FileSystem.EXT4));

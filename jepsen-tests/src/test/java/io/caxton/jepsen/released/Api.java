@@ -3,14 +3,17 @@ package io.caxton.jepsen.released;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Message;
 import io.caxton.jepsen.client.RawCall;
+import io.caxton.v1.AccessGrpc;
 import io.caxton.v1.AgentsGrpc;
 import io.caxton.v1.BudgetsGrpc;
 import io.caxton.v1.CheckpointsGrpc;
 import io.caxton.v1.CommitsGrpc;
 import io.caxton.v1.ConversationsGrpc;
+import io.caxton.v1.DocumentsGrpc;
 import io.caxton.v1.GroupsGrpc;
 import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.QuestionsGrpc;
+import io.caxton.v1.QuotasGrpc;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.RoutesGrpc;
 import io.caxton.v1.RunsGrpc;
@@ -53,6 +56,9 @@ final class Api {
           QuestionsGrpc.getServiceDescriptor(),
           GroupsGrpc.getServiceDescriptor(),
           BudgetsGrpc.getServiceDescriptor(),
+          AccessGrpc.getServiceDescriptor(),
+          QuotasGrpc.getServiceDescriptor(),
+          DocumentsGrpc.getServiceDescriptor(),
           ValuesGrpc.getServiceDescriptor());
 
   private static final Map<Class<?>, MethodDescriptor<?, ?>> METHODS = new LinkedHashMap<>();

@@ -16,8 +16,12 @@ record MetricFacts(String scraped) {
   private static final Pattern SERIES = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? \\S+$");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
 
-  /** Named after the collector and the memory pools of the JVM that happens to run. */
-  private static final Pattern OF_THE_JVM = Pattern.compile("jvm_(gc|memory_pools)_.*");
+  /**
+   * Named after the collector and the memory pools of the JVM that happens to run, or exported only
+   * on Linux.
+   */
+  private static final Pattern OF_THE_JVM =
+      Pattern.compile("jvm_(gc|memory_pools)_.*|process_.*_memory_bytes");
 
   /** What the node at this admin address exports now. */
   static MetricFacts of(String adminAddress) throws IOException, InterruptedException {

@@ -16,6 +16,7 @@ import io.caxton.v1.GetGroupRequest;
 import io.caxton.v1.GetJournalRequest;
 import io.caxton.v1.GetQueueRequest;
 import io.caxton.v1.GetRouteRequest;
+import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetSagaRequest;
 import io.caxton.v1.GetScheduleRequest;
 import io.caxton.v1.GetTaskRequest;
@@ -27,7 +28,9 @@ import io.caxton.v1.ListCheckpointsRequest;
 import io.caxton.v1.ListCheckpointsResponse;
 import io.caxton.v1.ListConversationsRequest;
 import io.caxton.v1.ListConversationsResponse;
+import io.caxton.v1.ListDocumentsRequest;
 import io.caxton.v1.ListEffectsRequest;
+import io.caxton.v1.ListIdentitiesRequest;
 import io.caxton.v1.ListObligationsRequest;
 import io.caxton.v1.ListQuestionsRequest;
 import io.caxton.v1.ListQueuesRequest;
@@ -40,6 +43,7 @@ import io.caxton.v1.ListSchedulesRequest;
 import io.caxton.v1.ListSchedulesResponse;
 import io.caxton.v1.ListTasksRequest;
 import io.caxton.v1.ListTasksResponse;
+import io.caxton.v1.ListTokensRequest;
 import io.caxton.v1.ListValuesRequest;
 import io.caxton.v1.ListValuesResponse;
 import io.caxton.v1.LoadCheckpointRequest;
@@ -76,6 +80,7 @@ final class Reads {
     reads.agents();
     reads.conversations();
     reads.runs();
+    reads.tenant();
     return reads.noted;
   }
 
@@ -126,6 +131,13 @@ final class Reads {
         .forEach(value -> note(GetValueRequest.newBuilder().setName(value.getName())));
   }
 
+  private void tenant() {
+    note(ListDocumentsRequest.newBuilder());
+    note(GetRunRequest.newBuilder().setTaskId("order"));
+    note(ListIdentitiesRequest.newBuilder());
+    note(ListTokensRequest.newBuilder());
+  }
+
   private void conversations() {
     for (Conversation talk :
         list(ListConversationsRequest.newBuilder(), ListConversationsResponse.class)
@@ -161,6 +173,9 @@ final class Reads {
 
   private static void set(Message.Builder request, String name, Object value) {
     FieldDescriptor field = request.getDescriptorForType().findFieldByName(name);
-    request.setField(field, value);
+    // Identities and tokens belong to no fleet.
+    if (field != null) {
+      request.setField(field, value);
+    }
   }
 }

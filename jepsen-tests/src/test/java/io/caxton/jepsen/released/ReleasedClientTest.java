@@ -15,7 +15,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A user's program that was compiled against a released client goes on working, with that client
@@ -29,7 +29,7 @@ class ReleasedClientTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("io.caxton.jepsen.released.TestedReleases#ofThisTier")
   void shouldServeAProgramOfItsUsers(ReleasedBuild released) throws Exception {
     Needs.programs("tar", "xz");
     Path program = folder.resolve("program");

@@ -33,6 +33,12 @@ class ReleasedDataTest {
     }
   }
 
+  static List<Path> buildsOfThisTier() {
+    return TestedReleases.ofThisTier().stream()
+        .map(build -> RELEASED.resolve(build.commit()))
+        .toList();
+  }
+
   @ParameterizedTest
   @MethodSource("builds")
   void shouldComeToTheSameDigestFromTheDiskOfEachNode(Path build) throws Exception {
@@ -49,7 +55,7 @@ class ReleasedDataTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @MethodSource("builds")
+  @MethodSource("buildsOfThisTier")
   void shouldStartOnItAndAnswerAsTheReleasedBuildDid(Path build) throws Exception {
     ReleasedAnswers then = ReleasedAnswers.read(build);
     OldClient client = new OldClient(then.api());

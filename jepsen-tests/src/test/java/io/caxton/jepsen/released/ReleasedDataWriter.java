@@ -33,7 +33,7 @@ final class ReleasedDataWriter {
   public static void main(String[] args) throws IOException {
     Path kept = Files.createDirectories(Path.of(args[0]));
     Path work = Files.createDirectories(Path.of(args[1])).toAbsolutePath();
-    try (Turn turn = Turn.await();
+    try (Turn turn = Turn.take();
         TestCluster cluster = FixedCluster.in(work)) {
       // This one forgets the log that its snapshots cover.
       cluster.node("n1").set("log-entries-kept", 0);
@@ -99,6 +99,7 @@ final class ReleasedDataWriter {
       new MemoryStory(new Teller(cluster, fleet)).tell();
     }
     RunStory.tell(new Teller(cluster, "runs"));
+    TenantStory.tell(new Teller(cluster, "tenant"));
     RunStory.backlog(new Teller(cluster, "backlog"));
     snapshot(cluster, "n1", "n2");
     cluster.transferLeadershipTo(cluster.node("n3"));
@@ -106,6 +107,7 @@ final class ReleasedDataWriter {
     snapshot(cluster, "n1");
     cluster.transferLeadershipTo(cluster.node("n1"));
     new MemoryStory(new Teller(cluster, "third")).goOn();
+    TenantStory.tell(new Teller(cluster, "late-tenant"));
   }
 
   private static void snapshot(TestCluster cluster, String... nodes) {
@@ -126,7 +128,8 @@ final class ReleasedDataWriter {
   private static ReleasedAnswers ask(TestNode node) {
     GetDigestResponse state = node.raw().digest(0);
     List<ReleasedAnswers.Read> reads = new ArrayList<>();
-    for (String fleet : List.of("", "second", "third", "runs", "backlog")) {
+    for (String fleet :
+        List.of("", "second", "third", "runs", "backlog", "tenant", "late-tenant")) {
       reads.addAll(Reads.of(node.raw().channel(), fleet, state.getPosition()));
     }
     return new ReleasedAnswers(Api.files(), state.getPosition(), state.getDigest(), reads);

@@ -25,6 +25,7 @@ import io.caxton.v1.NewMessage;
 import io.caxton.v1.OpenConversationRequest;
 import io.caxton.v1.Performative;
 import io.caxton.v1.RegisterAgentRequest;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -112,6 +113,7 @@ class ReleasedOutputTest {
     schedules();
     sagas();
     runs();
+    runHistory();
     values();
     for (String noun :
         "agent route task journal checkpoint conversation schedule saga".split(" ")) {
@@ -120,6 +122,7 @@ class ReleasedOutputTest {
     METRICS.assertKeptBy(MetricFacts.of(adminAddress()).all());
     HTTP.assertKeptBy(HttpFacts.of(adminAddress()));
     MaintenanceCommands.run(caxton, files);
+    TenantCommands.run(caxton, files);
     members();
 
     if (Baseline.ADD) {
@@ -173,6 +176,7 @@ class ReleasedOutputTest {
 
   private void tasks() {
     caxton.run("queue put q --lease=2m --retention=1d --rate=1000 --rate-period=1s");
+    caxton.run("queue update q --running-max=5");
     caxton.run("queue pause q");
     caxton.run("queue resume q");
     caxton.run("queue drain q");
@@ -372,6 +376,32 @@ class ReleasedOutputTest {
     caxton.run("question list");
     caxton.run("question answer ship yes --by=support");
     caxton.run("question get ship");
+  }
+
+  private void runHistory() {
+    caxton.run("task submit hello --id=order --queue=orders --attempts=1");
+    caxton.run("run signal order paid 900 --id=event");
+    try (Agent worker =
+        Agent.builder(client)
+            .id("payer")
+            .queues("orders")
+            .handler(
+                task ->
+                    task.recorded()
+                        .effect(
+                            "pay",
+                            effect -> {
+                              throw new SocketTimeoutException();
+                            }))
+            .start()) {
+      caxton.refused("dead one", "task await order");
+    }
+    caxton.run("effect settle order pay --result=88");
+    caxton.run("run show order");
+    caxton.run("run export order");
+    caxton.run("run fork order --from=pay --preview");
+    caxton.run("run fork order --from=pay --id=fork");
+    caxton.run("effect discard order pay");
   }
 
   private void values() {

@@ -35,7 +35,8 @@ class ReleasedRecoveryTest {
   /** A restore ends leases and grants, so it changes what the other reads return. */
   private static final Pattern UNCHANGED_BY_RESTORE =
       Pattern.compile(
-          ".*/(ReadEvents|LoadCheckpoint|ListRoutes|GetValue|ListQuestions|ListEffects|GetGroup)");
+          ".*/(ReadEvents|LoadCheckpoint|ListRoutes|GetValue|ListQuestions|ListEffects|GetGroup"
+              + "|ListDocuments|ListIdentities|ListTokens)");
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -43,8 +44,8 @@ class ReleasedRecoveryTest {
   Path folder;
 
   /** The first release had neither kind of file. */
-  static List<Path> builds() throws IOException {
-    return ReleasedDataTest.builds().stream()
+  static List<Path> builds() {
+    return ReleasedDataTest.buildsOfThisTier().stream()
         .filter(build -> !build.endsWith(ReleasedBuild.FIRST.commit()))
         .toList();
   }

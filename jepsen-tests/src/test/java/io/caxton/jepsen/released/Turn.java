@@ -16,6 +16,11 @@ record Turn(ServerSocket socket) implements AutoCloseable {
 
   static Turn await() {
     Needs.linux("loopback addresses other than 127.0.0.1");
+    return take();
+  }
+
+  /** Like {@link #await}, for programs that run without JUnit. */
+  static Turn take() {
     AtomicReference<Turn> turn = new AtomicReference<>();
     Teller.await(
         "another build on this machine to end its test",

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 public enum ReleasedBuild {
   /** The first one, from before there were feature levels. */
   FIRST("6a4b22d", 1),
-  SECOND("1a072859", 7);
+  SECOND("1a072859", 7),
+  THIRD("7c72a15c", 11);
 
   private static final String OURS = "io/caxton/";
 
