@@ -94,6 +94,25 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The tests in python/tests/released compile Java programs that use LangChain4j. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <pathconvert property="libraries" refid="maven.runtime.classpath"/>
+                <echo file="${project.build.directory}/class-path.txt" message="${libraries}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>
