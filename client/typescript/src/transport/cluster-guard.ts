@@ -62,7 +62,9 @@ export class ClusterGuard {
     clusters.delete("");
     if (clusters.size > 1)
       this.rejection = mixed([...clusters].map(([key, address]) => `${address} is in ${key}`));
-    if (this.rejection || !this.#heardFrom(this.configured, node)) return false;
+    // The node's own peers are not awaited, so a hanging member delays nothing.
+    const others = this.configured.filter((at) => !peers(node).includes(at));
+    if (this.rejection || !this.#heardFrom(others)) return false;
     for (const key of clusters.keys()) this.#use(key);
     return true;
   }
@@ -81,14 +83,11 @@ export class ClusterGuard {
       const running = voters.filter((voter) => old.some(({ nodeId }) => nodeId === voter.nodeId));
       if (other.position >= node.position || 2 * running.length > voters.length) return false;
     }
-    return (
-      this.#nodesOf(keyOf(node)).some(([at]) => own.has(at)) && this.#heardFrom([...own], node)
-    );
+    return this.#nodesOf(keyOf(node)).some(([at]) => own.has(at)) && this.#heardFrom([...own]);
   }
 
-  /** The node's own peers are not awaited, so a hanging member delays nothing. */
-  #heardFrom(addresses: readonly string[], node: pb.GetNodeResponse): boolean {
-    if (addresses.every((at) => this.#responses.has(at) || peers(node).includes(at))) return true;
+  #heardFrom(addresses: readonly string[]): boolean {
+    if (addresses.every((at) => this.#responses.has(at))) return true;
     this.#waitingSince ??= now();
     return now() - this.#waitingSince >= GRACE_MILLIS;
   }

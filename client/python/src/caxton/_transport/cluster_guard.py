@@ -61,7 +61,8 @@ class ClusterGuard:
         clusters = {key: a for a in self._configured if (key := _key_of(self._responses.get(a)))}
         if len(clusters) > 1:
             self.rejection = _mixed(f"{address} is in {key}" for key, address in clusters.items())
-        if self.rejection or not self._heard_from(self._configured, node):
+        # The node's own peers are not awaited, so a hanging member delays nothing.
+        if self.rejection or not self._heard_from({*self._configured} - {*peers(node)}):
             return False
         for key in clusters:
             self._key, self._waiting_since = key, None
@@ -76,11 +77,10 @@ class ClusterGuard:
             if other.position >= node.position or 2 * len(voters & running) > len(voters):
                 return False
         in_place = not self._own.isdisjoint(self._nodes_of(_key_of(node)))
-        return in_place and self._heard_from(self._own, node)
+        return in_place and self._heard_from(self._own)
 
-    def _heard_from(self, addresses: Iterable[str], node: Message) -> bool:
-        """The node's own peers are not awaited, so a hanging member delays nothing."""
-        if {*self._responses, *peers(node)}.issuperset(addresses):
+    def _heard_from(self, addresses: set[str]) -> bool:
+        if addresses.issubset(self._responses):
             return True
         self._waiting_since = self._waiting_since or time.monotonic()
         return time.monotonic() - self._waiting_since >= _GRACE_SECONDS

@@ -61,7 +61,10 @@ public final class Cluster {
     return calls.leader().pick().map(Node::address);
   }
 
-  /** Asks every known node for its own view, at most for 2 s; never fails. */
+  /**
+   * Asks every known node for its own view, for at most 2 s. Fails only if the configured addresses
+   * belong to different clusters.
+   */
   public CompletableFuture<List<NodeStatus>> status() {
     List<CompletableFuture<NodeStatus>> asked = new ArrayList<>();
     for (Node node : calls.nodes().all()) {

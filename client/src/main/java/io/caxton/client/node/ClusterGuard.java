@@ -70,6 +70,10 @@ final class ClusterGuard {
     return foreign.containsKey(address);
   }
 
+  synchronized List<String> ownAddresses() {
+    return List.copyOf(own);
+  }
+
   /** The program's discovery function says that the cluster may have moved to this address. */
   synchronized void discovered(String address) {
     if (!configured.contains(address)) {
@@ -121,7 +125,9 @@ final class ClusterGuard {
     if (clusters.size() > 1) {
       rejection = Optional.of(mixed(clusters.values().toArray(String[]::new)));
     }
-    compared = rejection.isEmpty() && heardFrom(configured, node);
+    // The node's own peers are not awaited, so a hanging member delays nothing.
+    List<String> others = configured.stream().filter(each -> !peers(node).contains(each)).toList();
+    compared = rejection.isEmpty() && heardFrom(others);
     if (compared) {
       clusters.keySet().forEach(this::use);
     }
@@ -152,7 +158,7 @@ final class ClusterGuard {
         responses.values().stream().filter(other -> keyOf(other).equals(key)).toList();
     List<String> running = old.stream().map(GetNodeResponse::getNodeId).toList();
     return own.stream().anyMatch(address -> keyAt(address).equals(keyOf(node)))
-        && heardFrom(own, node)
+        && heardFrom(own)
         && old.stream()
             .allMatch(
                 other -> other.getPosition() < node.getPosition() && !isMajority(running, other));
@@ -167,10 +173,8 @@ final class ClusterGuard {
     return 2 * voters.stream().filter(running::contains).count() > voters.size();
   }
 
-  /** The node's own peers are not awaited, so a hanging member delays nothing. */
-  private boolean heardFrom(Collection<String> addresses, GetNodeResponse node) {
-    List<String> peers = peers(node);
-    if (addresses.stream().allMatch(each -> responses.containsKey(each) || peers.contains(each))) {
+  private boolean heardFrom(Collection<String> addresses) {
+    if (responses.keySet().containsAll(addresses)) {
       return true;
     }
     long now = timer.nanoTime();
@@ -198,6 +202,7 @@ final class ClusterGuard {
     return node.getMembersList().stream()
         .filter(member -> !member.getNodeId().equals(node.getNodeId()))
         .map(NodeAddress::getClientAddress)
+        .filter(address -> !address.isEmpty())
         .toList();
   }
 

@@ -110,6 +110,8 @@ final class LeaderSearch {
       if (!connections.guard().admits(node.address(), answer)) {
         finder.notApart(node);
         if (connections.guard().isForeign(node.address())) {
+          // Members that were never configured can show that the chosen cluster still runs.
+          connections.guard().ownAddresses().forEach(connections.nodes()::at);
           // A stale DNS record may have led to the other cluster.
           connections.later(0, node::resolveAgain);
         }

@@ -22,6 +22,7 @@ public final class FakeCluster implements AutoCloseable {
   private final FakeState state = new FakeState();
   private final List<FakeNode> nodes = new ArrayList<>();
   private volatile Optional<FakeNode> leader = Optional.empty();
+  private volatile Optional<FakeNode> foreign = Optional.empty();
   private final AtomicLong term = new AtomicLong();
   private volatile int leaseMillis = 10_000;
 
@@ -42,8 +43,13 @@ public final class FakeCluster implements AutoCloseable {
     return nodes.get(i);
   }
 
-  String key() {
-    return key;
+  /** From now on, this node says that it belongs to another cluster. */
+  public void makeForeign(int i) {
+    foreign = Optional.of(nodes.get(i));
+  }
+
+  String key(FakeNode node) {
+    return foreign.equals(Optional.of(node)) ? "another" : key;
   }
 
   List<NodeAddress> members() {

@@ -24,7 +24,7 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                   .setRole(leads ? NodeRole.NODE_ROLE_LEADER : NodeRole.NODE_ROLE_FOLLOWER)
                   .setReady(true)
                   .setTerm(node.cluster.term())
-                  .setClusterKey(node.cluster.key())
+                  .setClusterKey(node.cluster.key(node))
                   .addAllMembers(node.cluster.members())
                   .setLeaderClientAddress(node.cluster.leader().map(FakeNode::address).orElse(""))
                   .build());

@@ -96,6 +96,20 @@ class LeaderFinderTest extends ClientTestBase {
   }
 
   @Test
+  void shouldAskUnlistedMembersBeforeFollowingAnotherCluster() {
+    CaxtonClient client = open(CaxtonClient.builder().addresses(cluster.node(0).address()));
+    client.tasks().submit(task("a")).join();
+
+    cluster.leadNobody();
+    cluster.makeForeign(0);
+    var submitted = client.tasks().submit(task("b"));
+
+    await().until(() -> client.cluster().status().join().size() == 3);
+    cluster.lead(1);
+    assertThat(submitted.join().getCreated()).isTrue();
+  }
+
+  @Test
   void shouldFollowDiscoveryToARestoredCluster() {
     try (FakeCluster restored = new FakeCluster(1)) {
       CaxtonClient client = open(builder().discovery(() -> List.of(restored.addresses())));
