@@ -25,12 +25,6 @@ final class ParityGroup {
   private static final int ROWS = 32;
   private static final int ROW_BYTES_MIN = 256 << 10;
 
-  /**
-   * Other damage looks like one flipped bit in 1 of 16,384 pages of this size, and more often in
-   * larger ones.
-   */
-  private static final int LONE_BIT_PAGE_BYTES_MAX = 32 << 10;
-
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
@@ -80,9 +74,7 @@ final class ParityGroup {
     for (List<Integer> column :
         corrupt.stream().collect(Collectors.groupingBy(this::columnAt)).values()) {
       List<byte[]> pages = fromParity(column, parity);
-      if (pages.isEmpty()) {
-        pages = fromChecksums(column);
-      }
+
       for (int i = 0; i < pages.size(); i++) {
         out.write(pages.get(i), (long) column.get(i) * footer.pageBytes());
         xor(pages.get(i), 0, sums, columnAt(column.get(i)));
@@ -95,20 +87,21 @@ final class ParityGroup {
     return corrupt;
   }
 
-  private List<byte[]> fromParity(List<Integer> column, byte[] parity) {
+  private List<byte[]> fromParity(List<Integer> column, byte[] parity) throws IOException {
     int at = columnAt(column.getFirst());
     byte[] page = Arrays.copyOfRange(parity, at, at + footer.pageBytes());
     xor(sums, at, page, 0);
-    return column.size() == 1 && matches(column.getFirst(), page) ? List.of(page) : List.of();
+    if (column.size() == 1) {
+      return matches(column.getFirst(), page) ? List.of(page) : List.of();
+    }
+    // Other damage can look like one flipped bit, so the parity must confirm the corrections.
+    List<byte[]> corrected = fromChecksums(column);
+    corrected.forEach(one -> xor(one, 0, page, 0));
+    return Arrays.equals(page, new byte[page.length]) ? corrected : List.of();
   }
 
-  /**
-   * Corrects all pages or none: next to other damage, an apparent single bit may be a coincidence.
-   */
+  /** Empty unless one flipped bit explains the checksum of each page. */
   private List<byte[]> fromChecksums(List<Integer> column) throws IOException {
-    if (column.size() == 1 && footer.pageBytes() > LONE_BIT_PAGE_BYTES_MAX) {
-      return List.of();
-    }
     List<byte[]> pages = new ArrayList<>();
     for (int number : column) {
       byte[] page = new byte[footer.pageBytes()];

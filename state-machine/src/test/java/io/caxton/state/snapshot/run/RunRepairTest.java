@@ -51,8 +51,18 @@ class RunRepairTest {
   }
 
   @Test
-  void shouldCorrectFlippedBitsWithoutParityAndThenCreateIt() throws IOException {
+  void shouldNotGuessFlippedBitsThatNoParityConfirms() throws IOException {
     repair.deleted(file);
+    for (int at : new int[] {0, ROW, PAGE}) {
+      overwrite(at, new byte[] {(byte) (original[at] ^ 1)});
+    }
+
+    assertThatThrownBy(() -> repair.verify(file, run)).hasMessageContaining("page 0");
+    assertThat(repair.repairs()).isZero();
+  }
+
+  @Test
+  void shouldCorrectFlippedBitsInSeveralPagesOfAColumn() throws IOException {
     for (int at : new int[] {0, ROW + PAGE - 1, 3 * PAGE + 77}) {
       overwrite(at, new byte[] {(byte) (original[at] ^ (1 << (at % 8)))});
     }
