@@ -17,9 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The unfinished listings of this node, each kept for 30 s after its last page. It limits the heap
- * that they retain, first by releasing frozen states and only then by expiring listings.
- * Thread-safe.
+ * The listings of this node, each kept for 30 s after its last page. It limits the heap that they
+ * retain, first by releasing frozen states and only then by expiring listings. Thread-safe.
  */
 public final class PinnedLists {
   static final long KEPT_NANOS = 30_000_000_000L;
@@ -141,6 +140,11 @@ public final class PinnedLists {
       lists.remove(id);
       if (page.next().isPresent()) {
         lists.put(id, pinned);
+        forgetOld();
+      } else if (from > 0) {
+        // The last page may be rejected with OVERLOADED and requested again. It is evicted first.
+        items.release();
+        lists.putFirst(id, pinned);
         forgetOld();
       }
     }

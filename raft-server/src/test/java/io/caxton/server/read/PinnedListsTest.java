@@ -166,6 +166,17 @@ class PinnedListsTest {
   }
 
   @Test
+  void shouldRepeatTheLastPage() {
+    String copied = lists.first(QUERY, numbers(1, 2), AT_SEVEN, page(1, "")).nextToken();
+    String scanned = startScan();
+    assertThat(lists.next(QUERY, page(9, copied)).nextToken()).isEmpty();
+    assertThat(lists.next(QUERY, page(9, scanned)).nextToken()).isEmpty();
+
+    assertThat(lists.next(QUERY, page(9, copied)).items()).isEqualTo(numbers(2));
+    assertThat(lists.next(QUERY, page(9, scanned)).items()).isEqualTo(numbers(4, 5));
+  }
+
+  @Test
   void shouldRepeatAPageOfAScan() {
     String token = startScan();
     assertThat(lists.next(QUERY, page(1, token))).isEqualTo(lists.next(QUERY, page(1, token)));
