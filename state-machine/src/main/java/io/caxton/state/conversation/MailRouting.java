@@ -257,7 +257,8 @@ public final class MailRouting implements RouteFollower {
       return 0;
     }
     Mailbox box = FleetMail.of(fleet).mailbox(agentId);
-    box.messages(InboxKeys.DEAD, Integer.MAX_VALUE).forEach(deadMessages::drop);
+    int deadMax = replica.progress().keepsFailedWork() ? max : Integer.MAX_VALUE;
+    box.messages(InboxKeys.DEAD, deadMax).forEach(deadMessages::drop);
     List<Obligation> owed = box.obligations(ObligationKeys.OWED, max);
     owed.forEach(row -> obligations.end(fleet, row));
     List<Obligation> owes = box.obligations(ObligationKeys.OWES, max - owed.size());
@@ -265,7 +266,8 @@ public final class MailRouting implements RouteFollower {
     box.messages(InboxKeys.UNACKED, max - owed.size() - owes.size()).forEach(this::expire);
     return box.owed()
         + KeyCount.of(fleet.obligations(), ObligationKeys.prefix(ObligationKeys.OWES, agentId))
-        + box.load();
+        + box.load()
+        + box.deadCount().get();
   }
 
   private void removeAndFill(MessageEntry message) {

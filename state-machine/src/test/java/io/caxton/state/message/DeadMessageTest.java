@@ -13,6 +13,7 @@ import io.caxton.state.testing.TestConversations;
 import io.caxton.v1.AckResult;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Command;
+import io.caxton.v1.DeleteAgentRequest;
 import io.caxton.v1.DeleteConversationRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ExplainRecoveryRequest;
@@ -186,6 +187,21 @@ class DeadMessageTest {
     talk.replica.pass(1);
     assertThat(dead()).isEmpty();
     assertThat(talk.state().header().getDiscards().getMessages()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldDeleteTheDeadLettersOfAnAgentInBatches() {
+    for (int i = 0; i < 1_001; i++) {
+      sendToBob("bad");
+      fail(talk.receive(bob), 1);
+    }
+    talk.deregister(bob);
+    Command.Builder delete =
+        Command.newBuilder().setDeleteAgent(DeleteAgentRequest.newBuilder().setAgentId("bob"));
+
+    assertThat(talk.replica.reply(delete).getDeleteAgent().getLeft()).isEqualTo(1);
+    assertThat(talk.replica.reply(delete).getDeleteAgent().getLeft()).isZero();
+    assertThat(dead()).isEmpty();
   }
 
   @Test
