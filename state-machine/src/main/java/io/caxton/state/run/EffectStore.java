@@ -33,8 +33,11 @@ import java.util.stream.Stream;
 
 /** Intents and results of calls. A try begins only for who knows of all tries before it. */
 final class EffectStore {
-  /** A larger entry has a result, so it has succeeded. */
-  private static final int FAILED_BYTES_MAX = 16 << 10;
+  /** A larger entry has a result, which may also describe a failure. */
+  private static final int SMALL_BYTES_MAX = 16 << 10;
+
+  /** How much of its larger entries a run reads when it is redriven. */
+  private static final int FORGIVEN_BYTES_MAX = 4 << 20;
 
   private final Replica replica;
   private final BudgetStore budgets;
@@ -270,20 +273,28 @@ final class EffectStore {
     }
   }
 
-  /** Gives failed entries all their tries again. */
+  /** Gives failed entries all their tries again, first the newest, which ended the run. */
   void forgive(Fleet fleet, String runId) {
     DiskTable<RecordedEffect> table = fleet.table(FleetTable.EFFECTS);
     byte[] prefix = HistoryKeys.unsuccessful(runId).build();
-    boolean skipsResults = replica.progress().hasSafeguards();
-    table
-        .freeze()
-        .keys(prefix, prefix, IndexKey.after(prefix), false)
-        .map(key -> id(runId, HistoryKeys.index(key)))
-        .filter(id -> !skipsResults || table.rowBytes(id) <= FAILED_BYTES_MAX)
-        .map(id -> replica.work().read(table.get(id)))
-        .filter(effect -> !skipsResults || effect.getState() != EffectState.EFFECT_STATE_DONE)
-        .filter(effect -> effect.getFailures() > 0)
-        .forEach(effect -> rows.put(fleet, effect.toBuilder().clearFailures().build()));
+    boolean bounded = replica.progress().hasSafeguards();
+    long largeBytes = 0;
+    for (byte[] key :
+        table.freeze().keys(prefix, prefix, IndexKey.after(prefix), bounded).toList()) {
+      String id = id(runId, HistoryKeys.index(key));
+      int bytes = table.rowBytes(id);
+      if (bounded && bytes > SMALL_BYTES_MAX) {
+        if (largeBytes >= FORGIVEN_BYTES_MAX) {
+          continue;
+        }
+        largeBytes += bytes;
+      }
+      RecordedEffect effect = replica.work().read(table.get(id));
+      if (effect.getFailures() > 0
+          && !(bounded && effect.getState() == EffectState.EFFECT_STATE_DONE)) {
+        rows.put(fleet, effect.toBuilder().clearFailures().build());
+      }
+    }
   }
 
   /** If it is an intent, nobody will tell its result: all that it reserved counts as spent. */

@@ -20,6 +20,7 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.ReceiveSignal;
 import io.caxton.v1.Record;
+import io.caxton.v1.RunItem;
 import io.caxton.v1.SettleEffectRequest;
 import io.caxton.v1.StartChild;
 import io.caxton.v1.TaskState;
@@ -226,6 +227,22 @@ class RunWaitsTest extends RunFixture {
     replica.completeOne(agent, grantChild());
     assertThat(entry("c").getState()).isEqualTo(EffectState.EFFECT_STATE_DONE);
     assertThat(resumes()).isFalse();
+  }
+
+  @Test
+  void shouldRetryAStepWithALargeFailureAfterARedrive() {
+    for (int i = 0; i < 5; i++) {
+      RunItem.Builder failed = step("s" + i, "x".repeat(1 << 20));
+      failed.getStepBuilder().setFailure("broken");
+      send(failed);
+    }
+    kill(grant);
+    redrive("t");
+    assertThat(resumes()).isTrue();
+
+    assertThat(send(step("s4", "ok")).getEffect().getState())
+        .isEqualTo(EffectState.EFFECT_STATE_DONE);
+    assertThat(entry("s0").getFailures()).as("beyond the limit of one redrive").isEqualTo(1);
   }
 
   @Test
