@@ -44,7 +44,7 @@ class ErrorTableTest {
 
   private static String table() {
     return "| Reason | gRPC code | Definite | Conclusive | Retried | Advice |\n"
-               + "|---|---|---|---|---|---|\n"
+        + "|---|---|---|---|---|---|\n"
         + reasons().stream().map(ErrorTableTest::row).sorted().collect(Collectors.joining());
   }
 
