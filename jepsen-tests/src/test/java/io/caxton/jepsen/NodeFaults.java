@@ -27,6 +27,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Page;
+import io.caxton.v1.Queue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,6 +92,10 @@ final class NodeFaults {
                         "CaxtonCertificateEnds",
                         "CaxtonAnswerOverdue")),
                 List.of(
+                    fault(
+                        this::expireFailedWork,
+                        "CaxtonDeadLettersDiscarded",
+                        "CaxtonCompensatedWorkDiscarded"),
                     fault(this::fillTheHeap, "CaxtonMemoryLow", "CaxtonCallsRefused"),
                     fault(this::corruptFiles, "CaxtonFileRepaired", "CaxtonFileCorrupt"),
                     fault(this::blockSnapshots, "CaxtonSnapshotFailed"),
@@ -202,6 +207,26 @@ final class NodeFaults {
   private void failInANewQueue() {
     ask.submit("dies", "new");
     failForGood("new");
+  }
+
+  private void expireFailedWork() {
+    join(
+        client
+            .queues()
+            .put(
+                Queue.newBuilder()
+                    .setName("brief")
+                    .setRetentionMillis(1_000)
+                    .setDeadRetentionMillis(1_000)
+                    .build()));
+    ask.submit("expires", "brief");
+    failForGood("brief");
+    ask.submit(
+        NewTask.newBuilder()
+            .setQueue("brief")
+            .setCompensation(Compensation.newBuilder().setQueue("undo"))
+            .build());
+    failForGood("brief");
   }
 
   private void failACompensation() {
