@@ -134,7 +134,7 @@ public final class Snapshots {
             "this node has lost its state because all its snapshots are corrupt: "
                 + whole.damaged()
                 + ". Start it with a new node id, an empty data directory and --join, then add "
-                + "it with 'caxton cluster add'");
+                + "it with 'caxton cluster add'. If no other node has the state, restore a backup");
       }
       whole.newest().ifPresent(sink -> count(sink.manifest()));
       return whole.newest().map(sink -> new Loaded(at(sink.manifest()), sink.machine()));

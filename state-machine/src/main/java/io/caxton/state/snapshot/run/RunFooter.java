@@ -53,8 +53,14 @@ record RunFooter(int pageBytes, int[] pageChecksums) {
     if (length < TAIL_BYTES) {
       throw new DamagedFileException(file, "is too short to be a snapshot file");
     }
+    return readAtEnd(file, channel, length, root);
+  }
+
+  /** The same from the end of any file, such as one that holds only a copy of the footer. */
+  static RunFooter readAtEnd(Path file, FileChannel channel, long length, int root)
+      throws IOException {
     ByteBuffer tail = ByteBuffer.allocate(TAIL_BYTES);
-    Disk.readFully(channel, tail, length - TAIL_BYTES);
+    Disk.readFully(channel, tail, Math.max(0, channel.size() - TAIL_BYTES));
     int pageBytes = tail.getInt(4);
     int pages = tail.getInt(8);
     if (tail.getInt(0) != MAGIC
@@ -65,7 +71,7 @@ record RunFooter(int pageBytes, int[] pageChecksums) {
       throw new DamagedFileException(file, "the footer is corrupt or belongs to another file");
     }
     ByteBuffer table = ByteBuffer.allocate(pages * Integer.BYTES + TAIL_BYTES);
-    Disk.readFully(channel, table, (long) pages * pageBytes);
+    Disk.readFully(channel, table, Math.max(0, channel.size() - table.capacity()));
     if (checksum(table.array(), table.capacity() - Integer.BYTES) != root) {
       throw new DamagedFileException(file, "the table of page checksums is corrupt");
     }

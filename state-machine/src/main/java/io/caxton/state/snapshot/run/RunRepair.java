@@ -23,6 +23,7 @@ import java.util.function.Consumer;
  */
 public final class RunRepair {
   private static final String SUFFIX = ".parity";
+  private static final String FOOTER_SUFFIX = ".footer";
 
   private final Path directory;
   private final Consumer<Damage> onRepair;
@@ -47,6 +48,9 @@ public final class RunRepair {
   public void check(Path file, SnapshotRun run, long from, long to) throws IOException {
     try (FileChannel channel = FileChannel.open(file)) {
       RunFooter footer = footer(file, run, channel);
+      if (from == 0 && copiedFooter(run).isEmpty()) {
+        copyFooter(run, footer);
+      }
       long groupBytes = (long) ParityGroup.pages(footer) * footer.pageBytes();
       OptionalInt corrupt = OptionalInt.empty();
       for (int group = (int) (from / groupBytes);
@@ -76,12 +80,36 @@ public final class RunRepair {
     try {
       return RunFooter.read(file, channel, run.getLengthBytes(), run.getChecksum());
     } catch (IOException e) {
+      Optional<RunFooter> copy =
+          channel.size() == run.getLengthBytes() ? copiedFooter(run) : Optional.empty();
       RunFooter footer =
-          RunFooter.recompute(channel, run.getLengthBytes(), run.getChecksum())
+          (copy.isPresent()
+                  ? copy
+                  : RunFooter.recompute(channel, run.getLengthBytes(), run.getChecksum()))
               .orElseThrow(
                   () -> e instanceof DamagedFileException ? e : RunScanner.unreadable(file, e));
       rewrite(file, footer.encode().array(), footer.runBytes());
       return footer;
+    }
+  }
+
+  /** A footer cannot be computed from corrupt pages, and no page can be rebuilt without it. */
+  private Optional<RunFooter> copiedFooter(SnapshotRun run) {
+    Path copy = directory.resolve(run.getName() + FOOTER_SUFFIX);
+    try (FileChannel channel = FileChannel.open(copy)) {
+      return Optional.of(
+          RunFooter.readAtEnd(copy, channel, run.getLengthBytes(), run.getChecksum()));
+    } catch (IOException unusable) {
+      return Optional.empty();
+    }
+  }
+
+  private void copyFooter(SnapshotRun run, RunFooter footer) {
+    directory.toFile().mkdir();
+    try {
+      Files.write(directory.resolve(run.getName() + FOOTER_SUFFIX), footer.encode().array());
+    } catch (IOException diskFull) {
+      // As with parity, the scrub tries again.
     }
   }
 
@@ -119,6 +147,7 @@ public final class RunRepair {
   public void deleted(Path file) throws IOException {
     unrepaired.remove(file);
     Files.deleteIfExists(parityOf(file.getFileName().toString()));
+    Files.deleteIfExists(directory.resolve(file.getFileName() + FOOTER_SUFFIX));
   }
 
   /**
@@ -128,9 +157,11 @@ public final class RunRepair {
     if (!Files.isDirectory(directory)) {
       return;
     }
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+    try (DirectoryStream<Path> all =
+        Files.newDirectoryStream(directory, "*{" + SUFFIX + "," + FOOTER_SUFFIX + "}")) {
       for (Path parity : all) {
-        if (!Files.exists(dataFiles.resolve(parity.getFileName().toString().replace(SUFFIX, "")))) {
+        String name = parity.getFileName().toString();
+        if (!Files.exists(dataFiles.resolve(name.substring(0, name.lastIndexOf('.'))))) {
           Files.delete(parity);
         }
       }

@@ -44,7 +44,14 @@ class RunRepairTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 512", "5000, 250000", "8300000, 200000", "8799000, 1000", "8806400, 4316"})
+  @CsvSource({
+    "0, 512",
+    "5000, 250000",
+    "8300000, 200000",
+    "8799000, 1000",
+    "8806400, 4316",
+    "8790000, 20716"
+  })
   void shouldRestoreDestroyedPagesAndFooters(long at, int bytes) throws IOException {
     overwrite(at, new byte[bytes]);
     assertRestored();
