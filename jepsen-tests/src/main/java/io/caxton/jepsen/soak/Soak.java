@@ -8,6 +8,7 @@ import io.caxton.jepsen.node.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -38,8 +39,7 @@ final class Soak {
 
   void run() throws InterruptedException {
     try (nodes;
-        CaxtonClient client =
-            cluster().start().client(builder -> builder.fleet("default").withoutToken())) {
+        CaxtonClient client = cluster().start().client(builder -> builder.environment(Map.of()))) {
       load(client);
     } catch (ExecutionException e) {
       report.failed(e.getCause());
@@ -72,7 +72,7 @@ final class Soak {
       watch(
           activities.lead(
               random -> {
-                runWaves(client, new Waves(plan, client, runs, retries, report));
+                runWaves(client, new WakeupWaves(plan, client, runs, retries, report));
                 requireLevelUsage(client);
                 activities.finish();
                 runs.requireAllAccountedFor();
@@ -99,7 +99,7 @@ final class Soak {
     outcome.get();
   }
 
-  private void runWaves(CaxtonClient client, Waves waves) throws Exception {
+  private void runWaves(CaxtonClient client, WakeupWaves waves) throws Exception {
     long end = report.elapsed().plus(plan.duration()).toMillis();
     while (report.elapsed().toMillis() < end || !waves.hasCoveredEveryKind()) {
       long next = Math.min(end, report.elapsed().plus(plan.period()).toMillis());

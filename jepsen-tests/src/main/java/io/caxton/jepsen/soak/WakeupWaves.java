@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Suspends many runs with large inputs and wakes them all at the same time. */
-final class Waves {
+final class WakeupWaves {
   /** Signals come first, to learn how far ahead a common timer has to be. */
   private static final List<Job.Kind> KINDS =
       List.of(Job.Kind.SIGNAL, Job.Kind.TIMER, Job.Kind.CHILD);
@@ -34,7 +34,8 @@ final class Waves {
   private int completed;
   private long suspendMillis;
 
-  Waves(SoakPlan plan, CaxtonClient client, SoakRuns runs, Retries retries, SoakReport report) {
+  WakeupWaves(
+      SoakPlan plan, CaxtonClient client, SoakRuns runs, Retries retries, SoakReport report) {
     this.plan = plan;
     this.client = client;
     this.runs = runs;
