@@ -29,6 +29,7 @@ public final class BulkChange<T> implements Answer<ChangeTasksResponse> {
   // Only touched by the one call that is under way.
   private T sofar;
   private String token = "";
+  private boolean deduplicated = true;
 
   public BulkChange(
       Calls calls,
@@ -52,7 +53,16 @@ public final class BulkChange<T> implements Answer<ChangeTasksResponse> {
     token = from;
     ChangeTasksRequest page =
         request.toBuilder().setPage(Page.newBuilder().setSize(PAGE_SIZE).setToken(from)).build();
-    calls.ask(calls.leader(), TasksGrpc.getChangeTasksMethod(), page, 0, this);
+    if (deduplicated && !request.getPreview()) {
+      // A page that is sent again would otherwise report that it changed nothing.
+      calls.mutate(
+          TasksGrpc.getChangeTasksMethod(),
+          call -> page.toBuilder().setCall(call).build(),
+          0,
+          this);
+    } else {
+      calls.ask(calls.leader(), TasksGrpc.getChangeTasksMethod(), page, 0, this);
+    }
   }
 
   @Override
@@ -65,6 +75,10 @@ public final class BulkChange<T> implements Answer<ChangeTasksResponse> {
     if (!token.isEmpty() && failure.reason() == ErrorReason.PAGE_EXPIRED) {
       // Another node leads, or it took too long: what is done already is not found again.
       next("");
+    } else if (deduplicated && failure.reason() == ErrorReason.UNSUPPORTED) {
+      // The cluster is below feature level 8.
+      deduplicated = false;
+      next(token);
     } else {
       calls.complete(() -> done.completeExceptionally(calls.exception(failure)));
     }

@@ -12,6 +12,8 @@ import io.caxton.state.Fingerprint;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.feed.Feed;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.frame.Priority;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.task.read.ChangeableTasks;
@@ -84,12 +86,18 @@ final class TaskChanges {
         .thenCompose(slice -> change(request, identity, slice));
   }
 
-  /** A change reads whole tasks, so their payloads count towards the size of its page. */
+  /** A redrive copies whole tasks, so their payloads count towards the size of its page. */
   private record Found(ChangeTasksRequest request) implements Scan<Task> {
     @Override
     public Stream<Keyed<Task>> after(State state, ByteString key) {
       Stream<Keyed<Task>> tasks = ChangeableTasks.list(state, request, key);
-      return request.getPreview() ? tasks.map(row -> row.map(Feed::strip)) : tasks;
+      if (request.getPreview()) {
+        return tasks.map(row -> row.map(Feed::strip));
+      }
+      FleetView fleet = state.fleet(request.getFleet());
+      return request.getChange() == TaskChange.TASK_CHANGE_REDRIVE
+          ? tasks.map(row -> row.map(task -> TaskContent.whole(fleet, task)))
+          : tasks;
     }
 
     @Override
