@@ -9,7 +9,8 @@ import java.util.List;
  * How far a change of many tasks is, or what came of it.
  *
  * @param matching tasks that met the filter at first
- * @param changed may leave out some whose answer was lost: they were not changed twice
+ * @param changed how many were changed; below feature level 8, without those whose response was
+ *     lost
  * @param refused how many could not be changed
  * @param examples of the refused ones, at most 100
  */

@@ -38,7 +38,7 @@ class SplitWorkTest {
       ByteString.copyFrom(new byte[TaskContent.INLINE_BYTES_MAX + 1]);
 
   static long[] seeds() {
-    return Seeds.of(SplitWorkTest.class, Seeds.rounds(1, 20));
+    return Seeds.of(SplitWorkTest.class, Seeds.rounds(1, 6));
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -11,6 +11,7 @@ import io.caxton.client.OutcomeUnknown;
 import io.caxton.client.fake.FakeErrors;
 import io.caxton.client.fake.Fault;
 import io.caxton.v1.Call;
+import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.Submitted;
@@ -39,6 +40,17 @@ class RetryTest extends ClientTestBase {
     List<Call> calls = cluster.state().calls();
     assertThat(calls).hasSize(2);
     assertThat(calls.get(0)).isEqualTo(calls.get(1));
+  }
+
+  @Test
+  void shouldCountAPageOfABulkChangeWhoseResponseWasLost() {
+    var tasks = client().tasks();
+    tasks.submit(task("a")).join();
+    cluster.node(0).faults(new Fault.ExecuteInSilence());
+
+    var result = tasks.changeAll(ChangeTasksRequest.getDefaultInstance(), progress -> {}).join();
+
+    assertThat(result.changed()).isEqualTo(1);
   }
 
   @Test

@@ -5,6 +5,8 @@ import io.caxton.v1.Applied;
 import io.caxton.v1.AwaitTaskRequest;
 import io.caxton.v1.AwaitTaskResponse;
 import io.caxton.v1.Call;
+import io.caxton.v1.ChangeTasksRequest;
+import io.caxton.v1.ChangeTasksResponse;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.CompleteTasksRequest;
@@ -80,6 +82,20 @@ final class FakeTasks extends TasksGrpc.TasksImplBase {
             response.addResults(submit(task, position + "-" + i++));
           }
           return response.build();
+        });
+  }
+
+  /** Purges all tasks, whatever the request asks for. */
+  @Override
+  public void changeTasks(ChangeTasksRequest request, StreamObserver<ChangeTasksResponse> out) {
+    mutate(
+        out,
+        request.getCall(),
+        request.toBuilder().clearCall().build(),
+        position -> {
+          int changed = state.tasks.size();
+          state.tasks.clear();
+          return ChangeTasksResponse.newBuilder().setChanged(changed).build();
         });
   }
 
