@@ -1,5 +1,7 @@
 package io.caxton.client.node;
 
+import io.caxton.client.failure.CallFailure;
+import io.caxton.client.failure.GrpcErrors;
 import io.caxton.client.failure.Pauses;
 import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.GetNodeRequest;
@@ -9,7 +11,6 @@ import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -136,7 +137,7 @@ final class LeaderSearch {
       if (over) {
         return;
       }
-      if (Status.fromThrowable(error).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      if (GrpcErrors.failure(error, true).cause() == CallFailure.Cause.TIMEOUT) {
         connections.guard().silent(node.address());
       } else {
         connections.guard().down(node.address());

@@ -105,6 +105,7 @@ class ReleasedOutputTest {
 
   @Test
   void shouldKeepWhatScriptsAndDashboardsRead() throws Exception {
+    caxton.run("queue put sampled --tasks-max=10");
     tasks();
     deadTasks();
     memory();
@@ -123,6 +124,11 @@ class ReleasedOutputTest {
     HTTP.assertKeptBy(HttpFacts.of(adminAddress()));
     MaintenanceCommands.run(caxton, files);
     TenantCommands.run(caxton, files);
+    // A node samples the lengths of queues every ten seconds.
+    Awaitility.await()
+        .atMost(PATIENCE)
+        .pollInSameThread()
+        .until(() -> !caxton.run("queue get sampled").getAsJsonArray("lengths").isEmpty());
     members();
 
     if (Baseline.ADD) {
