@@ -14,6 +14,7 @@ import io.caxton.v1.ConfirmDigest;
 import io.caxton.v1.Record;
 import io.caxton.v1.TakeDigest;
 import io.caxton.v1.Task;
+import io.caxton.v1.ZoneOffsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -178,7 +179,8 @@ final class LargestRequests {
       Message before = wide;
       Function<Object, Message> with = value -> before.toBuilder().setField(field, value).build();
       Object value = before.getField(field);
-      if (value instanceof Message inner) {
+      // The leader supplies the offsets of a time zone.
+      if (value instanceof Message inner && !(inner instanceof ZoneOffsets)) {
         wide = with.apply(widen(inner, changed -> whole.apply(with.apply(changed)), valid));
       } else if (value instanceof List<?> list
           && (list.getFirst() instanceof Message || field.getName().equals("task_ids"))) {
