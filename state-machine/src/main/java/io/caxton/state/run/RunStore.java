@@ -179,6 +179,8 @@ public final class RunStore implements TaskFollower {
 
   public void questionEnded(Fleet fleet, Question question) {
     if (!question.getRunId().isEmpty()) {
+      // The run's entry gets a copy of the question.
+      replica.work().add(question.getSerializedSize());
       wakeups.settleAfterwards(
           fleet,
           question.getRunId(),

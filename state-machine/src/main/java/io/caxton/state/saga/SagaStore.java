@@ -126,8 +126,8 @@ public final class SagaStore implements TaskFollower {
     put(fleet, saga);
   }
 
-  private static Saga.Builder sagaOf(Fleet fleet, Task task) {
-    Saga saga = find(fleet, task.getSagaId());
+  private Saga.Builder sagaOf(Fleet fleet, Task task) {
+    Saga saga = replica.work().read(find(fleet, task.getSagaId()));
     if (saga == null || isFinished(saga) || current(saga) != task.getSagaStep() - 1) {
       throw new IllegalStateException("not the task that its saga waits for: " + task.getId());
     }
@@ -204,6 +204,7 @@ public final class SagaStore implements TaskFollower {
     if (saga.getState() == SagaState.SAGA_STATE_FAILED) {
       replica.progress().countDiscard(total -> total.setCompensated(total.getCompensated() + 1));
     }
+    replica.work().add(saga.getSerializedSize());
     FleetSagas.of(fleet).finished--;
     replica.fleets().touch(fleet);
     fleet.sagas().remove(saga.getId());
