@@ -8,7 +8,6 @@ import io.caxton.state.index.RowKeys;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
-import io.caxton.state.table.DiskTable;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.TableView;
 import io.caxton.v1.Agent;
@@ -33,11 +32,6 @@ import java.util.stream.Stream;
 
 /** Intents and results of calls. A try begins only for who knows of all tries before it. */
 final class EffectStore {
-  /** A larger entry has a result, which may also describe a failure. */
-  private static final int SMALL_BYTES_MAX = 16 << 10;
-
-  /** How much of its larger entries a run reads when it is redriven. */
-  private static final int FORGIVEN_BYTES_MAX = 4 << 20;
 
   private final Replica replica;
   private final BudgetStore budgets;
@@ -86,7 +80,10 @@ final class EffectStore {
   }
 
   RecordedEffect find(Fleet fleet, String runId, String key) {
-    return replica.work().read(rows.first(fleet, HistoryKeys.effect(runId, key)));
+    RecordedEffect entry = replica.work().read(rows.first(fleet, HistoryKeys.effect(runId, key)));
+    return (entry == null || entry.getFailures() == 0)
+        ? entry
+        : Entries.sinceRedrive(replica.work().read(fleet.table(FleetTable.RUNS).get(runId)), entry);
   }
 
   /** A new entry. It takes its place in the run when it is stored with {@link #put}. */
@@ -273,28 +270,11 @@ final class EffectStore {
     }
   }
 
-  /** Gives failed entries all their tries again, first the newest, which ended the run. */
+  /** What a redrive does below the level that has {@link Entries#sinceRedrive}. */
   void forgive(Fleet fleet, String runId) {
-    DiskTable<RecordedEffect> table = fleet.table(FleetTable.EFFECTS);
-    byte[] prefix = HistoryKeys.unsuccessful(runId).build();
-    boolean bounded = replica.progress().hasSafeguards();
-    long largeBytes = 0;
-    for (byte[] key :
-        table.freeze().keys(prefix, prefix, IndexKey.after(prefix), bounded).toList()) {
-      String id = id(runId, HistoryKeys.index(key));
-      int bytes = table.rowBytes(id);
-      if (bounded && bytes > SMALL_BYTES_MAX) {
-        if (largeBytes >= FORGIVEN_BYTES_MAX) {
-          continue;
-        }
-        largeBytes += bytes;
-      }
-      RecordedEffect effect = replica.work().read(table.get(id));
-      if (effect.getFailures() > 0
-          && !(bounded && effect.getState() == EffectState.EFFECT_STATE_DONE)) {
-        rows.put(fleet, effect.toBuilder().clearFailures().build());
-      }
-    }
+    rows.scan(fleet, HistoryKeys.unsuccessful(runId))
+        .filter(effect -> effect.getFailures() > 0)
+        .forEach(effect -> rows.put(fleet, effect.toBuilder().clearFailures().build()));
   }
 
   /** If it is an intent, nobody will tell its result: all that it reserved counts as spent. */

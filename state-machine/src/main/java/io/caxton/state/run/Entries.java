@@ -9,6 +9,7 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RecordedEffectOrBuilder;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.RunResult;
+import io.caxton.v1.StoredRun;
 import io.caxton.v1.TaskOutcome;
 import java.util.Locale;
 
@@ -33,6 +34,14 @@ final class Entries {
     return entry.getKind() == EntryKind.ENTRY_KIND_EFFECT
         || entry.getKind() == EntryKind.ENTRY_KIND_STEP
         || entry.getKind() == EntryKind.ENTRY_KIND_VALUE;
+  }
+
+  /** A redrive gives each entry all its tries again, without rewriting the history. */
+  static RecordedEffect sinceRedrive(StoredRun run, RecordedEffect entry) {
+    long changed = Math.max(entry.getBegunPosition(), entry.getEndedPosition());
+    return (entry.getFailures() > 0 && changed < run.getRedrivenPosition())
+        ? entry.toBuilder().clearFailures().build()
+        : entry;
   }
 
   static boolean isJoin(RecordedEffect entry) {

@@ -85,7 +85,7 @@ record RunHistory(
     return Keyed.numbered(
         IntStream.range(0, run.getEffects()),
         after,
-        index -> effects.get(EffectStore.id(run.getId(), index)));
+        index -> Entries.sinceRedrive(run, effects.get(EffectStore.id(run.getId(), index))));
   }
 
   private Stream<Keyed<RecordedEffect>> bufferedSignals(ByteString after) {

@@ -78,9 +78,10 @@ public final class RunReads {
   }
 
   static RecordedEffect.Builder current(FleetView fleet, StoredRun run, RecordedEffect stored) {
-    return EffectStore.isBegun(stored) && !isHeld(fleet, run.getSubject(), stored)
-        ? EffectStore.unknown(stored)
-        : stored.toBuilder();
+    RecordedEffect entry = Entries.sinceRedrive(run, stored);
+    return EffectStore.isBegun(entry) && !isHeld(fleet, run.getSubject(), entry)
+        ? EffectStore.unknown(entry)
+        : entry.toBuilder();
   }
 
   public static boolean isOfOneRun(ListEffectsRequest request) {

@@ -240,17 +240,23 @@ public final class RunStore implements TaskFollower {
               .setSubject(task.getId())
               .clearEndedWallMillis()
               .build());
-      effects.forgive(fleet, task.getRunId());
+      forgive(fleet, task.getRunId());
     }
     afterwards(fleet, task.getParentRunId(), parent -> children.redriven(fleet, parent, task));
   }
 
   /** The same for a message that was put aside. */
   public void redelivered(Fleet fleet, InboxMessage message) {
-    if (replica.progress().hasSafeguards()) {
-      effects.forgive(fleet, message.getRunId());
+    afterwards(fleet, message.getRunId(), run -> forgive(fleet, run.getId()));
+  }
+
+  private void forgive(Fleet fleet, String runId) {
+    Progress now = replica.progress();
+    if (now.hasSafeguards()) {
+      rows.put(
+          fleet, rows.get(fleet, runId).toBuilder().setRedrivenPosition(now.position()).build());
     } else {
-      afterwards(fleet, message.getRunId(), run -> effects.forgive(fleet, run.getId()));
+      effects.forgive(fleet, runId);
     }
   }
 

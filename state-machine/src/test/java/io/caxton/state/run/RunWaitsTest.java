@@ -240,9 +240,15 @@ class RunWaitsTest extends RunFixture {
     redrive("t");
     assertThat(resumes()).isTrue();
 
-    assertThat(send(step("s4", "ok")).getEffect().getState())
-        .isEqualTo(EffectState.EFFECT_STATE_DONE);
-    assertThat(entry("s0").getFailures()).as("beyond the limit of one redrive").isEqualTo(1);
+    for (int i = 1; i < 5; i++) {
+      assertThat(send(step("s" + i, "ok")).getEffect().getState())
+          .isEqualTo(EffectState.EFFECT_STATE_DONE);
+    }
+    assertThat(entry("s0").getFailures()).isZero();
+    RunItem.Builder failedAgain = step("s0", "");
+    failedAgain.getStepBuilder().setFailure("still broken");
+    send(failedAgain);
+    assertThat(send(step("s0", "ok")).getEffect().getFailure()).isEqualTo("still broken");
   }
 
   @Test
