@@ -60,6 +60,8 @@ export class ClusterGuard {
   #choose(node: pb.GetNodeResponse): boolean {
     const clusters = new Map(this.configured.map((at) => [keyOf(this.#responses.get(at)), at]));
     clusters.delete("");
+    for (const old of clusters.keys())
+      if ([...clusters.keys()].some((key) => replaces(key, old))) clusters.delete(old);
     if (clusters.size > 1)
       this.rejection = mixed([...clusters].map(([key, address]) => `${address} is in ${key}`));
     // The node's own peers are not awaited, so a hanging member delays nothing.
@@ -77,6 +79,7 @@ export class ClusterGuard {
   /** A minority of the old cluster may outlive a rescue, which moves the position far ahead. */
   #isSuccessor(node: pb.GetNodeResponse): boolean {
     const { key, own } = this.chosen;
+    if (replaces(keyOf(node), key) || replaces(key, keyOf(node))) return replaces(keyOf(node), key);
     const old = this.#nodesOf(key).map(([, other]) => other);
     for (const other of old) {
       const voters = other.members.filter((member) => !member.listener);
@@ -108,6 +111,11 @@ export function peers(node: pb.GetNodeResponse): string[] {
 /** Empty if unknown. A key is provisional before the first term, and old servers have a name. */
 function keyOf(node?: pb.GetNodeResponse): string {
   return node?.term ? node.clusterKey || node.clusterId : "";
+}
+
+/** A rescue extends the key of the cluster that it replaces, unless an older release made it. */
+function replaces(key: string, old: string): boolean {
+  return key.startsWith(`${old}+`) || key.startsWith(`${old}/+`);
 }
 
 function mixed(places: string[]): string {

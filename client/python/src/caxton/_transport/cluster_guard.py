@@ -59,6 +59,7 @@ class ClusterGuard:
 
     def _choose(self, node: Message) -> bool:
         clusters = {key: a for a in self._configured if (key := _key_of(self._responses.get(a)))}
+        clusters = {k: a for k, a in clusters.items() if not any(_replaces(n, k) for n in clusters)}
         if len(clusters) > 1:
             self.rejection = _mixed(f"{address} is in {key}" for key, address in clusters.items())
         # The node's own peers are not awaited, so a hanging member delays nothing.
@@ -70,13 +71,16 @@ class ClusterGuard:
 
     def _is_successor(self, node: Message) -> bool:
         """A minority of the old cluster may outlive a rescue, which moves the position ahead."""
+        key = _key_of(node)
+        if _replaces(key, self._key) or _replaces(self._key, key):
+            return _replaces(key, self._key)
         old = self._nodes_of(self._key).values()
         running = {other.node_id for other in old}
         for other in old:
             voters = {member.node_id for member in other.members if not member.listener}
             if other.position >= node.position or 2 * len(voters & running) > len(voters):
                 return False
-        in_place = not self._own.isdisjoint(self._nodes_of(_key_of(node)))
+        in_place = not self._own.isdisjoint(self._nodes_of(key))
         return in_place and self._heard_from(self._own)
 
     def _heard_from(self, addresses: set[str]) -> bool:
@@ -98,6 +102,11 @@ def peers(node: Message) -> list[str]:
 def _key_of(node: Message | None) -> str:
     """Empty if unknown. A key is provisional before the first term, and old servers have a name."""
     return str(node.cluster_key or node.cluster_id) if node is not None and node.term else ""
+
+
+def _replaces(key: str, old: str) -> bool:
+    """A rescue extends the key of the cluster that it replaces, unless an older release made it."""
+    return key.startswith((f"{old}+", f"{old}/+"))
 
 
 def _mixed(places: Iterable[str]) -> str:

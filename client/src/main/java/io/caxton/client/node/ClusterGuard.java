@@ -122,6 +122,8 @@ final class ClusterGuard {
       clusters.putIfAbsent(keyAt(address), address + " is in " + keyAt(address));
     }
     clusters.remove("");
+    List.copyOf(clusters.keySet())
+        .forEach(each -> clusters.keySet().removeIf(old -> replaces(each, old)));
     if (clusters.size() > 1) {
       rejection = Optional.of(mixed(clusters.values().toArray(String[]::new)));
     }
@@ -154,6 +156,9 @@ final class ClusterGuard {
 
   /** A minority of the old cluster may outlive a rescue, which moves the position far ahead. */
   private boolean isSuccessor(GetNodeResponse node) {
+    if (replaces(keyOf(node), key) || replaces(key, keyOf(node))) {
+      return replaces(keyOf(node), key);
+    }
     List<GetNodeResponse> old =
         responses.values().stream().filter(other -> keyOf(other).equals(key)).toList();
     List<String> running = old.stream().map(GetNodeResponse::getNodeId).toList();
@@ -162,6 +167,11 @@ final class ClusterGuard {
         && old.stream()
             .allMatch(
                 other -> other.getPosition() < node.getPosition() && !isMajority(running, other));
+  }
+
+  /** A rescue extends the key of the cluster that it replaces, unless an older release made it. */
+  private static boolean replaces(String key, String old) {
+    return key.startsWith(old + "+") || key.startsWith(old + "/+");
   }
 
   private static boolean isMajority(List<String> running, GetNodeResponse view) {

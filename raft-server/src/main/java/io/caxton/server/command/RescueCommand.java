@@ -69,7 +69,7 @@ final class RescueCommand {
                 + "command again with --yes.");
         return EXIT_NOT_DONE;
       }
-      rescue.run(self(), System.currentTimeMillis());
+      rescue.run(self(), copy, System.currentTimeMillis());
       out.println(
           plan.nodeId()
               + " is now the only member of a new cluster that holds this data. Start it as "

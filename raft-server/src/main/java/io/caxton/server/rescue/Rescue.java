@@ -110,8 +110,9 @@ public final class Rescue {
    * this one does not know: so the new cluster begins with a new generation, above all of them.
    *
    * @param self where the node is reached from now on
+   * @param copy whether the old cluster lives on and keeps its clients
    */
-  public void run(NodeAddress self, long nowWallMillis) throws IOException {
+  public void run(NodeAddress self, boolean copy, long nowWallMillis) throws IOException {
     AtomicLong lastWall = new AtomicLong();
     log.records().forEachAfter(-1, (record, index) -> lastWall.set(record.getWallMillis()));
     Optional<SnapshotManifest> snapshot =
@@ -129,7 +130,7 @@ public final class Rescue {
             .map(one -> new LogPosition(one.getTerm(), one.getIndex()))
             .orElse(LogPosition.NONE);
     data.refound(
-        clusterKey -> log.found(clusterKey, self, saved, Generations.record(nowWallMillis)));
+        !copy, clusterKey -> log.found(clusterKey, self, saved, Generations.record(nowWallMillis)));
     data.reached(FeatureLevel.NEWEST);
   }
 }

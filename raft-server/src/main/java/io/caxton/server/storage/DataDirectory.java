@@ -103,15 +103,16 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Makes the node the founder of another cluster.
    *
+   * @param replacing false if the old cluster lives on
    * @param move does so with the log, for the cluster's key. It may fail, or the process may die in
    *     it: then no server starts here before this was called again
    */
-  public void refound(LogMove move) throws IOException {
+  public void refound(boolean replacing, LogMove move) throws IOException {
     Identity next =
         identity
             .orElseThrow(
                 () -> new IllegalStateException("the data directory has no identity file yet"))
-            .founding(Identity.newMark());
+            .founding(replacing);
     identityFile.setAside();
     move.run(next.clusterKey());
     write(next);

@@ -44,9 +44,14 @@ public record Identity(
     return new Identity(clusterId, nodeId, founder, phase, featureLevel, clusterMark);
   }
 
-  /** The same node as the founder of another cluster. */
-  Identity founding(String clusterMark) {
-    return new Identity(clusterId, nodeId, true, phase, featureLevel, clusterMark);
+  /**
+   * The same node as the founder of another cluster.
+   *
+   * @param replacing whether the new mark extends the old one, which tells clients to follow it
+   */
+  Identity founding(boolean replacing) {
+    return new Identity(
+        clusterId, nodeId, true, phase, featureLevel, (replacing ? mark + '+' : "") + newMark());
   }
 
   /** Of no other cluster, whatever it is called. */

@@ -106,6 +106,7 @@ class DataDirectoryTest {
       assertThatThrownBy(
               () ->
                   data.refound(
+                      true,
                       key -> {
                         throw new IOException("disk full");
                       }))
@@ -125,14 +126,16 @@ class DataDirectoryTest {
     // when it is repeated
     try (DataDirectory data = DataDirectory.open(directory)) {
       assertThat(data.movingIdentity()).isPresent();
-      data.refound(key -> assertThat(key).startsWith("c/").isNotEqualTo("c/old"));
+      data.refound(true, key -> assertThat(key).startsWith("c/old+"));
     }
 
     // then the node is the founder of another cluster
     try (DataDirectory data = DataDirectory.open(directory)) {
       Identity now = data.identity().orElseThrow();
       assertThat(now.founder()).isTrue();
-      assertThat(now.mark()).hasSize(16).isNotEqualTo("old");
+      assertThat(now.mark()).matches("old\\+\\w{16}");
+
+      data.refound(false, key -> assertThat(key).as("a copy").matches("c/\\w{16}"));
     }
   }
 
