@@ -23,6 +23,9 @@ public final class ConversationStore {
   /** Below feature level 12, a dead letter is deleted after this many times the usual history. */
   private static final int DEAD_HISTORIES_MAX = 10;
 
+  /** What the index key of a participant costs, in addition to the conversation's id. */
+  private static final long INDEX_KEY_BYTES = 128;
+
   private final Replica replica;
   private final DeadMessages deadMessages;
 
@@ -208,6 +211,7 @@ public final class ConversationStore {
     Conversation after = builder.setRevision(replica.progress().position()).build();
     write(entry, after);
     replica.work().count(after.getSerializedSize());
+    replica.work().add(after.getParticipantsCount() * (INDEX_KEY_BYTES + after.getId().length()));
     replica.feed().add(entry.fleet().name(), after);
   }
 

@@ -32,6 +32,9 @@ class WorkBoundTest {
   /** What ends all grants of an agent at once is limited by what one agent may hold. */
   private static final long AGENT_BYTES_MAX = 136 << 20;
 
+  /** A full inbox has 10,000 messages, each of which reads and changes its conversation. */
+  private static final long INBOX_BYTES_MAX = 64 << 20;
+
   private static final Set<Command.RequestCase> AGENT_WIDE =
       Set.of(
           Command.RequestCase.COMMIT,
@@ -99,7 +102,10 @@ class WorkBoundTest {
         holdsLargeTasks && AGENT_WIDE.contains(command.getRequestCase())
             ? AGENT_BYTES_MAX
             : RETAINED_BYTES_MAX;
-    if (retained > max || allocated > ALLOCATION_FACTOR * max) {
+    // An inbox moves as a whole to keep its order, which reads much more than it retains.
+    boolean movesInbox =
+        kind == LargeState.Kind.MESSAGES && AGENT_WIDE.contains(command.getRequestCase());
+    if (retained > max || allocated > ALLOCATION_FACTOR * (movesInbox ? INBOX_BYTES_MAX : max)) {
       violations.add(
           command.getRequestCase()
               + " retained "
