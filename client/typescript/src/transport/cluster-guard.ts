@@ -115,7 +115,7 @@ function keyOf(node?: pb.GetNodeResponse): string {
 
 /** A rescue extends the key of the cluster that it replaces, unless an older release made it. */
 function replaces(key: string, old: string): boolean {
-  return key.startsWith(`${old}+`) || key.startsWith(`${old}/+`);
+  return old.includes("/") && key.startsWith(`${old}+`);
 }
 
 function mixed(places: string[]): string {

@@ -106,7 +106,7 @@ def _key_of(node: Message | None) -> str:
 
 def _replaces(key: str, old: str) -> bool:
     """A rescue extends the key of the cluster that it replaces, unless an older release made it."""
-    return key.startswith((f"{old}+", f"{old}/+"))
+    return "/" in old and key.startswith(f"{old}+")
 
 
 def _mixed(places: Iterable[str]) -> str:

@@ -31,6 +31,9 @@ final class ClusterGuard {
   /** The addresses at which the chosen cluster has, or had, a node. */
   private final Set<String> own = new HashSet<>();
 
+  /** The addresses that nodes with the current key have answered at or named. */
+  private final Set<String> current = new HashSet<>();
+
   /** The keys of other clusters, by address. */
   private final Map<String, String> foreign = new TreeMap<>();
 
@@ -63,7 +66,7 @@ final class ClusterGuard {
 
   synchronized boolean allows(String address) {
     return rejection.isEmpty()
-        && (key.isEmpty() ? compared : own.contains(address) && !foreign.containsKey(address));
+        && (key.isEmpty() ? compared : current.contains(address) && !foreign.containsKey(address));
   }
 
   synchronized boolean isForeign(String address) {
@@ -137,14 +140,16 @@ final class ClusterGuard {
 
   private void use(String chosen) {
     key = chosen;
+    current.clear();
     foreign.values().removeIf(chosen::equals);
     waitingSinceNanos = OptionalLong.empty();
   }
 
   private void classify(String address, GetNodeResponse node) {
     if (keyOf(node).equals(key)) {
-      own.add(address);
-      own.addAll(peers(node));
+      current.add(address);
+      current.addAll(peers(node));
+      own.addAll(current);
       foreign.remove(address);
     } else if (hasOtherKey(node)
         && foreign.put(address, keyOf(node)) == null
@@ -171,7 +176,7 @@ final class ClusterGuard {
 
   /** A rescue extends the key of the cluster that it replaces, unless an older release made it. */
   private static boolean replaces(String key, String old) {
-    return key.startsWith(old + "+") || key.startsWith(old + "/+");
+    return old.contains("/") && key.startsWith(old + "+");
   }
 
   private static boolean isMajority(List<String> running, GetNodeResponse view) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 class ClusterGuardTest {
@@ -22,7 +23,14 @@ class ClusterGuardTest {
         .map(parts -> DynamicTest.dynamicTest(parts[0], () -> play(parts[1], parts[2])));
   }
 
-  private static void play(String addresses, String steps) {
+  @Test
+  void shouldNotReadFromNodesThatWereDownDuringARescue() {
+    ClusterGuard guard = play("a b c", "a A/1 abc 5 yes; search; a down; b down; c A/1+B c 9 yes");
+
+    assertThat(List.of("a", "b", "c")).filteredOn(guard::allows).containsExactly("c");
+  }
+
+  private static ClusterGuard play(String addresses, String steps) {
     ManualTimer timer = new ManualTimer();
     ClusterGuard guard = new ClusterGuard(List.of(addresses.split(" ")), timer);
     for (String step : steps.split("; ")) {
@@ -48,5 +56,6 @@ class ClusterGuardTest {
         }
       }
     }
+    return guard;
   }
 }

@@ -63,6 +63,13 @@ final class RescueCommand {
                 + COPY_OPTION);
       }
       describe(plan, data);
+      if (!yes && !copy) {
+        out.println(
+            "Clients of the old cluster will switch to the new one when they reach it. To make a"
+                + " separate cluster from a copy, pass "
+                + COPY_OPTION
+                + ".");
+      }
       if (!yes) {
         out.println(
             "Nothing was changed. Make a copy of the data directory, then run this "

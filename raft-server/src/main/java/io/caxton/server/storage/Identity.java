@@ -50,8 +50,9 @@ public record Identity(
    * @param replacing whether the new mark extends the old one, which tells clients to follow it
    */
   Identity founding(boolean replacing) {
-    return new Identity(
-        clusterId, nodeId, true, phase, featureLevel, (replacing ? mark + '+' : "") + newMark());
+    // Without a mark, the old key could belong to any cluster of that name.
+    String prefix = (replacing && !mark.isEmpty()) ? mark + '+' : "";
+    return new Identity(clusterId, nodeId, true, phase, featureLevel, prefix + newMark());
   }
 
   /** Of no other cluster, whatever it is called. */

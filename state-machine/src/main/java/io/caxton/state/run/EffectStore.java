@@ -32,7 +32,6 @@ import java.util.stream.Stream;
 
 /** Intents and results of calls. A try begins only for who knows of all tries before it. */
 final class EffectStore {
-
   private final Replica replica;
   private final BudgetStore budgets;
   final IndexedRows<RecordedEffect> rows;
