@@ -82,7 +82,7 @@ final class ParityGroup {
       }
     }
     if (corrupt.isEmpty() && !Arrays.equals(parity, sums)) {
-      writeParity();
+      writeParity(parity);
     }
     return corrupt;
   }
@@ -150,11 +150,16 @@ final class ParityGroup {
     return parity;
   }
 
-  private void writeParity() {
+  /** Missing bytes read as zeros, so the padding of a small file takes no space. */
+  private void writeParity(byte[] stored) {
+    int length = sums.length;
+    while (sums[length - 1] == stored[length - 1]) {
+      length--;
+    }
     parityFile.getParent().toFile().mkdir();
     try (RandomAccessFile out = new RandomAccessFile(parityFile.toFile(), "rw")) {
       out.seek(parityAt);
-      out.write(sums);
+      out.write(sums, 0, length);
     } catch (IOException diskFull) {
       // A snapshot that frees disk space must not fail for lack of parity. The scrub tries again.
     }

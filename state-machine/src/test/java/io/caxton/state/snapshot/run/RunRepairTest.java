@@ -8,6 +8,7 @@ import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -54,6 +55,21 @@ class RunRepairTest {
   })
   void shouldRestoreDestroyedPagesAndFooters(long at, int bytes) throws IOException {
     overwrite(at, new byte[bytes]);
+    assertRestored();
+  }
+
+  @Test
+  void shouldStoreNoParityForPadding() throws Exception {
+    file = directory.resolve("packs-2.run");
+    try (PagedOutput out = new PagedOutput(new Disk().create(file), Pacer.UNLIMITED)) {
+      out.writeLong(-1);
+      run = out.finish().setName("packs-2.run").build();
+    }
+    original = Files.readAllBytes(file);
+    repair.verify(file, run);
+
+    assertThat(directory.resolve("scrub/packs-2.run.parity")).hasSize(Long.BYTES);
+    overwrite(4, "beyond the stored parity".getBytes(StandardCharsets.UTF_8));
     assertRestored();
   }
 
