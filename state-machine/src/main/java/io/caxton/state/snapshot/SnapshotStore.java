@@ -8,7 +8,6 @@ import io.caxton.state.pack.PackSection;
 import io.caxton.state.snapshot.run.Damage;
 import io.caxton.state.snapshot.run.DamagedFileException;
 import io.caxton.state.snapshot.run.Disk;
-import io.caxton.state.snapshot.run.EntryBytes;
 import io.caxton.state.snapshot.run.OpenFiles;
 import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.snapshot.run.RunLayout;
@@ -22,12 +21,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -46,10 +43,8 @@ public final class SnapshotStore {
   private final RunLayout layout;
   private final MissingRuns missing;
   private final ReusedRuns reused;
+  private final SnapshotReader reader;
   private final Object publishing = new Object();
-
-  /** A load falls back to an older snapshot, so corruption that it meets is not reported. */
-  private final Set<Thread> loading = ConcurrentHashMap.newKeySet();
 
   private SnapshotStore(SnapshotFiles files, RunLayout layout) {
     this.files = files;
@@ -57,6 +52,7 @@ public final class SnapshotStore {
     this.layout = layout;
     this.missing = new MissingRuns(files);
     this.reused = new ReusedRuns(files);
+    this.reader = new SnapshotReader(files);
   }
 
   /**
@@ -83,14 +79,7 @@ public final class SnapshotStore {
    * written. The reader gets an {@link java.io.UncheckedIOException}.
    */
   public void onDamagedRows(Consumer<IOException> listener) {
-    files
-        .pages()
-        .onDamage(
-            cause -> {
-              if (!loading.contains(Thread.currentThread())) {
-                listener.accept(cause);
-              }
-            });
+    reader.onDamagedRows(listener);
   }
 
   /** Makes every check and read repair what it can. Call this before the store is used. */
@@ -199,18 +188,12 @@ public final class SnapshotStore {
    * them to read, and what is read is checked then.
    */
   public void load(SnapshotManifest manifest, SnapshotSink sink) throws IOException {
-    loading.add(Thread.currentThread());
-    try {
-      SnapshotLoader.load(files, manifest, sink);
-    } finally {
-      loading.remove(Thread.currentThread());
-    }
+    reader.load(manifest, sink);
   }
 
   /** Checks every byte of the snapshot, and that its runs make up what its manifest counts. */
   void verify(SnapshotManifest manifest) throws IOException {
-    load(manifest, new Discard());
-    verifyUnloaded(manifest);
+    reader.verify(manifest);
   }
 
   /**
@@ -218,36 +201,7 @@ public final class SnapshotStore {
    * what is wrong with it, if anything is. Nothing waits for it.
    */
   public void check(BiConsumer<Path, Optional<String>> told) throws IOException {
-    Set<String> seen = new HashSet<>();
-    for (SnapshotManifest manifest : catalogue.newestFirst()) {
-      Optional<Pin> pin = catalogue.pin(manifest);
-      if (pin.isEmpty()) {
-        continue;
-      }
-      try (Pin kept = pin.get()) {
-        for (SnapshotRun run : Catalogue.runs(manifest).toList()) {
-          if (seen.add(run.getName())) {
-            check(run, told);
-          }
-        }
-      }
-    }
-    damaged().forEach(damage -> told.accept(files.directory(), Optional.of(damage.toString())));
-  }
-
-  private void check(SnapshotRun run, BiConsumer<Path, Optional<String>> told) throws IOException {
-    try {
-      files.open().verify(files.of(run), run);
-      told.accept(files.of(run), Optional.empty());
-    } catch (NoSuchFileException | DamagedFileException e) {
-      told.accept(files.of(run), Optional.of(e.toString()));
-    }
-  }
-
-  private void verifyUnloaded(SnapshotManifest manifest) throws IOException {
-    for (SnapshotRun run : MissingRuns.unloaded(manifest)) {
-      files.open().verify(files.of(run), run);
-    }
+    reader.check(told);
   }
 
   /**
@@ -307,15 +261,7 @@ public final class SnapshotStore {
 
   /** The newest snapshot of which every byte is as it was written. */
   public Whole<SnapshotManifest> newestWhole() throws IOException {
-    for (SnapshotManifest manifest : catalogue.newestFirst()) {
-      try {
-        verify(manifest);
-        return new Whole<>(Optional.of(manifest), catalogue.damagedAfter(Optional.of(manifest)));
-      } catch (DamagedFileException e) {
-        catalogue.damaged(ManifestFile.name(manifest), e.damage());
-      }
-    }
-    return new Whole<>(Optional.empty(), catalogue.damagedAfter(Optional.empty()));
+    return reader.newestWhole();
   }
 
   /**
@@ -323,31 +269,7 @@ public final class SnapshotStore {
    * opened for another reason than being away is no damage, but an error.
    */
   public <S extends SnapshotSink> Whole<S> loadNewestWhole(Supplier<S> sinks) throws IOException {
-    for (SnapshotManifest manifest : catalogue.newestFirst()) {
-      try {
-        S sink = loadRepaired(manifest, sinks);
-        return new Whole<>(Optional.of(sink), catalogue.damagedAfter(Optional.of(manifest)));
-      } catch (DamagedFileException e) {
-        catalogue.damaged(ManifestFile.name(manifest), e.damage());
-      }
-    }
-    return new Whole<>(Optional.empty(), catalogue.damagedAfter(Optional.empty()));
-  }
-
-  private <S extends SnapshotSink> S loadRepaired(SnapshotManifest manifest, Supplier<S> sinks)
-      throws IOException {
-    Set<Path> repaired = new HashSet<>();
-    while (true) {
-      S sink = sinks.get();
-      try {
-        load(manifest, sink);
-        return sink;
-      } catch (DamagedFileException e) {
-        if (!repaired.add(e.damage().file()) || !files.repair(manifest, e.damage().file())) {
-          throw e;
-        }
-      }
-    }
+    return reader.loadNewestWhole(sinks);
   }
 
   /**
@@ -424,19 +346,5 @@ public final class SnapshotStore {
       throw new IllegalArgumentException("newestCount " + newestCount);
     }
     files.retain(newestCount);
-  }
-
-  private static final class Discard implements SnapshotSink {
-    @Override
-    public void begin(SnapshotManifest begun) {}
-
-    @Override
-    public void put(String table, byte[] key, byte[] value) {}
-
-    @Override
-    public void put(String table, EntryBytes entry) {}
-
-    @Override
-    public void finish() {}
   }
 }
