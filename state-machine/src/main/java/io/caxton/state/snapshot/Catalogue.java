@@ -1,6 +1,7 @@
 package io.caxton.state.snapshot;
 
 import io.caxton.state.snapshot.run.Damage;
+import io.caxton.state.snapshot.run.RunRepair;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotPack;
 import io.caxton.v1.SnapshotRun;
@@ -152,9 +153,13 @@ final class Catalogue {
         .filter(manifests::containsKey)
         .flatMap(name -> runs(manifests.get(name)))
         .forEach(obsolete::remove);
+    // Small base and delta files are mostly padding, which has no parity.
+    Set<SnapshotRun> padded = new HashSet<>();
+    manifests.values().forEach(manifest -> padded.addAll(manifest.getRunsList()));
     return obsolete.stream()
         .filter(run -> !inUse.contains(run) && !rows.contains(run))
-        .mapToLong(SnapshotRun::getLengthBytes)
+        .mapToLong(
+            run -> run.getLengthBytes() + (padded.contains(run) ? 0 : RunRepair.parityBytes(run)))
         .sum();
   }
 

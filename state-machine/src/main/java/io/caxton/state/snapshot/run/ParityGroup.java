@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  * Parity has no checksum and is not synced, because a rebuilt page must match its own checksum.
  */
 final class ParityGroup {
-  private static final int ROWS = 32;
-  private static final int ROW_BYTES_MIN = 256 << 10;
+  static final int ROWS = 32;
+  static final int ROW_BYTES_MIN = 256 << 10;
 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());

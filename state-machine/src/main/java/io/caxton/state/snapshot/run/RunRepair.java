@@ -38,6 +38,12 @@ public final class RunRepair {
     this.onRepair = onRepair;
   }
 
+  /** The approximate size of a file's parity. */
+  public static long parityBytes(SnapshotRun run) {
+    long bytes = run.getLengthBytes();
+    return Math.max(Math.min(bytes, ParityGroup.ROW_BYTES_MIN), bytes / ParityGroup.ROWS);
+  }
+
   /** Checks the whole file, and throws if it is still corrupt after all possible repairs. */
   public void verify(Path file, SnapshotRun run) throws IOException {
     check(file, run, 0, run.getLengthBytes());
