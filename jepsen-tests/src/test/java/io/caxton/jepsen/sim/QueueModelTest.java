@@ -65,6 +65,12 @@ class QueueModelTest {
     run(Tier.seed(test), 1_000_000);
   }
 
+  @Test
+  @Tag("long")
+  void shouldCountADeadLetterThatExpiresDuringARedriveTowardItsMaximum() {
+    run(785439721310L, 300_000);
+  }
+
   private void run(long seed, int operations) {
     Random random = new Random(seed);
     QueueRequests requests = new QueueRequests(random);

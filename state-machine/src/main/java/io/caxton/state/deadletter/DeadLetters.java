@@ -84,13 +84,12 @@ final class DeadLetters {
         };
     // Earlier feature levels change the tasks after the loop, outside its work limit.
     List<Task> chosen = new ArrayList<>();
+    int matched = 0;
     int lookedAt = 0;
     long last = 0;
     long next = 0;
     for (Task task : queue.deadAfter(filter.getAfterOrder())) {
-      if (chosen.size() + results.size() == max
-          || lookedAt == LOOKED_AT_MAX
-          || replica.work().isReached()) {
+      if (matched == max || lookedAt == LOOKED_AT_MAX || replica.work().isReached()) {
         next = last;
         break;
       }
@@ -100,6 +99,7 @@ final class DeadLetters {
       if (!meets(task, filter)) {
         continue;
       }
+      matched++;
       if (replica.progress().hasSafeguards()) {
         change.accept(task);
       } else {
