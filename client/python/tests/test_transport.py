@@ -177,10 +177,10 @@ async def test_a_worker_survives_an_outage_longer_than_its_lease(cluster):
         return "done"
 
     async with app.worker(lease=5):
-        call = asyncio.create_task(work.call())
+        handle = await work.submit()
         await started.wait()
         for node in cluster.nodes:
             node.kill()
         await stopped.wait()
         await asyncio.to_thread(cluster.start)
-        assert await call == "done"
+        assert await handle.result() == "done"
