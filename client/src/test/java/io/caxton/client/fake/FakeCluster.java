@@ -26,6 +26,7 @@ public final class FakeCluster implements AutoCloseable {
   private final AtomicLong term = new AtomicLong();
   private volatile int leaseMillis = 10_000;
 
+  private volatile String foreignKey = "another";
   private volatile String key = "caxton/" + UUID.randomUUID();
 
   public FakeCluster(int size) {
@@ -48,8 +49,14 @@ public final class FakeCluster implements AutoCloseable {
     foreign = Optional.of(nodes.get(i));
   }
 
+  /** From now on, this node says that a rescue has made it the successor of the others. */
+  public void rescue(int i) {
+    foreignKey = key + "+rescued";
+    makeForeign(i);
+  }
+
   String key(FakeNode node) {
-    return foreign.equals(Optional.of(node)) ? "another" : key;
+    return foreign.equals(Optional.of(node)) ? foreignKey : key;
   }
 
   List<NodeAddress> members() {

@@ -76,6 +76,10 @@ public final class Wording {
               "conversation \"{}\" exists with other content, opened by \"{}\"",
               "conversation \"{1}\" was already opened by \"{2}\" with different settings"),
           phrase(
+              "task \"{}\" is no dead letter: TASK_STATE_DEAD",
+              "task \"{1}\" is not in the dead-letter queue; it was already redriven or"
+                  + " compensated"),
+          phrase(
               "task \"{}\" is no dead letter: TASK_STATE_{}",
               "task \"{1}\" is not in the dead-letter queue; its state is {2}"),
           phrase(

@@ -135,6 +135,17 @@ class CommandsTest {
   }
 
   @Test
+  void shouldNotTakeAReplacedNodeForTheLeader() {
+    cluster.lead(0);
+    cluster.rescue(1);
+
+    assertThat(runAt("cluster", "status")).isEqualTo(ExitCode.UNAVAILABLE);
+    assertThat(out.toString().lines())
+        .filteredOn(line -> line.contains("(replaced by a rescue)"))
+        .hasSize(2);
+  }
+
+  @Test
   void shouldPrintAnAgentsEvents() {
     try (CaxtonClient client = CaxtonClient.builder().addresses(cluster.addresses()).build()) {
       List<NewEvent> events = new ArrayList<>();

@@ -37,9 +37,9 @@ final class ClusterStatus extends ClientCommand {
     List<NodeStatus> statuses = withOtherMembers(client, ask(client));
     Optional<LocalCluster> local =
         connection.remote() ? Optional.empty() : LocalCluster.open(connection.dir());
-    Optional<GetNodeResponse> leader =
-        Readiness.leader(
-            statuses.stream().map(NodeStatus::view).flatMap(Optional::stream).toList());
+    List<GetNodeResponse> current =
+        withoutReplaced(statuses.stream().map(NodeStatus::view).flatMap(Optional::stream).toList());
+    Optional<GetNodeResponse> leader = Readiness.leader(current);
     Table table =
         new Table(
             "NODE",
@@ -56,7 +56,7 @@ final class ClusterStatus extends ClientCommand {
     List<Object> nodes = new ArrayList<>();
     for (NodeStatus status : statuses) {
       nodes.add(object(status, local));
-      row(status, local, table);
+      row(status, current, local, table);
     }
     print(
         () -> {
@@ -107,6 +107,16 @@ final class ClusterStatus extends ClientCommand {
     return all;
   }
 
+  /** A rescue extends the key of the cluster that it replaces. */
+  private static List<GetNodeResponse> withoutReplaced(List<GetNodeResponse> views) {
+    return views.stream()
+        .filter(
+            old ->
+                views.stream()
+                    .noneMatch(view -> view.getClusterKey().startsWith(old.getClusterKey() + "+")))
+        .toList();
+  }
+
   /** What is left to do after an upgrade of all nodes; "" if nothing is. */
   private static String upgrade(List<NodeStatus> statuses) {
     int level = 1;
@@ -136,13 +146,16 @@ final class ClusterStatus extends ClientCommand {
     return object;
   }
 
-  private static void row(NodeStatus status, Optional<LocalCluster> local, Table table)
+  private static void row(
+      NodeStatus status, List<GetNodeResponse> current, Optional<LocalCluster> local, Table table)
       throws IOException {
     if (status.view().isPresent()) {
       GetNodeResponse view = status.view().get();
       table.row(
           view.getNodeId(),
-          Names.of(view.getRole().getValueDescriptor()),
+          current.contains(view)
+              ? Names.of(view.getRole().getValueDescriptor())
+              : "(replaced by a rescue)",
           view.getReady() ? "yes" : "no",
           view.getTerm(),
           view.getPosition(),
