@@ -37,9 +37,10 @@ final class ClusterStatus extends ClientCommand {
     List<NodeStatus> statuses = withOtherMembers(client, ask(client));
     Optional<LocalCluster> local =
         connection.remote() ? Optional.empty() : LocalCluster.open(connection.dir());
-    List<GetNodeResponse> current =
-        withoutReplaced(statuses.stream().map(NodeStatus::view).flatMap(Optional::stream).toList());
-    Optional<GetNodeResponse> leader = Readiness.leader(current);
+    List<NodeStatus> current =
+        statuses.stream().filter(status -> !isReplaced(status, statuses)).toList();
+    Optional<GetNodeResponse> leader =
+        Readiness.leader(current.stream().map(NodeStatus::view).flatMap(Optional::stream).toList());
     Table table =
         new Table(
             "NODE",
@@ -55,8 +56,9 @@ final class ClusterStatus extends ClientCommand {
             "ADDRESS");
     List<Object> nodes = new ArrayList<>();
     for (NodeStatus status : statuses) {
-      nodes.add(object(status, local));
-      row(status, current, local, table);
+      boolean replaced = !current.contains(status);
+      nodes.add(object(status, replaced, local));
+      row(status, replaced, local, table);
     }
     print(
         () -> {
@@ -68,7 +70,7 @@ final class ClusterStatus extends ClientCommand {
         () ->
             table
                 + (leader.isPresent()
-                    ? upgrade(statuses)
+                    ? upgrade(current)
                     : "No leader is available. A majority of the nodes must be running and able to"
                         + " reach each other."));
     return leader.isPresent() ? ExitCode.OK : ExitCode.UNAVAILABLE;
@@ -108,13 +110,12 @@ final class ClusterStatus extends ClientCommand {
   }
 
   /** A rescue extends the key of the cluster that it replaces. */
-  private static List<GetNodeResponse> withoutReplaced(List<GetNodeResponse> views) {
-    return views.stream()
-        .filter(
-            old ->
-                views.stream()
-                    .noneMatch(view -> view.getClusterKey().startsWith(old.getClusterKey() + "+")))
-        .toList();
+  private static boolean isReplaced(NodeStatus status, List<NodeStatus> all) {
+    String key = status.view().map(GetNodeResponse::getClusterKey).orElse("");
+    return key.contains("/")
+        && all.stream()
+            .flatMap(other -> other.view().stream())
+            .anyMatch(other -> other.getClusterKey().startsWith(key + "+"));
   }
 
   /** What is left to do after an upgrade of all nodes; "" if nothing is. */
@@ -134,10 +135,12 @@ final class ClusterStatus extends ClientCommand {
             + ". Run 'caxton cluster raise-level' to complete the upgrade.";
   }
 
-  private static Map<String, Object> object(NodeStatus status, Optional<LocalCluster> local) {
+  private static Map<String, Object> object(
+      NodeStatus status, boolean replaced, Optional<LocalCluster> local) {
     Map<String, Object> object = new LinkedHashMap<>();
     object.put("address", status.address());
     object.put("answers", status.view().isPresent());
+    object.put("replaced", replaced);
     status.view().ifPresent(view -> object.putAll(ProtoJson.of(view)));
     if (status.view().isEmpty()) {
       node(status, local).ifPresent(node -> object.put("node_id", node.id()));
@@ -147,15 +150,13 @@ final class ClusterStatus extends ClientCommand {
   }
 
   private static void row(
-      NodeStatus status, List<GetNodeResponse> current, Optional<LocalCluster> local, Table table)
+      NodeStatus status, boolean replaced, Optional<LocalCluster> local, Table table)
       throws IOException {
     if (status.view().isPresent()) {
       GetNodeResponse view = status.view().get();
       table.row(
           view.getNodeId(),
-          current.contains(view)
-              ? Names.of(view.getRole().getValueDescriptor())
-              : "(replaced by a rescue)",
+          replaced ? "(replaced by a rescue)" : Names.of(view.getRole().getValueDescriptor()),
           view.getReady() ? "yes" : "no",
           view.getTerm(),
           view.getPosition(),
