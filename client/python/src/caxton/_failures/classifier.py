@@ -1,0 +1,113 @@
+"""Decides from an exception and its causes whether the service may have acted."""
+
+from dataclasses import replace
+
+from caxton._failures.classification import Classification, Kind, of_status
+from caxton._failures.responses import (
+    decoded_response,
+    is_a,
+    members_of,
+    message_of,
+    retry_after_of,
+    status_of,
+)
+from caxton.errors import (
+    CaxtonError,
+    EffectUnknown,
+    FinalFailure,
+    OperationFailed,
+    OutcomeUnknown,
+    RetryAfter,
+)
+
+# Patterns for class names. HTTP libraries share no base classes.
+_CONNECTING = (
+    "Connect(Error|Timeout|TimeoutError)|ConnectionTimeoutError|PoolTimeout|ClientConnectorError"
+)
+_UNREACHABLE = "ConnectionRefusedError|gaierror|SSLCertVerificationError"
+_BAD_REQUEST = "InvalidURL|(Missing|Invalid)Schema|UnsupportedProtocol|LocalProtocolError"
+_LOST_RESPONSE = (
+    ".*(Timeout|Disconnected|ReadError|ProtocolError|IncompleteRead|ConnectionError).*"
+    "|WriteError|EOFError|SSLEOFError|BadStatusLine|BadHttpMessage|ClientPayloadError"
+    "|(Content)?DecodingError|ResponseParserError"
+)
+_UNDECODABLE = "(JSON|Unicode)DecodeError|ContentTypeError|APIResponseValidationError"
+# Clients raise these both before and after connecting, so the cause decides.
+_WRAPPERS = "APIConnectionError|EndpointConnectionError|RequestException|URLError|SSLError"
+
+_FAILED = Classification(Kind.FAILED)
+_NOT_SENT = Classification(Kind.FAILED, transient=True)
+_INVALID = Classification(Kind.FAILED)
+_SUSPECT = Classification(Kind.SUSPECT)
+_UNKNOWN = Classification(Kind.UNKNOWN, transient=True)
+
+
+def classify(error: BaseException) -> Classification:
+    """Never raises."""
+    try:
+        return Classification(Kind.FINAL) if _is_final(error) else _search(error, set()) or _FAILED
+    except Exception:
+        return _SUSPECT
+
+
+def is_transient(error: BaseException) -> bool:
+    """Whether the same call may succeed later, as after a timeout, a 429 or a 503."""
+    return classify(error).transient
+
+
+def _is_final(error: BaseException) -> bool:
+    if members := members_of(error):
+        return all(map(_is_final, members))
+    return isinstance(error, FinalFailure) and not isinstance(error, OperationFailed)
+
+
+def _search(
+    error: BaseException | None, seen: set[int], connecting: bool = False
+) -> Classification | None:
+    if error is None or id(error) in seen or isinstance(error, FinalFailure):
+        return None
+    # asyncio implements timeouts by cancellation, so a cancellation counts only by itself.
+    if not seen and is_a(error, "CancelledError"):
+        return _UNKNOWN
+    seen.add(id(error))
+    own = _NOT_SENT if connecting and isinstance(error, OSError) else _judge(error)
+    # A client's `from None` must not hide an earlier call's timeout. The user's may.
+    hidden = error.__suppress_context__ and own is None
+    cause = error.__cause__ or (None if hidden else error.__context__)
+    below = _search(cause, seen, is_a(error, _CONNECTING))
+    if (below is _NOT_SENT or below is _INVALID) and is_a(error, _WRAPPERS):
+        own = own if own and own.status else below
+    found = [each for each in (own, below, *(_search(m, seen) for m in members_of(error))) if each]
+    if not found:
+        return None
+    worst = max(found, key=lambda each: (each.kind, each.status is not None))
+    delays = [each.retry_after for each in found if each.retry_after is not None]
+    return replace(worst, retry_after=max(delays)) if delays else worst
+
+
+def _judge(error: BaseException) -> Classification | None:
+    """Classifies one exception without its causes. Returns None for an ordinary exception."""
+    if isinstance(error, EffectUnknown | OutcomeUnknown):
+        return _UNKNOWN
+    if isinstance(error, CaxtonError):
+        kind = Kind.UNKNOWN if error.may_have_taken_effect else Kind.FAILED
+        return Classification(kind, transient=error.transient)
+    if isinstance(error, RetryAfter):
+        return Classification(Kind.FAILED, None, error.delay, True)
+    # aiohttp invents status 400 for a malformed response.
+    if is_a(error, "HttpProcessingError"):
+        return _UNKNOWN
+    undecodable = is_a(error, _UNDECODABLE)
+    response = decoded_response(error) if undecodable else None
+    source = error if response is None else response
+    if status := status_of(source):
+        if 200 <= status < 300 and (undecodable or is_a(error, _LOST_RESPONSE)):
+            return _UNKNOWN
+        return of_status(status, retry_after_of(source), message_of(error))
+    if is_a(error, _CONNECTING) or is_a(error, _UNREACHABLE):
+        return _NOT_SENT
+    if is_a(error, _BAD_REQUEST):
+        return _INVALID
+    if is_a(error, _LOST_RESPONSE):
+        return _UNKNOWN
+    return _SUSPECT if undecodable or isinstance(error, OSError) else None

@@ -1,0 +1,72 @@
+"""The JSON record of a failure. All SDKs share its fields, except `python`."""
+
+import json
+import re
+from contextlib import suppress
+from dataclasses import dataclass, field
+from traceback import format_exception
+from typing import Any
+
+from caxton._failures.causes import capture, rebuild
+from caxton._failures.classifier import classify
+from caxton._failures.responses import get, message_of
+
+_RECORD_BYTES_MAX = 32 * 1024
+_TEXT = re.compile(r"(?:failed, says the \w+: )?(?:(?:[\w$]+[.$])*(_?[A-Z]\w*)(?:: |$))?(.*)", re.S)
+
+
+@dataclass(frozen=True)
+class Failure:
+    """A recorded failure, which is the same in every pass of a handler."""
+
+    type: str
+    """The exception's class name without its module, or empty if there was no exception."""
+    message: str
+    status: int | None
+    retry_after: float | None
+    traceback: str
+    cause: BaseException = field(compare=False)
+
+
+def record(error: BaseException) -> bytes:
+    """Returns at most 32 KiB, and never raises."""
+    found = classify(error)
+    trace = ""
+    with suppress(Exception):
+        trace = "".join(format_exception(error))
+    # The last round fits even if every character needs a 12-byte escape.
+    for size, depth in ((8192, 3), (4096, 2), (2048, 1), (512, 0), (512, -1)):
+        fields = {
+            "type": type(error).__name__[:256],
+            "message": message_of(error)[:size],
+            "status": found.status,
+            "retry_after_millis": found.retry_after and round(found.retry_after * 1000),
+            "traceback": trace[-2 * size :],
+        }
+        details = {}
+        with suppress(Exception):
+            details = {"python": capture(error, size, depth)} if depth >= 0 else {}
+        present = {name: value for name, value in fields.items() if value is not None}
+        data = json.dumps(present | details, separators=(",", ":")).encode()
+        if len(data) <= _RECORD_BYTES_MAX:
+            break
+    return data
+
+
+def read(data: bytes, failure_text: str) -> Failure:
+    """Uses the entry's failure text if `data` is not a record. Never raises."""
+    fields: Any = None
+    with suppress(ValueError, RecursionError):
+        fields = json.loads(data)
+    if not all(isinstance(get(fields, name), str) for name in ("type", "message", "traceback")):
+        name, message = _TEXT.findall(failure_text)[0]
+        fields = {"type": name, "message": message, "traceback": ""}
+    status, millis = fields.get("status"), fields.get("retry_after_millis")
+    return Failure(
+        fields["type"],
+        fields["message"],
+        status if type(status) is int else None,
+        millis / 1000 if type(millis) in (int, float) and 0 <= millis < 2**63 else None,
+        fields["traceback"],
+        rebuild(fields["type"], fields["message"], fields.get("python")),
+    )
