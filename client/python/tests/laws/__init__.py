@@ -1,0 +1,1 @@
+"""Checks the laws of durable runs with generated programs. See README.md."""

@@ -1,0 +1,97 @@
+"""What the ledger says about one run, and which of its work a fault may have destroyed."""
+
+import math
+from collections import defaultdict
+from dataclasses import dataclass
+
+from laws.programs import walk
+
+GRACE_SECONDS = 3
+# Only these faults take runs away from a worker. The others excuse nothing.
+WORKER_FAULTS = ("kill", "sigterm", "lease")
+
+
+@dataclass
+class Fault:
+    """`begin` and `end` are positions in the ledger. `pid` is the worker that was hit, if any."""
+
+    kind: str
+    pid: int | None
+    ms: int
+    begin: int
+    end: float = math.inf
+
+
+def pass_of(event):
+    return event["pid"], event["pass"]
+
+
+class Evidence:
+    def __init__(self, name, program, events, faults):
+        self.name, self.program, self.events, self.faults = name, program, events, faults
+        self.nodes = {key: node for key, node, _ in walk(program)}
+        self._index = defaultdict(list)
+        for event in events:
+            self._index[event["event"], None].append(event)
+            if "key" in event:
+                self._index[event["event"], event["key"]].append(event)
+
+    def find(self, event, key=None):
+        return self._index[event, key]
+
+    def having(self, *ops):
+        return [(key, node) for key, node in self.nodes.items() if node["op"] in ops]
+
+    def values(self, key):
+        return [see["value"] for see in self.find("see", key) if "value" in see]
+
+    def end(self, start):
+        ends = self.find("end", start["key"])
+        same = (e for e in ends if (e["call"], e["pid"]) == (start["call"], start["pid"]))
+        return next(same, {"outcome": "stopped", "ms": math.inf, "at": math.inf})
+
+    def outcome(self, start):
+        return self.end(start)["outcome"]
+
+    def recorded_call(self, key):
+        """Returns the number of the call whose result a handler saw, if there is one."""
+        return next((v.get("call") for v in self.values(key) if isinstance(v, dict)), None)
+
+    def hits(self, event, before=math.inf):
+        """Returns the faults that hit the event's worker before another pass took the run over."""
+        later = (e for e in self.find("pass") if e["at"] > event["at"] and not self.is_stale(e))
+        before = min(before, next((e["at"] for e in later), math.inf))
+        return [
+            fault
+            for fault in self.faults
+            if fault.pid == event["pid"] and event["at"] < fault.end and fault.begin < before
+        ]
+
+    def was_interrupted(self, key, before):
+        """Whether a fault may have left an intent without an outcome, or lost a count of tries."""
+        events = self.find("ask", key) + self.find("start", key)
+        return any(self.hits(event, before) for event in events if event["at"] < before)
+
+    def may_be_unrecorded(self, start, before=math.inf):
+        """Whether a fault hit while the outcome of this call could still be lost."""
+        if self.recorded_call(start["key"]) == start["call"]:
+            return False
+        end = self.end(start)
+        return any(
+            # A draining worker must record a result that it has early in its grace period.
+            fault.kind != "sigterm"
+            or end["outcome"] != "ok"
+            or end["ms"] > fault.ms + GRACE_SECONDS * 1000 / 3
+            for fault in self.hits(start, before)
+        )
+
+    def is_stale(self, event):
+        """Whether a frozen worker woke up and did this after another had taken the run over."""
+        at = event["at"]
+        return any(
+            fault.kind == "lease" and fault.pid == event["pid"] and fault.begin < at < fault.end
+            for fault in self.faults
+        ) and any(e["at"] < at and e.get("fence", 0) > event["fence"] for e in self.events)
+
+    def starts(self, key):
+        return [start for start in self.find("start", key) if not self.is_stale(start)]
