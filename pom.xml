@@ -243,6 +243,32 @@
         </plugins>
       </build>
     </profile>
+
+    <!-- Tests the last build without changing it, so that bin/test can run several groups concurrently. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <protobuf.skip>true</protobuf.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <dependencyManagement>

@@ -21,6 +21,7 @@ import io.caxton.v1.Queue;
 import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.TasksGrpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -98,7 +99,18 @@ class SentAgainTest {
   }
 
   private static void assertSameAnswer(Samples.Sent sent, RawNode leader) {
-    RawAnswer again = sent.call().send(leader);
+    // A new leader rejects calls that start a timer until it has compared its clock.
+    RawAnswer again =
+        await()
+            .pollDelay(Duration.ZERO)
+            .atMost(Clusters.PATIENCE)
+            .until(
+                () -> sent.call().send(leader),
+                answer ->
+                    answer
+                        .error()
+                        .filter(error -> error.reason() == ErrorReason.NOT_READY)
+                        .isEmpty());
     assertThat(again.lasting())
         .as("%s at %s", sent.call().name(), leader.id())
         .isEqualTo(sent.answer().lasting());
