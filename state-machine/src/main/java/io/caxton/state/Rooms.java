@@ -28,6 +28,7 @@ import io.caxton.state.run.RunRoom;
 import io.caxton.state.saga.SagaRoom;
 import io.caxton.state.schedule.ScheduleRoom;
 import io.caxton.state.session.SessionRoom;
+import io.caxton.state.task.RunGrants;
 import io.caxton.state.task.TaskRoom;
 import io.caxton.state.value.ValueRoom;
 import io.caxton.v1.Command;
@@ -118,7 +119,8 @@ final class Rooms {
                       stores.waits,
                       stores.questions,
                       stores.groups,
-                      stores.runs)),
+                      stores.runs,
+                      new RunGrants(stores.replica, stores.tasks))),
           new Noun<>(AccessRoom.COMMANDS, stores -> new AccessRoom(stores.replica, stores.access)),
           new Noun<>(IncidentRoom.COMMANDS, stores -> new IncidentRoom(stores.replica)),
           new Noun<>(CommitRoom.COMMANDS, Rooms::commits),

@@ -84,7 +84,7 @@ final class Stores {
     documents = new DocumentStore(replica);
     access = new AccessStore(replica);
     audit = new AuditLog(replica, Commands::kind);
-    List.of(waits, budgets, groups, runs).forEach(tasks::follow);
+    List.of(waits, waits.suspensions(), budgets, groups, runs).forEach(tasks::follow);
     questions.onEnded(runs::questionEnded);
     inboxes.onDeliveryEnded(
         (fleet, message) -> {

@@ -323,6 +323,7 @@ public final class Api implements AutoCloseable {
       case Effect.AgentFree free -> claims.agentFree(free.fleet(), free.agentId());
       case Effect.TaskEnded ended -> waiters.ended(ended.fleet(), ended.taskId());
       case Effect.GrantCancelled cancelled -> pushes.cancelled(cancelled);
+      case Effect.RunChanged changed -> pushes.changed(changed);
       case Effect.Resumed resumed -> claims.lines().lookEverywhere();
       case Effect.AgentLost nothingForCallers -> {}
       case Effect.TaskMoved moved -> traces.moved(moved);

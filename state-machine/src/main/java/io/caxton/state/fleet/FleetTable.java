@@ -12,6 +12,7 @@ import io.caxton.state.index.ObligationKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.index.SagaKeys;
 import io.caxton.state.index.StreamKeys;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskOrder;
 import io.caxton.state.order.TurnKeys;
@@ -114,7 +115,7 @@ public final class FleetTable<V extends Message> {
   public static final FleetTable<RecordedEffect> EFFECTS =
       new FleetTable<>("effects", RecordedEffect.parser(), 600).onDisk(HistoryKeys::of);
   public static final FleetTable<StoredWait> WAITS =
-      new FleetTable<>("waits", StoredWait.parser(), 500).onDisk(RowKeys::of);
+      new FleetTable<>("waits", StoredWait.parser(), 500).onDisk(WaitKeys::of);
   public static final FleetTable<Question> QUESTIONS =
       new FleetTable<>("questions", Question.parser(), 1000).onDisk(RowKeys::of);
   public static final FleetTable<TaskGroup> GROUPS =

@@ -35,10 +35,26 @@ public final class HistoryKeys {
     if (effect.getState() == EffectState.EFFECT_STATE_WAITING) {
       keys.add(waiting(runId).number(effect.getIndex()).build());
     }
+    if (effect.getOutcome() != 0 && mayBeNewToHandler(effect)) {
+      keys.add(outcomes(runId).number(effect.getOutcome()).build());
+    }
     if (effect.getFailures() > 0 || effect.getUnknowns() > 0) {
       keys.add(unsuccessful(runId).number(effect.getIndex()).build());
     }
     return keys;
+  }
+
+  private static boolean mayBeNewToHandler(RecordedEffect entry) {
+    return switch (entry.getKind()) {
+      case ENTRY_KIND_STEP, ENTRY_KIND_VALUE -> false;
+      case ENTRY_KIND_EFFECT -> !entry.getSettled().isEmpty();
+      default -> true;
+    };
+  }
+
+  /** The prefix of the entries that the cluster or an operator has settled, by outcome number. */
+  public static IndexKey outcomes(String runId) {
+    return IndexKey.of('c').text(runId).partition();
   }
 
   public static List<byte[]> of(StoredSignal signal) {

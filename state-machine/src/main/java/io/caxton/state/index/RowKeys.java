@@ -6,7 +6,6 @@ import io.caxton.v1.Conflict;
 import io.caxton.v1.Question;
 import io.caxton.v1.QuestionState;
 import io.caxton.v1.StoredJob;
-import io.caxton.v1.StoredWait;
 import io.caxton.v1.StoredWriter;
 import io.caxton.v1.TaskGroup;
 import java.util.ArrayList;
@@ -67,11 +66,6 @@ public final class RowKeys {
       keys.add(ownedBy(group.getRunId()).text(group.getId()).build());
     }
     return keys;
-  }
-
-  public static List<byte[]> of(StoredWait wait) {
-    return List.of(
-        ownedBy(wait.getWhat()).number(wait.getAmount()).number(wait.getOrder()).build());
   }
 
   public static List<byte[]> of(Budget budget) {

@@ -109,7 +109,7 @@ public final class FairTurns {
       put(
           lastTurn(task)
               .setFirstOrder(task.getOrder())
-              .setAtLimit(running.getOrDefault(task.getFairnessKey(), 0) >= runningMax));
+              .setAtLimit(isAtLimit(task.getFairnessKey())));
     } else if (task.getOrder() < row.getFirstOrder()) {
       put(row.toBuilder().setFirstOrder(task.getOrder()));
     }
@@ -169,6 +169,10 @@ public final class FairTurns {
       runningMax = max;
       running.forEach((key, count) -> setAtLimit(key, count >= max));
     }
+  }
+
+  public boolean isAtLimit(String key) {
+    return running.getOrDefault(key, 0) >= runningMax;
   }
 
   private List<String> setAtLimit(String key, boolean atLimit) {

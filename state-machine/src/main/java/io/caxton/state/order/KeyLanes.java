@@ -105,4 +105,9 @@ public final class KeyLanes {
       blocked--;
     }
   }
+
+  public boolean isBlocked(Task task) {
+    return !task.getOrderingKey().isEmpty()
+        && !tasks.first(TaskKeys.lane(task).build()).getId().equals(task.getId());
+  }
 }

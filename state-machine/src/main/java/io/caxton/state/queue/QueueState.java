@@ -168,6 +168,19 @@ public final class QueueState extends Timer {
     return ready.first(capabilities);
   }
 
+  /**
+   * Whether only its place in line, among tasks of its priority, keeps a claim from this ready
+   * task.
+   */
+  public boolean mayGrantNext(Task task, Set<String> capabilities) {
+    Task first = ready.first(capabilities);
+    return first != null
+        && first.getPriority() == task.getPriority()
+        && (task.getCapability().isEmpty() || capabilities.contains(task.getCapability()))
+        && !lanes.isBlocked(task)
+        && !fair.isAtLimit(task.getFairnessKey());
+  }
+
   /** See {@link ReadyTasks#endTurn}. */
   public void endTurn(Task task) {
     ready.endTurn(task);

@@ -1,6 +1,7 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.fleet.Fleet;
+import io.caxton.v1.Agent;
 import io.caxton.v1.Task;
 
 /** Somebody who goes on when a task ends: what it does is part of the same command. */
@@ -24,4 +25,7 @@ public interface TaskFollower {
 
   /** This task was submitted in place of a dead letter. */
   default void redriven(Fleet fleet, Task task) {}
+
+  /** This epoch of the agent is over. */
+  default void agentEnded(Fleet fleet, Agent agent) {}
 }

@@ -29,6 +29,10 @@ public sealed interface Effect {
   record GrantCancelled(String fleet, String agentId, long epoch, String taskId, long fence)
       implements Effect {}
 
+  /** A run that this agent holds or has cached can continue, or has gone elsewhere. */
+  record RunChanged(String fleet, String agentId, long epoch, String taskId, long fence)
+      implements Effect {}
+
   /** The agent's epoch and all before it are over: close its grant streams. */
   record EpochEnded(String fleet, String agentId, long epoch) implements Effect {}
 

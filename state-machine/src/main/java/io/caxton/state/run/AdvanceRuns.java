@@ -5,6 +5,7 @@ import io.caxton.state.epoch.AgentGuard;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.Approvers;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskStore;
@@ -12,6 +13,7 @@ import io.caxton.state.quota.FanOut;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.OwnerGuard;
+import io.caxton.state.task.RunGrants;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AdvanceRunsResponse;
@@ -33,6 +35,9 @@ import java.util.Optional;
 /** Records what handlers do, for who holds the task or message now. */
 final class AdvanceRuns {
 
+  /** What the outcomes in one reply may take, beyond one entry for each item. */
+  private static final int OUTCOME_BYTES_MAX = 256 << 10;
+
   private final Replica replica;
   private final TaskStore tasks;
   private final Waits waits;
@@ -40,6 +45,7 @@ final class AdvanceRuns {
   private final GroupStore groups;
   private final RunStore runs;
   private final WaitItems waitItems;
+  private final AwaitItems awaitItems;
 
   AdvanceRuns(
       Replica replica,
@@ -47,7 +53,8 @@ final class AdvanceRuns {
       Waits waits,
       QuestionStore questions,
       GroupStore groups,
-      RunStore runs) {
+      RunStore runs,
+      RunGrants grants) {
     this.replica = replica;
     this.tasks = tasks;
     this.waits = waits;
@@ -55,16 +62,20 @@ final class AdvanceRuns {
     this.groups = groups;
     this.runs = runs;
     waitItems = new WaitItems(replica, waits, questions, runs);
+    awaitItems = new AwaitItems(replica, waits, runs, grants);
   }
 
   Reply apply(AdvanceRunsRequest request) {
     Fleet fleet = replica.fleets().get(request.getFleet());
     Optional<Refusal> refusal =
         AgentGuard.checkActive(fleet, request.getFleet(), request.getAgentId(), request.getEpoch());
-    if (refusal.isPresent()) {
+    if (refusal.isPresent() && !(request.getLate() && fleet != null)) {
       return Refusals.reply(refusal.get());
     }
-    Agent agent = fleet.agents().get(request.getAgentId());
+    Agent agent =
+        request.getLate()
+            ? Agent.newBuilder().setId(request.getAgentId()).setEpoch(request.getEpoch()).build()
+            : fleet.agents().get(request.getAgentId());
     AdvanceRunsResponse.Builder response =
         AdvanceRunsResponse.newBuilder().setApplied(replica.applied());
     List<RunItem> items = request.getItemsList();
@@ -72,13 +83,41 @@ final class AdvanceRuns {
         && replica.work().admits(response.getResultsCount())) {
       RunItem item = items.get(response.getResultsCount());
       RunResult.Builder result =
-          item.hasMessage() ? ofMessage(fleet, agent, item) : ofTask(fleet, agent, item);
+          request.getLate()
+              ? late(fleet, agent, item)
+              : apply(fleet, agent, item, OUTCOME_BYTES_MAX / items.size());
       response.addResults(result);
       if (!result.getRunId().isEmpty() && isEffect(item)) {
         moreEffects(fleet, agent, result.getRunId(), items, response);
       }
     }
     return Reply.newBuilder().setAdvanceRuns(response).build();
+  }
+
+  private RunResult.Builder apply(Fleet fleet, Agent agent, RunItem item, int replyBytes) {
+    if (item.hasResume()) {
+      return awaitItems.resume(fleet, agent, item, replyBytes);
+    }
+    RunResult.Builder result =
+        item.hasMessage() ? ofMessage(fleet, agent, item) : ofTask(fleet, agent, item);
+    if (item.hasAwaits() && !result.hasRefusal()) {
+      awaitItems.await(fleet, agent, item, result, replyBytes);
+    }
+    return result;
+  }
+
+  /** Until the task is granted again, no handler can have acted on the absence of this result. */
+  private RunResult.Builder late(Fleet fleet, Agent agent, RunItem item) {
+    Task task = tasks.read(fleet, item.getTaskId());
+    boolean unclaimed =
+        task != null
+            && !TaskPhase.isFinished(task)
+            && task.getFence() == item.getFence()
+            && task.getAgentId().equals(agent.getId())
+            && task.getAgentEpoch() == agent.getEpoch();
+    return unclaimed
+        ? advance(fleet, runs.ofTask(fleet, task), agent, item)
+        : ofTask(fleet, agent, item);
   }
 
   /** Those that follow the last one answered, of the same holder: their run is stored once. */
@@ -129,11 +168,7 @@ final class AdvanceRuns {
           task.toBuilder().clearSpent().addAllSpent(item.getSpending().getSpentList()).build());
       return RunResult.newBuilder();
     }
-    if (task.getRunId().isEmpty()) {
-      task = task.toBuilder().setRunId(runs.begin(fleet, task)).build();
-      tasks.extend(fleet, task);
-    }
-    return advance(fleet, task.getRunId(), agent, inheriting(item, task.getFairnessKey()));
+    return advance(fleet, runs.ofTask(fleet, task), agent, inheriting(item, task.getFairnessKey()));
   }
 
   /** Without inheritance, a tenant's sub-tasks would escape its turn and its limit. */
@@ -170,6 +205,9 @@ final class AdvanceRuns {
   }
 
   private RunResult.Builder advance(Fleet fleet, String runId, Agent agent, RunItem item) {
+    if (RunChecks.onlyAwaits(item)) {
+      return RunResult.newBuilder().setRunId(runId);
+    }
     StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
     RunResult.Builder result = act(fleet, run, agent, item);
     runs.rows.put(fleet, run.build());
@@ -185,9 +223,9 @@ final class AdvanceRuns {
       case PART ->
           runs.parts.add(run, item).map(Entries::rejected).orElseGet(RunResult::newBuilder);
       case STEP -> runs.effects.step(fleet, run, agent, item);
-      case SLEEP, RECEIVE, CHILD, QUESTION, JOIN, CLEANUP, CANCEL, ACTION_NOT_SET ->
+      case SLEEP, RECEIVE, CHILD, QUESTION, JOIN, CLEANUP, CANCEL, UNREAD, ACTION_NOT_SET ->
           waitItems.apply(fleet, run, agent, item);
-      case SPENDING -> throw new IllegalStateException("was not checked: " + item);
+      case SPENDING, RESUME -> throw new IllegalStateException("was not checked: " + item);
     };
   }
 

@@ -85,9 +85,26 @@ final class EffectStore {
         : Entries.sinceRedrive(replica.work().read(fleet.table(FleetTable.RUNS).get(runId)), entry);
   }
 
+  boolean exists(Fleet fleet, String runId, String key) {
+    replica.work().add(WaitEvaluation.LOOKUP_BYTES);
+    return fleet.table(FleetTable.EFFECTS).range(HistoryKeys.effect(runId, key).build()).firstKey()
+        != null;
+  }
+
+  private static RecordedEffect.Builder withOrigin(RunItem item) {
+    RecordedEffect.Builder entry = RecordedEffect.newBuilder();
+    return item.hasOrigin() ? entry.setOrigin(item.getOrigin()) : entry;
+  }
+
+  private int nextOutcome(StoredRun.Builder run) {
+    return replica.progress().hasSafeguards()
+        ? run.setOutcomes(run.getOutcomes() + 1).getOutcomes()
+        : 0;
+  }
+
   /** A new entry. It takes its place in the run when it is stored with {@link #put}. */
   RecordedEffect.Builder next(StoredRun.Builder run, Agent agent, RunItem item) {
-    return RecordedEffect.newBuilder()
+    return withOrigin(item)
         .setRunId(run.getId())
         .setKey(item.getKey())
         .setIndex(run.getEffects())
@@ -104,6 +121,13 @@ final class EffectStore {
       if (entry.getEndedWallMillis() == 0) {
         entry.setEndedWallMillis(wallMillis());
       }
+    }
+    if (!Entries.isSettled(entry)) {
+      entry.clearOutcome();
+    } else if (entry.getReused() && entry.getIndex() >= run.getEffects()) {
+      run.setOutcomes(Math.max(run.getOutcomes(), entry.getOutcome()));
+    } else if (entry.getOutcome() == 0) {
+      entry.setOutcome(nextOutcome(run));
     }
     RecordedEffect row = entry.build();
     boolean isNew = row.getIndex() >= run.getEffects();
@@ -155,6 +179,7 @@ final class EffectStore {
         .setEffect(
             RecordedEffect.newBuilder()
                 .setState(entry.getState())
+                .setOutcome(entry.getOutcome())
                 .setEndedWallMillis(entry.getEndedWallMillis()));
   }
 
@@ -170,7 +195,7 @@ final class EffectStore {
     RecordedEffect effect =
         known != null
             ? known
-            : RecordedEffect.newBuilder()
+            : withOrigin(item)
                 .setRunId(run.getId())
                 .setKey(item.getKey())
                 .setIndex(run.getEffects())
@@ -204,6 +229,7 @@ final class EffectStore {
             .clearEndedPosition()
             .clearEndedWallMillis()
             .clearKind()
+            .clearOutcome()
             .addAllReserved(begin.getChargesList())
             .build());
     return RunResult.newBuilder().setBegun(true);
@@ -226,7 +252,16 @@ final class EffectStore {
       return asItIs(effect);
     }
     if (end.getState() == EffectState.EFFECT_STATE_UNKNOWN) {
-      return asItIs(abandon(fleet, effect));
+      RecordedEffect unknown = abandon(fleet, effect);
+      return asItIs(
+          end.getFailure().isEmpty() || !replica.progress().hasSafeguards()
+              ? unknown
+              : rows.put(
+                  fleet,
+                  unknown.toBuilder()
+                      .setFailure(end.getFailure())
+                      .setResult(end.getResult())
+                      .build()));
     }
     if (effect.getReservedCount() + end.getSpentCount() > 0) {
       budgets.settle(fleet, effect.getReservedList(), end.getSpentList(), true);
@@ -238,6 +273,7 @@ final class EffectStore {
             charged(effect.toBuilder(), end.getSpentList())
                 .setEndedWallMillis(wallMillis())
                 .setState(end.getState())
+                .setOutcome(nextOutcome(run))
                 .setResult(end.getResult())
                 .setFailure(end.getFailure())
                 .setFailures(effect.getFailures() + (end.getFailure().isEmpty() ? 0 : 1))
@@ -312,6 +348,7 @@ final class EffectStore {
         .setEffect(
             RecordedEffect.newBuilder()
                 .setState(effect.getState())
+                .setOutcome(effect.getOutcome())
                 .setTries(effect.getTries())
                 .setFailures(effect.getFailures())
                 .setFailure(effect.getFailure())

@@ -93,9 +93,21 @@ final class Entries {
   }
 
   static RunResult.Builder reply(RecordedEffect entry) {
-    return RunResult.newBuilder()
-        .setChildId(entry.getChildId())
-        .setEffect(entry.getSerializedSize() <= REPLY_BYTES_MAX ? entry : withoutContent(entry));
+    return RunResult.newBuilder().setChildId(entry.getChildId()).setEffect(forReply(entry));
+  }
+
+  static RecordedEffect forReply(RecordedEffect entry) {
+    return entry.getSerializedSize() <= REPLY_BYTES_MAX ? entry : withoutContent(entry);
+  }
+
+  static String waitsFor(RecordedEffect entry) {
+    return kindName(entry)
+        + ' '
+        + switch (entry.getKind()) {
+          case ENTRY_KIND_SIGNAL -> entry.getName();
+          case ENTRY_KIND_CHILD, ENTRY_KIND_QUESTION -> entry.getChildId();
+          default -> entry.getKey();
+        };
   }
 
   static RecordedEffect withoutContent(RecordedEffect entry) {

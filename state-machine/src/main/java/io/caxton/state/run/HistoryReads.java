@@ -6,9 +6,11 @@ import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
+import io.caxton.state.task.Backoff;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.ParkedResult;
+import io.caxton.v1.Queue;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunSummary;
 import io.caxton.v1.StoredRun;
@@ -50,6 +52,14 @@ public final class HistoryReads {
     return Optional.of(
         summary(runs.getOrDefault(task.getRunId(), none))
             .setTask(shown)
+            .setAttemptsMax(
+                new Backoff(
+                        task.getRetry(),
+                        fleet
+                            .rows(FleetTable.QUEUES)
+                            .getOrDefault(task.getQueue(), Queue.getDefaultInstance())
+                            .getRetry())
+                    .attemptsMax())
             .setParentTaskId(Waits.isMessage(subject) ? "" : subject)
             .build());
   }
@@ -58,6 +68,8 @@ public final class HistoryReads {
     return RunSummary.newBuilder()
         .setRunId(run.getId())
         .addAllAwaited(run.getAwaitedList())
+        .setOutcomes(run.getOutcomes())
+        .setParts(run.getParts())
         .setEndedWallMillis(run.getEndedWallMillis())
         .setForkedFrom(run.getForkedFrom())
         .setForkedAtKey(run.getForkedAtKey());

@@ -23,6 +23,8 @@ final class RunChecks {
   private static final int BODY_BYTES_MAX = 256 << 10;
   private static final int FAILURE_BYTES_MAX = 1 << 10;
   private static final int SETTLED_BYTES_MAX = 256;
+  private static final int SPANS_MAX = 10_000;
+  private static final int SPEAKER_BYTES_MAX = 256;
   private static final int TRIES_MAX = 1_000_000;
   private static final int SUBJECT_BYTES_MAX = 512;
 
@@ -34,7 +36,12 @@ final class RunChecks {
     for (int i = 0; i < request.getItemsCount() && !checks.failed(); i++) {
       subject(checks, Path.ROOT.in("items", i), request.getItems(i));
       action(checks, Path.ROOT.in("items", i), request.getItems(i));
+      AwaitChecks.item(checks, Path.ROOT.in("items", i), request.getItems(i), request.getLate());
     }
+  }
+
+  static boolean onlyAwaits(RunItem item) {
+    return item.hasAwaits() && item.getActionCase() == RunItem.ActionCase.ACTION_NOT_SET;
   }
 
   static void discard(Checks checks, DiscardEffectRequest request) {
@@ -56,7 +63,7 @@ final class RunChecks {
   }
 
   private static void subject(Checks checks, Path path, RunItem item) {
-    boolean ofTasksOnly = item.hasPart() || item.hasSpending();
+    boolean ofTasksOnly = item.hasPart() || item.hasSpending() || item.hasResume();
     if (!item.hasMessage()) {
       CommonChecks.taskId(checks, path, item.getTaskId());
     } else if (ofTasksOnly || !item.getTaskId().isEmpty()) {
@@ -65,7 +72,7 @@ final class RunChecks {
       CommonChecks.conversationId(
           checks, path.in("message"), item.getMessage().getConversationId());
     }
-    if (!ofTasksOnly) {
+    if (!ofTasksOnly && !onlyAwaits(item)) {
       checks.name(path, "key", item.getKey(), Characters.ID, KEY_CHARACTERS_MAX);
     }
     if ((item.hasBegin() || item.getWait()) && item.getToken() == 0) {
@@ -120,5 +127,15 @@ final class RunChecks {
     checks.range(path, "offset_bytes", part.getOffsetBytes(), 0, Long.MAX_VALUE);
     checks.bytesMax(path, "body", part.getBody().size(), BODY_BYTES_MAX);
     checks.range(path, "percent", part.getPercent(), 0, 100);
+    checks.countMax(path, "spans", part.getSpansCount(), SPANS_MAX);
+    long bytes = 0;
+    for (int i = 0; i < part.getSpansCount() && !checks.failed(); i++) {
+      checks.textMax(
+          path.in("spans", i), "speaker", part.getSpans(i).getSpeaker(), SPEAKER_BYTES_MAX);
+      bytes += Integer.toUnsignedLong(part.getSpans(i).getBytes());
+    }
+    if (part.getSpansCount() > 0 && bytes != part.getBody().size()) {
+      checks.fail(path, "spans", bytes + " bytes", "they must add up to the size of body");
+    }
   }
 }

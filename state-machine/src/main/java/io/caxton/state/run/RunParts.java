@@ -40,14 +40,16 @@ final class RunParts {
       return Optional.of(Refusals.limit("bytes of a run's parts", BYTES_MAX));
     }
     append(
-        run.setPartToken(item.getToken()).setPartNumber(part.getSeq()),
+        run.setPartToken(item.getToken())
+            .setPartNumber(part.getSeq())
+            .setKeepsOutput(part.getSpansCount() > 0),
         part.toBuilder().setFence(item.getFence()));
     return Optional.empty();
   }
 
   /** What an earlier attempt said does not stand for a last one that said nothing. */
   void close(StoredRun.Builder run, Task ended) {
-    if (run.getTextBytes() > 0 && run.getPartFence() != ended.getFence()) {
+    if (run.getTextBytes() > 0 && !run.getKeepsOutput() && run.getPartFence() != ended.getFence()) {
       append(run, Part.newBuilder().setFence(ended.getFence()));
     }
   }

@@ -5,6 +5,7 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.index.RowKeys;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.Keyed;
@@ -15,6 +16,8 @@ import io.caxton.v1.InboxMessage;
 import io.caxton.v1.ListEffectsRequest;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredSuspension;
+import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -94,6 +97,16 @@ public final class RunReads {
       return message != null
           && message.getDeliveredEpoch() == effect.getEpoch()
           && message.getDeliveryCount() == effect.getFence();
+    }
+    StoredSuspension suspension =
+        fleet
+            .rows(FleetTable.WAITS)
+            .getOrDefault(WaitKeys.suspensionId(subject), StoredWait.getDefaultInstance())
+            .getSuspension();
+    if (suspension.getCached()
+        && suspension.getAgentId().equals(effect.getAgentId())
+        && suspension.getEpoch() == effect.getEpoch()) {
+      return true;
     }
     Task task = fleet.rows(FleetTable.TASKS).get(subject);
     return task != null && TaskPhase.isGranted(task) && task.getFence() == effect.getFence();

@@ -15,6 +15,8 @@ import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.quota.Demands;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.task.RunGrants;
+import io.caxton.state.wait.Suspensions;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Command;
@@ -48,6 +50,7 @@ public final class RunRoom implements Room {
               .with(HistoryChecks::fork, room -> room.fork::apply));
 
   private final RunStore runs;
+  private final Suspensions suspensions;
   private final AdvanceRuns advance;
   private final DiscardEffect discard;
   private final SignalTasks signal;
@@ -60,18 +63,21 @@ public final class RunRoom implements Room {
       Waits waits,
       QuestionStore questions,
       GroupStore groups,
-      RunStore runs) {
+      RunStore runs,
+      RunGrants grants) {
+    suspensions = waits.suspensions();
     this.runs = runs;
     signal = new SignalTasks(replica, tasks, runs);
     settle = new SettleEffect(replica, questions, runs);
     fork = new ForkRun(replica, tasks, questions, groups, runs);
-    advance = new AdvanceRuns(replica, tasks, waits, questions, groups, runs);
+    advance = new AdvanceRuns(replica, tasks, waits, questions, groups, runs, grants);
     discard = new DiscardEffect(replica, questions, groups, runs);
   }
 
   @Override
   public void rebuild(Fleet fleet) {
     runs.rebuild(fleet);
+    suspensions.rebuild(fleet);
   }
 
   @Override
@@ -81,11 +87,17 @@ public final class RunRoom implements Room {
 
   @Override
   public boolean sweepFirst() {
-    return runs.rows.sweepFirst(runs::due);
+    return runs.rows.sweepFirst(runs::due) || suspensions.sweepFirst();
   }
 
   private static Footprint footprint(AdvanceRunsRequest request) {
-    return request.getItemsList().stream().allMatch(item -> item.hasEnd() || item.hasStep())
+    return request.getItemsList().stream()
+            .allMatch(
+                item ->
+                    item.hasEnd()
+                        || item.hasStep()
+                        || item.hasResume()
+                        || RunChecks.onlyAwaits(item))
         ? Footprint.RESULTS
         : Footprint.RESULTS_AND_SETUP;
   }

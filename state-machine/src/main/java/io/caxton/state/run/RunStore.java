@@ -6,10 +6,10 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
-import io.caxton.state.index.RowKeys;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
+import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskFollower;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.IndexedRows;
@@ -23,33 +23,25 @@ import io.caxton.v1.Question;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredRun;
-import io.caxton.v1.StoredRunOrBuilder;
+import io.caxton.v1.StoredSuspension;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskOrBuilder;
 import io.caxton.v1.TaskState;
 import java.util.HexFormat;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** How runs begin, end with their task or message, and are forgotten. */
+/** How runs begin, and end with their task or message. */
 public final class RunStore implements TaskFollower {
   static final int ENTRIES_MAX = 10_000;
-  private static final long RETENTION_MILLIS = 3_600_000;
-  private static final long ENDED_BYTES_MAX = 32 << 20;
-  private static final long ROW_BYTES = 700;
 
   /** Dead letters and messages may go without a word: so often a run looks for its subject. */
   static final long LOOK_MILLIS = 86_400_000;
 
-  /** Runs that lose their tasks within this interval are deleted by the same sweep. */
-  private static final long DELETE_INTERVAL_MILLIS = 1_000;
-
-  private record Ended(Fleet fleet, StoredRun row) {}
-
   private final Replica replica;
   private final Waits waits;
+  private final TaskStore tasks;
+  private final RunRetention retention;
   private final QuestionStore questions;
   private final GroupStore groups;
   final IndexedRows<StoredRun> rows;
@@ -58,10 +50,6 @@ public final class RunStore implements TaskFollower {
   final SignalStore signals;
   final RunChildren children;
   final RunWakeups wakeups;
-
-  // Only below FeatureLevel.TABLES, where finished runs share ENDED_BYTES_MAX of the heap.
-  private final NavigableMap<Long, Ended> ended = new TreeMap<>();
-  private long endedBytes;
 
   public RunStore(
       Replica replica,
@@ -73,12 +61,14 @@ public final class RunStore implements TaskFollower {
       GroupStore groups) {
     this.replica = replica;
     this.waits = waits;
+    this.tasks = tasks;
     this.questions = questions;
     this.groups = groups;
     rows = new IndexedRows<>(replica, FleetTable.RUNS, StoredRun::getId);
     effects = new EffectStore(replica, budgets);
     parts = new RunParts(replica.bodies());
     signals = new SignalStore(replica);
+    retention = new RunRetention(replica, rows, groups, signals);
     children = new RunChildren(tasks, submits, questions, effects);
     wakeups = new RunWakeups(replica, waits, rows, effects, signals);
     replica
@@ -99,6 +89,23 @@ public final class RunStore implements TaskFollower {
   static RunResult.Builder full() {
     return RunResult.newBuilder()
         .setRefusal(Refusals.limit("effects, questions and groups of a run", ENTRIES_MAX));
+  }
+
+  /** Returns the id of an unfinished task's run, which begins now if it has none. */
+  String ofTask(Fleet fleet, Task task) {
+    if (!task.getRunId().isEmpty()) {
+      return task.getRunId();
+    }
+    Task.Builder started = task.toBuilder().setRunId(begin(fleet, task));
+    if (TaskPhase.isGranted(task)) {
+      tasks.extend(fleet, started.build());
+    } else {
+      tasks.amend(
+          FleetQueues.of(fleet).get(task.getQueue()),
+          task,
+          started.setRevision(replica.progress().position()).build());
+    }
+    return started.getRunId();
   }
 
   String begin(Fleet fleet, TaskOrBuilder task) {
@@ -154,6 +161,9 @@ public final class RunStore implements TaskFollower {
             }
           }
           if (TaskPhase.isDeadLetter(task)) {
+            if (replica.progress().hasSafeguards()) {
+              effects.abandonIntents(fleet, run.getId());
+            }
             rows.put(fleet, run.build());
           } else {
             end(fleet, run);
@@ -190,10 +200,21 @@ public final class RunStore implements TaskFollower {
     }
   }
 
-  /** Its intents give up their reservations: the task may sleep until they do. */
+  /**
+   * Its intents give up their reservations, for which the task may be waiting. Otherwise the
+   * effects of a cached handler stay in progress.
+   */
   @Override
   public void grantEnded(Fleet fleet, Task task) {
-    attemptEnded(fleet, task.getRunId());
+    if (task.getWaitsFor().isEmpty()
+        || task.getWaitsFor().startsWith("budget ")
+        || waits
+            .suspensions()
+            .find(fleet, task.getId())
+            .filter(StoredSuspension::getCached)
+            .isEmpty()) {
+      attemptEnded(fleet, task.getRunId());
+    }
   }
 
   /** The same for a message: it may be dead, or wait for an agent that never comes back. */
@@ -261,25 +282,12 @@ public final class RunStore implements TaskFollower {
   }
 
   private void end(Fleet fleet, StoredRun.Builder run) {
-    Progress now = replica.progress();
     if (Waits.isMessage(run.getSubject()) && !fleet.inbox().contains(run.getSubject())) {
       waits.forget(fleet, run.getSubject());
     }
     effects.abandonIntents(fleet, run.getId());
     withdrawWaits(fleet, run.clearAwaited(), "");
-    run.setEndedOrder(now.nextOrder()).setDueWallMillis(now.wallMillis() + RETENTION_MILLIS);
-    if (isOnDisk()) {
-      if (!Waits.isMessage(run.getSubject())) {
-        run.setDueWallMillis(hasTask(fleet, run) ? 0 : nextDeletion());
-      }
-      rows.put(fleet, run.build());
-      return;
-    }
-    keep(fleet, rows.put(fleet, run.build()));
-    while (endedBytes > ENDED_BYTES_MAX) {
-      Ended oldest = ended.firstEntry().getValue();
-      forget(oldest.fleet(), oldest.row());
-    }
+    retention.ended(fleet, run);
   }
 
   /** Ends the entries, questions and groups that a finished run has left open. */
@@ -295,74 +303,14 @@ public final class RunStore implements TaskFollower {
     }
   }
 
-  /** A sweep deletes the history, because one command may remove many tasks with long runs. */
   @Override
   public void taskDeleted(Fleet fleet, Task task) {
-    String runId = task.getRunId();
-    if (isOnDisk() && !runId.isEmpty()) {
-      replica.afterwards(
-          () -> {
-            StoredRun run = rows.get(fleet, runId);
-            // A redrive passes the run on to another task.
-            if (run != null && !hasTask(fleet, run)) {
-              rows.put(fleet, run.toBuilder().setDueWallMillis(nextDeletion()).build());
-            }
-          });
-    }
-  }
-
-  private boolean isOnDisk() {
-    return replica.progress().featureLevel() >= FeatureLevel.TABLES;
-  }
-
-  private long nextDeletion() {
-    return (replica.progress().wallMillis() / DELETE_INTERVAL_MILLIS + 1) * DELETE_INTERVAL_MILLIS;
-  }
-
-  private static boolean hasTask(Fleet fleet, StoredRunOrBuilder run) {
-    Task task = fleet.tasks().get(run.getSubject());
-    return task != null && task.getRunId().equals(run.getId());
-  }
-
-  private static long bytes(StoredRun run) {
-    return run.getBytes() + ROW_BYTES * (1 + run.getEffects());
-  }
-
-  private void keep(Fleet fleet, StoredRun run) {
-    ended.put(run.getEndedOrder(), new Ended(fleet, run));
-    endedBytes += bytes(run);
-  }
-
-  private void forget(Fleet fleet, StoredRun run) {
-    if (replica.backlog().has(fleet, StoredJob.Kind.KIND_WITHDRAW_WAITS, run.getId())
-        || replica.backlog().has(fleet, StoredJob.Kind.KIND_ABANDON_INTENTS, run.getId())) {
-      rows.put(fleet, run.toBuilder().setDueWallMillis(nextDeletion()).build());
-      return;
-    }
-    if (run.getChildren() > 0) {
-      groups.deleteAll(fleet, run.getId());
-      if (replica.work().isExhausted()) {
-        return; // The run is still due, so the next sweep continues.
-      }
-    }
-    if (ended.remove(run.getEndedOrder()) != null) {
-      endedBytes -= bytes(run);
-    }
-    for (int i = 0; i < run.getEffects(); i++) {
-      fleet.table(FleetTable.EFFECTS).remove(EffectStore.id(run.getId(), i));
-      replica.work().count(0);
-    }
-
-    replica
-        .bodies()
-        .release(run.getOrder(), run.getParts() + 1, run.getParts(), run.getPartsBytes());
-    signals.deleteAll(fleet, run);
-    rows.remove(fleet, run);
+    retention.taskDeleted(fleet, task);
   }
 
   void due(Fleet fleet, StoredRun run) {
     if (run.getEndedOrder() != 0) {
-      forget(fleet, run);
+      retention.forget(fleet, run);
     } else if (run.hasCancelledTask()) {
       continueCancellation(fleet, run.toBuilder());
     } else if (isNeeded(fleet, run)) {
@@ -374,10 +322,10 @@ public final class RunStore implements TaskFollower {
         wakeups.resumeAfterwards(fleet, run.getId());
       }
     } else if (replica.progress().recordsHistory()
-        && hasTask(fleet, run)
+        && RunRetention.hasTask(fleet, run)
         && fleet.tasks().get(run.getSubject()).getState() == TaskState.TASK_STATE_CANCELLED) {
       // This sweep has just ended the task, and taskEnded has yet to submit its cleanups.
-      rows.put(fleet, run.toBuilder().setDueWallMillis(nextDeletion()).build());
+      rows.put(fleet, run.toBuilder().setDueWallMillis(retention.nextDeletion()).build());
     } else {
       end(fleet, run.toBuilder());
     }
@@ -396,10 +344,6 @@ public final class RunStore implements TaskFollower {
 
   void rebuild(Fleet fleet) {
     rows.rebuild(fleet);
-    if (!isOnDisk()) {
-      rows.scan(fleet, RowKeys.byAge())
-          .filter(run -> run.getEndedOrder() != 0)
-          .forEach(run -> keep(fleet, run));
-    }
+    retention.rebuild(fleet);
   }
 }

@@ -72,6 +72,10 @@ final class RunWakeups {
           if (ended.hasQuestion() == entry.hasQuestion()) {
             StoredRun.Builder run = rows.get(fleet, runId).toBuilder();
             effects.put(fleet, run, ended);
+            if (run.getAwaitsMore() && run.getAwaitedCount() > 0 && run.getAwaitedToken() == 0) {
+              // The entry now counts as one of the awaited keys.
+              run.setAwaited(0, key);
+            }
             resume(fleet, run, 0);
           }
         });
@@ -99,11 +103,33 @@ final class RunWakeups {
    * Wakes the run if an entry that it waits for can be settled, and stores it with its next timer.
    */
   private void resume(Fleet fleet, StoredRun.Builder run, int fromKey) {
+    if (evaluate(fleet, run, fromKey)) {
+      waits.wakeSubject(fleet, run.getSubject());
+    }
+    rows.put(fleet, run.build());
+  }
+
+  /**
+   * Returns whether an awaited entry is settled, which ends the wait. Otherwise sets the run's
+   * timer.
+   */
+  boolean evaluate(Fleet fleet, StoredRun.Builder run, int fromKey) {
     WaitEvaluation evaluation = evaluation(fleet, run);
     long next = replica.progress().wallMillis() + RunStore.LOOK_MILLIS;
     long earlierKeysDue = fromKey == 0 ? next : run.getDueWallMillis();
+    boolean inOrder =
+        replica.progress().hasSafeguards()
+            && run.getAwaitedToken() == 0
+            && run.getAwaitedCount() > 1
+            && fromKey == 0
+            && !replica.work().isExhausted();
+    if (inOrder && evaluation.settleEarliest(run.getAwaitedList())) {
+      run.clearAwaited().setDueWallMillis(next);
+      return true;
+    }
     for (int i = fromKey; i < run.getAwaitedCount(); i++) {
-      if (replica.work().isExhausted()) {
+      // A job that began at the first key would compare all keys again, and never get further.
+      if (replica.work().isExhausted() && !(inOrder && i == 0)) {
         replica
             .backlog()
             .add(fleet, StoredJob.Kind.KIND_RESUME_RUN, run.getId(), Integer.toString(i));
@@ -111,12 +137,11 @@ final class RunWakeups {
       }
       if (evaluation.settle(run.getAwaited(i))) {
         run.clearAwaited().setDueWallMillis(next);
-        waits.wakeSubject(fleet, run.getSubject());
-      } else {
-        run.setDueWallMillis(Math.min(earlierKeysDue, evaluation.nextWallMillis()));
+        return true;
       }
+      run.setDueWallMillis(Math.min(earlierKeysDue, evaluation.nextWallMillis()));
     }
-    rows.put(fleet, run.build());
+    return false;
   }
 
   /** An attempt that ended without a suspension awaits nothing, so it must consume no signal. */

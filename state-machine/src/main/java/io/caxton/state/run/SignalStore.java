@@ -55,15 +55,36 @@ final class SignalStore {
     if (run.getSignals() >= SIGNALS_MAX) {
       return rejected(Refusals.limit("signals of a run", SIGNALS_MAX));
     }
-    StoredSignal.Builder row =
+    put(
+        fleet,
+        signal,
         StoredSignal.newBuilder()
             .setRunId(run.getId())
             .setIndex(run.getSignals())
-            .setId(signal.getId())
-            .setName(signal.getName())
-            .setContentHash(hash(signal))
             .setWallMillis(replica.progress().wallMillis())
-            .setPosition(replica.progress().position());
+            .setPosition(replica.progress().position()));
+    run.setSignals(run.getSignals() + 1);
+    return SignalResult.getDefaultInstance();
+  }
+
+  /** Returns the signal that an entry consumed to its place in the buffer. */
+  void restore(Fleet fleet, RecordedEffect entry) {
+    put(
+        fleet,
+        Signal.newBuilder()
+            .setId(entry.getChildId())
+            .setName(entry.getName())
+            .setPayload(entry.getResult())
+            .build(),
+        StoredSignal.newBuilder()
+            .setRunId(entry.getRunId())
+            .setIndex(entry.getSignalIndex())
+            .setWallMillis(entry.getEndedWallMillis())
+            .setPosition(entry.getEndedPosition()));
+  }
+
+  private void put(Fleet fleet, Signal signal, StoredSignal.Builder row) {
+    row.setId(signal.getId()).setName(signal.getName()).setContentHash(hash(signal));
     // A race compares the arrival of many signals, and must not read their payloads.
     if (replica.progress().hasSafeguards()
         && signal.getPayload().size() > TaskContent.INLINE_BYTES_MAX) {
@@ -75,8 +96,6 @@ final class SignalStore {
       row.setPayload(signal.getPayload());
     }
     rows.put(fleet, row.build());
-    run.setSignals(run.getSignals() + 1);
-    return SignalResult.getDefaultInstance();
   }
 
   static SignalResult rejected(Refusal refusal) {

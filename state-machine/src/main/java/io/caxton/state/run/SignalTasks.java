@@ -3,7 +3,6 @@ package io.caxton.state.run;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.order.TaskPhase;
-import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -42,19 +41,7 @@ record SignalTasks(Replica replica, TaskStore tasks, RunStore runs) {
     if (TaskPhase.isFinished(task)) {
       return SignalStore.rejected(OwnerGuard.finished(task));
     }
-    String runId = task.getRunId();
-    if (runId.isEmpty()) {
-      runId = runs.begin(fleet, task);
-      Task started = task.toBuilder().setRunId(runId).build();
-      if (TaskPhase.isGranted(task)) {
-        tasks.extend(fleet, started);
-      } else {
-        tasks.amend(
-            FleetQueues.of(fleet).get(task.getQueue()),
-            task,
-            started.toBuilder().setRevision(replica.progress().position()).build());
-      }
-    }
+    String runId = runs.ofTask(fleet, task);
     StoredRun.Builder run = runs.rows.get(fleet, runId).toBuilder();
     SignalResult result = runs.signals.add(fleet, run, signal);
     runs.rows.put(fleet, run.build());

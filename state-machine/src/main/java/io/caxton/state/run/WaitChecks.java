@@ -13,7 +13,7 @@ import io.caxton.v1.StartSleep;
 /** Validates the items that {@link WaitItems} applies. */
 final class WaitChecks {
   static final long YEAR_MILLIS = 31_536_000_000L;
-  private static final long WAIT_MILLIS_MAX = 36_525 * 86_400_000L;
+  static final long WAIT_MILLIS_MAX = 36_525 * 86_400_000L;
   // The end of the year 9999.
   private static final long WALL_MILLIS_MAX = 253_402_300_799_999L;
   private static final int CLEANUP_BYTES_MAX = 64 << 10;
@@ -46,7 +46,10 @@ final class WaitChecks {
       default -> {
         if (item.hasCancel() && !item.getCancel()) {
           checks.fail(path, "cancel", "false", "it must be true");
-        } else if (!item.hasCancel() && !item.getWait() && !item.getPoll()) {
+        } else if (item.getActionCase() == RunItem.ActionCase.ACTION_NOT_SET
+            && !item.hasAwaits()
+            && !item.getWait()
+            && !item.getPoll()) {
           checks.fail(path, "action", "not given", "this field is required");
         }
       }

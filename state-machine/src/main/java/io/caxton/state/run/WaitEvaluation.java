@@ -12,7 +12,9 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredSignal;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 
@@ -28,7 +30,7 @@ final class WaitEvaluation {
       Comparator.comparingLong(Ready::wallMillis).thenComparingLong(Ready::position);
 
   /** What one index lookup counts toward the work limit. */
-  private static final int LOOKUP_BYTES = 256;
+  static final int LOOKUP_BYTES = 256;
 
   private final Replica replica;
   private final EffectStore effects;
@@ -69,6 +71,34 @@ final class WaitEvaluation {
       case ENTRY_KIND_ALL -> all(entry);
       default -> ready(entry).map(ready -> consume(entry, ready)).orElse(entry);
     };
+  }
+
+  /**
+   * Settles the sleep or signal that became ready first, and the sleeps that follow it. A second
+   * signal is left for the next wait, because the handler may no longer want it. Returns whether
+   * any key is settled.
+   */
+  boolean settleEarliest(List<String> keys) {
+    List<Ready> ready = new ArrayList<>();
+    for (String key : keys) {
+      if (replica.work().isExhausted()) {
+        break;
+      }
+      if (recorded(key).isPresent()) {
+        return true;
+      }
+      ready(find(key)).ifPresent(ready::add);
+    }
+    ready.sort(EARLIEST);
+    for (int i = 0; i < ready.size(); i++) {
+      RecordedEffect entry = find(ready.get(i).key());
+      if (i > 0
+          && (entry.getKind() != EntryKind.ENTRY_KIND_SLEEP || replica.work().isExhausted())) {
+        break;
+      }
+      settle(entry);
+    }
+    return !ready.isEmpty();
   }
 
   private RecordedEffect any(RecordedEffect join) {
@@ -117,6 +147,9 @@ final class WaitEvaluation {
     Optional<StoredSignal> signal = signals.next(fleet, entry);
     if (signal.isPresent()) {
       ended.setResult(signals.consume(fleet, signal.get())).setChildId(signal.get().getId());
+      if (replica.progress().hasSafeguards()) {
+        ended.setSignalIndex(signal.get().getIndex());
+      }
     } else if (entry.getKind() == EntryKind.ENTRY_KIND_SIGNAL) {
       ended.setState(EffectState.EFFECT_STATE_FAILED).setTimedOut(true).setFailure("timed out");
     }

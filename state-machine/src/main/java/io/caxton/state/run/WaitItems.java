@@ -51,13 +51,40 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
       }
       entry = runs.effects.put(fleet, run, started);
     }
-    if (run.getAwaitedCount() > 0) {
+    if (run.getAwaitedCount() > 0 && !item.hasAwaits()) {
       // This item may settle an entry that another thread of the handler already waits for.
       runs.wakeups.resumeAfterwards(fleet, run.getId());
+    }
+    if (item.hasUnread()) {
+      return unread(fleet, run, entry);
     }
     return item.hasCancel()
         ? Entries.reply(runs.children.cancel(fleet, run, entry))
         : evaluate(fleet, run, entry, item);
+  }
+
+  private RunResult.Builder unread(Fleet fleet, StoredRun.Builder run, RecordedEffect entry) {
+    if (entry.getKind() != EntryKind.ENTRY_KIND_SIGNAL) {
+      return Entries.otherKind(entry);
+    }
+    // A fork's copy, and an entry from below feature level 12, has no place in this run's buffer.
+    if (entry.getState() != EffectState.EFFECT_STATE_DONE
+        || entry.getReused()
+        || entry.getOutcome() == 0) {
+      return Entries.reply(entry);
+    }
+    runs.signals.restore(fleet, entry);
+    return Entries.reply(
+        runs.effects.put(
+            fleet,
+            run,
+            entry.toBuilder()
+                .setState(EffectState.EFFECT_STATE_WAITING)
+                .clearEndedPosition()
+                .clearEndedWallMillis()
+                .clearSignalIndex()
+                .clearResult()
+                .clearChildId()));
   }
 
   private static Optional<EntryKind> kind(RunItem item) {
@@ -135,7 +162,7 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
     if (entry.hasQuestion() && Entries.isWaiting(entry)) {
       questions.withdraw(fleet, questions.get(fleet, entry.getChildId()));
     }
-    Entries.withQuestion(entry.clearReused(), question);
+    Entries.withQuestion(entry.clearReused().clearOutcome(), question);
     return Optional.empty();
   }
 
@@ -156,14 +183,7 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
     if (!WaitEvaluation.isAwaitable(entry)) {
       return Entries.rejected(WaitEvaluation.notAwaitable(entry));
     }
-    String waitsFor =
-        Entries.kindName(entry)
-            + ' '
-            + switch (entry.getKind()) {
-              case ENTRY_KIND_SIGNAL -> entry.getName();
-              case ENTRY_KIND_CHILD, ENTRY_KIND_QUESTION -> entry.getChildId();
-              default -> entry.getKey();
-            };
+    String waitsFor = Entries.waitsFor(entry);
     boolean first = run.getAwaitedToken() != invocation;
     if (first) {
       run.clearAwaited().setAwaitedToken(invocation);

@@ -106,9 +106,7 @@ final class ClaimTasks {
       if (late.isPresent()) {
         returns.endLate(queue, task, late.get());
         overdue++;
-      } else if (task.getChargesCount() > 0
-          && !tasks.followers().stream()
-              .allMatch(follower -> follower.reserve(queue.fleet(), task))) {
+      } else if (!reserve(queue, task)) {
         overdue++;
       } else {
         Task granted = grant(queue, task, agent, leaseMillis);
@@ -125,7 +123,12 @@ final class ClaimTasks {
     return left;
   }
 
-  private Task grant(QueueState queue, Task task, Agent agent, int leaseMillis) {
+  boolean reserve(QueueState queue, Task task) {
+    return task.getChargesCount() == 0
+        || tasks.followers().stream().allMatch(follower -> follower.reserve(queue.fleet(), task));
+  }
+
+  Task grant(QueueState queue, Task task, Agent agent, int leaseMillis) {
     Progress now = replica.progress();
     int lease = leaseMillis != 0 ? leaseMillis : task.getLeaseMillis();
     lease = lease != 0 ? lease : queue.policy().leaseMillis();

@@ -54,11 +54,6 @@ final class FailTasks {
     }
     return ItemResults.of(
         returns.charge(
-            FleetQueues.of(fleet).get(task.getQueue()),
-            task,
-            FailureCause.FAILED,
-            item.getMessage(),
-            item.getFinal(),
-            item.getDelayMillis()));
+            FleetQueues.of(fleet).get(task.getQueue()), task, FailureCause.FAILED, item));
   }
 }

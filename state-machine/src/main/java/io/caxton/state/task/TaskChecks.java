@@ -37,6 +37,7 @@ public final class TaskChecks {
   private static final int UNDOABLE_ID_CHARACTERS_MAX = 240;
 
   private static final int MESSAGE_BYTES_MAX = 1 << 10;
+  private static final int TRACEBACK_BYTES_MAX = 4 << 10;
   private static final int PROGRESS_BYTES_MAX = 1 << 10;
   private static final int PRIORITY_MAX = 9;
   private static final long DELAY_MILLIS_MAX = 31_536_000_000L;
@@ -190,6 +191,7 @@ public final class TaskChecks {
       Path item = Path.ROOT.in("failures", i);
       CommonChecks.taskId(checks, item, request.getFailures(i).getTaskId());
       checks.textMax(item, "message", request.getFailures(i).getMessage(), MESSAGE_BYTES_MAX);
+      checks.textMax(item, "traceback", request.getFailures(i).getTraceback(), TRACEBACK_BYTES_MAX);
       long delay = request.getFailures(i).getDelayMillis();
       checks.range(item, "delay_millis", delay, 0, DELAY_MILLIS_MAX);
       if (delay != 0 && request.getFailures(i).getFinal()) {

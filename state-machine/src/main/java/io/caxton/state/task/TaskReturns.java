@@ -10,6 +10,7 @@ import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Agent;
 import io.caxton.v1.FailedAttempt;
+import io.caxton.v1.Failure;
 import io.caxton.v1.HeldGrant;
 import io.caxton.v1.PlannedTask;
 import io.caxton.v1.Task;
@@ -47,6 +48,7 @@ public final class TaskReturns {
               .setStateBefore(task.getState())
               .build());
     }
+    tasks.followers().forEach(follower -> follower.agentEnded(fleet, agent));
     return returned;
   }
 
@@ -68,6 +70,7 @@ public final class TaskReturns {
       Task task = fleet.tasks().get(taskId);
       release(FleetQueues.of(fleet).get(task.getQueue()), interrupt(fleet, task), 0);
     }
+    tasks.followers().forEach(follower -> follower.agentEnded(fleet, agent));
     return running.size();
   }
 
@@ -124,17 +127,15 @@ public final class TaskReturns {
   /** The attempt failed: the task waits for the next one, or is dead. */
   TaskState charge(
       QueueState queue, Task task, FailureCause cause, String message, boolean isFinal) {
-    return charge(queue, task, cause, message, isFinal, 0);
+    return charge(
+        queue, task, cause, Failure.newBuilder().setMessage(message).setFinal(isFinal).build());
   }
 
   /** A delay other than 0 replaces the backoff. */
-  TaskState charge(
-      QueueState queue,
-      Task granted,
-      FailureCause cause,
-      String message,
-      boolean isFinal,
-      long delayMillis) {
+  TaskState charge(QueueState queue, Task granted, FailureCause cause, Failure failure) {
+    String message = failure.getMessage();
+    boolean isFinal = failure.getFinal();
+    long delayMillis = failure.getDelayMillis();
     Task task = interrupt(queue.fleet(), granted);
     Backoff backoff =
         Backoff.atLevel(replica.progress().featureLevel(), task.getRetry(), queue.policy().retry());
@@ -148,6 +149,7 @@ public final class TaskReturns {
     }
     Task.Builder failed = withFailure(task, cause, message);
     if (isFinal || charged >= backoff.attemptsMax()) {
+      failed.getFailuresBuilder(failed.getFailuresCount() - 1).setTraceback(failure.getTraceback());
       return die(queue, task, failed, charged);
     }
     Optional<FailureCause> late = late(task);

@@ -7,6 +7,7 @@ import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.index.RowKeys;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.snapshot.SnapshotSource;
 import io.caxton.state.table.TableView;
 import io.caxton.v1.Agent;
@@ -114,6 +115,12 @@ public final class State {
   /** How many tasks run at the agent. */
   public int runningTasks(String fleet, String agentId) {
     return load(fleet, agentId).tasks();
+  }
+
+  /** Whether a run waits for this epoch of the agent to resume it. */
+  public boolean hasOfferedRun(String fleet, String agentId, long epoch) {
+    return fleet(fleet)
+        .hasKey(FleetTable.WAITS, WaitKeys.offered(WaitKeys.instance(agentId, epoch)).build());
   }
 
   /** What runs at the agent. */

@@ -6,6 +6,7 @@ import io.caxton.state.conversation.MailKeys;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.RowKeys;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskFollower;
@@ -13,6 +14,7 @@ import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Effect;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
@@ -29,51 +31,92 @@ public final class Waits implements TaskFollower {
   /** The row of a subject that was woken while an agent had it. That attempt cannot suspend it. */
   private static final String AWAKE = "";
 
+  /** Bounds the work of waking one subject. Further waits replace the one in this slot. */
+  private static final int SLOT_MAX = 1_000;
+
   private final Replica replica;
   private final TaskStore tasks;
   private final InboxStore inboxes;
   private final IndexedRows<StoredWait> rows;
+  private final Suspensions suspensions;
 
   public Waits(Replica replica, TaskStore tasks, InboxStore inboxes) {
     this.replica = replica;
     this.tasks = tasks;
     this.inboxes = inboxes;
-    rows = new IndexedRows<>(replica, FleetTable.WAITS, StoredWait::getSubject);
+    rows = new IndexedRows<>(replica, FleetTable.WAITS, WaitKeys::id);
+    suspensions = new Suspensions(replica, rows, this);
+  }
+
+  public Suspensions suspensions() {
+    return suspensions;
   }
 
   public static boolean isMessage(String subject) {
     return subject.indexOf('#') >= 0;
   }
 
-  /** In place of what it waited for before. */
+  /**
+   * The branches of one handler can wait for several things. Below feature level 12, only the last
+   * one counts.
+   */
   public void add(Fleet fleet, String subject, String what, long amount) {
-    StoredWait row = rows.get(fleet, subject);
-    if (row == null || !row.getWhat().equals(AWAKE)) {
-      forget(fleet, subject);
-      put(fleet, subject, what, amount);
+    String shown = what;
+    if (!isAwake(fleet, subject)) {
+      if (!replica.progress().hasSafeguards() || !isHeld(fleet, subject)) {
+        forget(fleet, subject);
+      }
+      int slot = 0;
+      StoredWait row = rows.get(fleet, subject);
+      while (row != null && !row.getWhat().equals(what) && slot < SLOT_MAX) {
+        // The mark decides whether a suspension gives up its reservations.
+        shown = row.getWhat().startsWith("budget ") ? row.getWhat() : shown;
+        row = replica.work().read(rows.get(fleet, WaitKeys.waitId(subject, ++slot)));
+      }
+      if (row == null || !row.getWhat().equals(what) || amount < row.getAmount()) {
+        put(fleet, subject, slot, what, amount);
+      }
     }
-    mark(fleet, subject, what);
+    mark(fleet, subject, shown);
   }
 
   /** For a wait that ends with {@link #wakeSubject}. Another branch keeps its place at a budget. */
   public void addAwaited(Fleet fleet, String subject, String what) {
     StoredWait row = rows.get(fleet, subject);
-    if (replica.progress().hasSafeguards() && row != null && row.getWhat().startsWith("budget ")) {
-      mark(fleet, subject, row.getWhat());
+    if (replica.progress().hasSafeguards() && row != null) {
+      mark(fleet, subject, row.getWhat().startsWith("budget ") ? row.getWhat() : what);
     } else {
       add(fleet, subject, what, 0);
     }
   }
 
-  private void put(Fleet fleet, String subject, String what, long amount) {
+  private void put(Fleet fleet, String subject, int slot, String what, long amount) {
     rows.put(
         fleet,
         StoredWait.newBuilder()
             .setSubject(subject)
+            .setSlot(slot)
             .setWhat(what)
             .setAmount(amount)
             .setOrder(replica.progress().nextOrder())
             .build());
+  }
+
+  /** Whether the subject was woken while an agent had it. */
+  private boolean isAwake(Fleet fleet, String subject) {
+    StoredWait row = rows.get(fleet, subject);
+    return row != null && row.getWhat().equals(AWAKE);
+  }
+
+  /** Whether it is marked as waiting and has not been woken since. */
+  public boolean isBlocked(Fleet fleet, String subject) {
+    return isWaiting(fleet, subject) && !isAwake(fleet, subject);
+  }
+
+  /** Ends all waits of the subject. If it was suspended, any agent can now take it. */
+  public void clear(Fleet fleet, String subject) {
+    forget(fleet, subject);
+    mark(fleet, subject, "");
   }
 
   public boolean isWaiting(Fleet fleet, String subject) {
@@ -92,26 +135,41 @@ public final class Waits implements TaskFollower {
 
   /** Wakes the subject, whatever it waits for. */
   public void wakeSubject(Fleet fleet, String subject) {
-    if (!isWaiting(fleet, subject)) {
-      return;
-    }
     if (replica.progress().hasSafeguards() && isHeld(fleet, subject)) {
-      keepAwake(fleet, subject);
-    } else {
+      if (isWaiting(fleet, subject)) {
+        keepAwake(fleet, subject);
+      }
+      if (!isMessage(subject)) {
+        Task task = fleet.tasks().get(subject);
+        replica
+            .output()
+            .add(
+                new Effect.RunChanged(
+                    fleet.name(),
+                    task.getAgentId(),
+                    task.getAgentEpoch(),
+                    subject,
+                    task.getFence()));
+      }
+    } else if (isWaiting(fleet, subject)) {
       forget(fleet, subject);
-      mark(fleet, subject, "");
+      if (!suspensions.offer(fleet, subject)) {
+        mark(fleet, subject, "");
+      }
     }
   }
 
   /** A branch of the running handler can advance, whatever its other branches wait for. */
   public void keepAwake(Fleet fleet, String subject) {
-    put(fleet, subject, AWAKE, 0);
+    forget(fleet, subject);
+    put(fleet, subject, 0, AWAKE, 0);
     mark(fleet, subject, "");
   }
 
   private static boolean isHeld(Fleet fleet, String subject) {
     if (!isMessage(subject)) {
-      return TaskPhase.isGranted(fleet.tasks().get(subject));
+      Task task = fleet.tasks().get(subject);
+      return task != null && TaskPhase.isGranted(task);
     }
     InboxMessage message = fleet.inbox().get(subject);
     return message != null && message.getDeadTick() == 0 && message.getDeliveredEpoch() != 0;
@@ -144,14 +202,15 @@ public final class Waits implements TaskFollower {
     if (row == null || !(mark.isEmpty() || row.getWhat().equals(AWAKE))) {
       return false;
     }
-    rows.remove(fleet, row);
+    forget(fleet, subject);
     return !mark.isEmpty();
   }
 
   public void forget(Fleet fleet, String subject) {
     StoredWait row = rows.get(fleet, subject);
-    if (row != null) {
+    for (int slot = 1; row != null; slot++) {
       rows.remove(fleet, row);
+      row = rows.get(fleet, WaitKeys.waitId(subject, slot));
     }
   }
 

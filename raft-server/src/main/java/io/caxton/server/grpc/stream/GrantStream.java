@@ -109,6 +109,13 @@ public final class GrantStream extends PushRequests<StreamGrantsRequest> {
           : Optional.empty();
     }
 
+    @Override
+    public Optional<StreamGrantsResponse> changes(List<HeldGrant> runs) {
+      return open.getPushChanges()
+          ? Optional.of(StreamGrantsResponse.newBuilder().addAllChanged(runs).build())
+          : Optional.empty();
+    }
+
     private PushStream.Delivery<StreamGrantsResponse> delivery(Result result, boolean again) {
       ClaimTasksResponse grants = Grants.ofClaim(result);
       if (grants.getGrantsCount() == 0) {

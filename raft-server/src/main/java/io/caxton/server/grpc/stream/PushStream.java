@@ -63,6 +63,11 @@ public final class PushStream<R> {
     default Optional<R> cancellations(List<HeldGrant> grants) {
       return Optional.empty();
     }
+
+    /** The response that reports changed runs, if this stream reports them. */
+    default Optional<R> changes(List<HeldGrant> runs) {
+      return Optional.empty();
+    }
   }
 
   private final ServerCallStreamObserver<R> call;
@@ -72,6 +77,7 @@ public final class PushStream<R> {
 
   // Guarded by this.
   private final List<HeldGrant> cancelled = new ArrayList<>();
+  private final List<HeldGrant> changed = new ArrayList<>();
   private Source<R> source;
   private WaitingLines.Waiter waiter;
   private int credit;
@@ -148,6 +154,21 @@ public final class PushStream<R> {
     sendCancellations();
   }
 
+  synchronized void changed(HeldGrant run) {
+    if (changed.size() < CREDIT_MAX) {
+      changed.add(run);
+    }
+    sendChanges();
+  }
+
+  private void sendChanges() {
+    if (!changed.isEmpty() && !closed && call.isReady()) {
+      Optional<R> response = source.changes(changed);
+      changed.clear();
+      response.ifPresent(call::onNext);
+    }
+  }
+
   /** Waits for a delivery in flight, because that may contain the cancelled grant. */
   private void sendCancellations() {
     if (!cancelled.isEmpty() && !closed && !delivering && call.isReady()) {
@@ -170,6 +191,7 @@ public final class PushStream<R> {
    * @param expected something will be there when the take is applied
    */
   private synchronized void pump(boolean expected) {
+    sendChanges();
     sendCancellations();
     if (closed || source == null || delivering || credit == 0 || !call.isReady()) {
       return;

@@ -39,6 +39,12 @@ public final class PushStreams {
         .forEach(stream -> stream.cancelled(held));
   }
 
+  public void changed(Effect.RunChanged run) {
+    HeldGrant held = HeldGrant.newBuilder().setTaskId(run.taskId()).setFence(run.fence()).build();
+    of(new PushStream.Agent(run.fleet(), run.agentId(), run.epoch()))
+        .forEach(stream -> stream.changed(held));
+  }
+
   private synchronized List<PushStream<?>> of(PushStream.Agent agent) {
     return List.copyOf(byAgent.getOrDefault(agent, List.of()));
   }

@@ -212,6 +212,7 @@ final class Attendance {
 
   private static boolean holdsSomething(State state, ConnectedAgent agent) {
     return state.runningTasks(agent.fleet(), agent.agentId()) > 0
+        || state.hasOfferedRun(agent.fleet(), agent.agentId(), agent.epoch())
         || state
             .inbox(agent.fleet())
             .scan(InboxKeys.prefix(InboxKeys.DELIVERED, agent.agentId()))

@@ -74,6 +74,9 @@ final class RunWait {
     }
     List<String> sentences = new ArrayList<>();
     waiting.stream().limit(DESCRIBED_MAX).forEach(entry -> sentences.add(describe(entry)));
+    if (task.getWaitsFor().startsWith("budget ") || task.getWaitsFor().startsWith("retry ")) {
+      sentences.add(waitsFor(task.getWaitsFor()));
+    }
     if (waiting.size() > DESCRIBED_MAX || read > READ_MAX) {
       sentences.add("To see all of its waits, run 'caxton run show " + task.getId() + "'.");
     }

@@ -2,11 +2,14 @@ package io.caxton.state.task.read;
 
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.v1.Budget;
 import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.Charge;
 import io.caxton.v1.Task;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A charge that cannot be reserved until an operator changes its budget.
@@ -29,9 +32,13 @@ record UnfitCharge(String budgetId, long amount, Budget budget) {
     if (!task.getWaitsFor().startsWith(BUDGET)) {
       return Optional.empty();
     }
-    return Optional.ofNullable(fleet.rows(FleetTable.WAITS).get(task.getId()))
+    return Stream.iterate(0, slot -> slot + 1)
+        .map(slot -> fleet.rows(FleetTable.WAITS).get(WaitKeys.waitId(task.getId(), slot)))
+        .takeWhile(Objects::nonNull)
+        .filter(wait -> wait.getWhat().startsWith(BUDGET))
         .flatMap(
-            wait -> of(fleet, task.getWaitsFor().substring(BUDGET.length()), wait.getAmount()));
+            wait -> of(fleet, wait.getWhat().substring(BUDGET.length()), wait.getAmount()).stream())
+        .findFirst();
   }
 
   private static Optional<UnfitCharge> of(FleetView fleet, String id, long amount) {

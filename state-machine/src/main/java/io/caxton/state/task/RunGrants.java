@@ -1,0 +1,49 @@
+package io.caxton.state.task;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.order.TaskPhase;
+import io.caxton.state.queue.AgentTasks;
+import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.FleetTasks;
+import io.caxton.state.queue.QueueState;
+import io.caxton.state.queue.TaskStore;
+import io.caxton.state.replica.Progress;
+import io.caxton.state.replica.Replica;
+import io.caxton.v1.Agent;
+import io.caxton.v1.AgentState;
+import io.caxton.v1.Task;
+
+/** Takes the task of a waiting run from its agent, and gives it back without a claim. */
+public final class RunGrants {
+  private final Replica replica;
+  private final TaskReturns returns;
+  private final ClaimTasks claims;
+
+  public RunGrants(Replica replica, TaskStore tasks) {
+    this.replica = replica;
+    returns = new TaskReturns(replica, tasks, new Compensations(replica, tasks));
+    claims = new ClaimTasks(replica, tasks, returns);
+  }
+
+  public void release(Fleet fleet, Task task) {
+    returns.release(FleetQueues.of(fleet).get(task.getQueue()), task, 0);
+  }
+
+  /** Grants a woken task ahead of others with its priority, if every limit of a claim allows it. */
+  public void regrant(Fleet fleet, Task task, Agent agent) {
+    Progress now = replica.progress();
+    QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
+    AgentTasks running = FleetTasks.of(fleet).at(agent.getId());
+    if (TaskPhase.isReady(task)
+        && agent.getState() != AgentState.AGENT_STATE_DRAINING
+        && !now.holdsBack(agent.getCriticality())
+        && !running.isAtPayloadLimit(now.featureLevel())
+        && queue.isOpen(now)
+        && queue.mayGrantNext(task, running.freeCapabilities())
+        && returns.late(task).isEmpty()
+        && claims.reserve(queue, task)) {
+      claims.grant(queue, task, agent, task.getGrantedLeaseMillis());
+      queue.endTurn(task);
+    }
+  }
+}
