@@ -18,6 +18,7 @@ NATIVE = {
 # The numbers are probabilities.
 OPTIONS = {
     "fail": 0.2,
+    "final": 0.4,
     "lost": 0.2,
     "conflict": 0.4,
     "look_up": 0.3,
@@ -33,6 +34,7 @@ OPTIONS = {
     "deadline": 0.25,
     "timeout": 0.25,
     "audit": 0.7,
+    "foreign_child": 0.1,
     "shared": 0.02,
     "pause": 0.02,
     "wait_for": 0.005,
@@ -84,7 +86,7 @@ class Generator:
     def run(self, size, root):
         nodes = [self.tree(size)]
         if root:
-            if len(self.sdks) > 1:
+            if len(self.sdks) > 1 and self.has("foreign_child"):
                 nodes.append(self.operation("child"))
             # A wait and then an effect make a replay act on what it has seen.
             ending = [op for op in ("sleep", "effect") if op not in self.without]
@@ -168,7 +170,9 @@ class Generator:
     def body(self, op, depth):
         choice, script, options = self.random.choice, ["ok"], {}
         if self.has("fail"):
-            script = choice([["final"], ["fail", "ok"], ["fail", "fail", "ok"], ["fail", "final"]])
+            script = ["fail"] * choice([1, 2]) + script
+            if self.has("final"):
+                script = [*script[1:-1], "final"]
         if op == "effect":
             if self.has("lost"):
                 if self.has("conflict"):

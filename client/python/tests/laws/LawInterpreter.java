@@ -1,0 +1,130 @@
+import io.caxton.client.CaxtonClient;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.Pending;
+import io.caxton.client.durable.Worker;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Runs generated programs with the Java SDK and threads. */
+public final class LawInterpreter {
+  static final CaxtonClient CLIENT =
+      CaxtonClient.builder()
+          .addresses(System.getenv("CAXTON_ADDRESSES").split(",", -1))
+          .fleet(System.getenv("CAXTON_FLEET"))
+          .build();
+  private static final AtomicInteger PASSES = new AtomicInteger();
+
+  private LawInterpreter() {}
+
+  static void attempt(LawContext context, LawNode node, String id) {
+    LawContext.catching(() -> sequence(context, node), e -> context.seeFailure(id, "", e));
+  }
+
+  private static void sequence(LawContext context, LawNode node) {
+    node.children().forEach(child -> evaluate(context, child));
+  }
+
+  private static void evaluate(LawContext context, LawNode node) {
+    switch (node.op()) {
+      case "seq" -> sequence(context, node);
+      case "loop" -> {
+        for (int i = 0; i < node.number("times"); i++) {
+          sequence(context.iteration(i), node);
+        }
+      }
+      case "try" -> attempt(context, node, node.id());
+      case "any", "all" -> group(context, node);
+      case "threads" -> threads(context, node);
+      case "say" -> {
+        context.run().say("[" + context.key(node) + "]");
+        context.log("say", "key", context.key(node), "speaker", context.branch().speaker());
+      }
+      case "on_cancel" -> new LawOperation(context, node).onCancel();
+      default -> {
+        LawOperation operation = new LawOperation(context, node);
+        context.observe(node, operation.digest, operation::call);
+      }
+    }
+  }
+
+  private static void group(LawContext context, LawNode node) {
+    Map<Pending<?>, LawOperation> members = new LinkedHashMap<>();
+    for (LawNode child : node.children()) {
+      LawOperation operation = new LawOperation(context, child);
+      members.put(operation.start(), operation);
+    }
+    context.ask(node);
+    Pending<?>[] started = members.keySet().toArray(Pending<?>[]::new);
+    String winner = null;
+    if (node.op().equals("any")) {
+      winner = context.run().any(node.id(), started).key();
+    } else {
+      context.run().all(node.id(), started);
+    }
+    for (Pending<?> member : started) {
+      LawOperation operation = members.get(member);
+      if (winner != null && !member.key().equals(winner)) {
+        if (!node.has("cancel") || operation.node.op().equals("effect")) {
+          continue;
+        }
+        member.cancel();
+      }
+      LawContext.catching(
+          () -> context.observe(operation.node, operation.digest, member::get), seen -> {});
+    }
+    context.see(node.id(), "", "value", winner);
+  }
+
+  private static void threads(LawContext context, LawNode node) {
+    List<CompletableFuture<?>> branches = new ArrayList<>();
+    for (LawNode child : node.children()) {
+      branches.add(
+          CompletableFuture.runAsync(
+              () -> LawContext.catching(() -> evaluate(context.thread(child), child), seen -> {}),
+              Thread::startVirtualThread));
+    }
+    CompletableFuture.allOf(branches.toArray(CompletableFuture<?>[]::new)).join();
+    context.see(node.id(), "", "value", null);
+  }
+
+  private static Object handle(DurableRun run, Object input) {
+    LawNode program = new LawNode((Map<?, ?>) input);
+    var pass = new LawContext.Pass(run, program, PASSES.incrementAndGet());
+    LawContext context = LawContext.of(pass, "", 0, "");
+    context.log("pass", "id", run.id(), "fence", run.task().fence(), "data", program.data());
+    sequence(context, program);
+    String digest = context.observer().digest().get();
+    Object result = LawLedger.object("digest", digest, "data", program.data());
+    context.see("return", "", "value", result);
+    if (program.has("fails")) {
+      throw new FinalFailure("the program fails");
+    }
+    return result;
+  }
+
+  public static void main(String[] args) throws ReflectiveOperationException {
+    Worker.Builder builder =
+        Worker.builder(CLIENT)
+            .concurrency(1000)
+            .lease(Duration.ofSeconds(Long.parseLong(System.getenv("LAWS_LEASE"))))
+            .closeGrace(Duration.ofSeconds(Long.parseLong(System.getenv("LAWS_GRACE"))))
+            .handle(LawOperation.workflow("java"), LawInterpreter::handle);
+    String cache = System.getenv("LAWS_CACHE");
+    // This program must also compile against releases that have no cache.
+    for (Method option : Worker.Builder.class.getMethods()) {
+      if (option.getName().equals("cachedRuns") && !cache.isEmpty()) {
+        option.invoke(builder, Integer.parseInt(cache));
+      }
+    }
+    Worker worker = builder.start();
+    LawLedger.write("ready", Map.of());
+    worker.awaitStopped();
+  }
+}
