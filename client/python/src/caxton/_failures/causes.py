@@ -13,7 +13,13 @@ _GRPC_METHODS = ("code", "details")
 
 
 def capture(error: BaseException, size: int, depth: int) -> dict[str, Any]:
-    """Keeps values of up to `size` bytes, and `depth` levels of causes and group members."""
+    """Keeps values of up to `size` bytes, and `depth` levels of causes and group members.
+
+    With a negative depth, it keeps only the class.
+    """
+    names = [classes.name_of(cls) for cls in type(error).__mro__ if issubclass(cls, BaseException)]
+    if depth < 0:
+        return {"classes": names, "args": []}
     values = {name: value for name, value in vars(error).items() if not name.startswith("__")}
     for name in dir(type(error)):
         stored = ismemberdescriptor(get(type(error), name))
@@ -24,9 +30,7 @@ def capture(error: BaseException, size: int, depth: int) -> dict[str, Any]:
         values["headers"] = attributes.safe_headers(error)
     args = attributes.encode_all({str(i): arg for i, arg in enumerate(error.args)}, size)
     data: dict[str, Any] = {
-        "classes": [
-            classes.name_of(c) for c in type(error).__mro__ if issubclass(c, BaseException)
-        ],
+        "classes": names,
         "args": [args.get(str(i)) for i in range(len(error.args))],
         "attributes": attributes.encode_all(values, size),
     }

@@ -94,6 +94,9 @@ def _judge(error: BaseException) -> Classification | None:
         return Classification(kind, transient=error.transient)
     if isinstance(error, RetryAfter):
         return Classification(Kind.FAILED, None, error.delay, True)
+    # This is normal flow control in asynchronous TLS.
+    if is_a(error, "SSLWant(Read|Write)Error"):
+        return None
     # aiohttp invents status 400 for a malformed response.
     if is_a(error, "HttpProcessingError"):
         return _UNKNOWN

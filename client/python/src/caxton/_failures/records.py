@@ -12,7 +12,9 @@ from caxton._failures.classifier import classify
 from caxton._failures.responses import get, message_of
 
 _RECORD_BYTES_MAX = 32 * 1024
-_TEXT = re.compile(r"(?:failed, says the \w+: )?(?:(?:[\w$]+[.$])*(_?[A-Z]\w*)(?:: |$))?(.*)", re.S)
+_TEXT = re.compile(
+    r"(?:failed, says the \w+: )?(?:(?:[\w.$]+[.$])?(_?[A-Z]\w*)(?:: |$))?(.*)", re.S
+)
 
 
 @dataclass(frozen=True)
@@ -31,26 +33,25 @@ class Failure:
 def record(error: BaseException) -> bytes:
     """Returns at most 32 KiB, and never raises."""
     found = classify(error)
-    trace = ""
+    delay, trace = found.retry_after, ""
     with suppress(Exception):
         trace = "".join(format_exception(error))
-    # The last round fits even if every character needs a 12-byte escape.
-    for size, depth in ((8192, 3), (4096, 2), (2048, 1), (512, 0), (512, -1)):
+    for size, depth in ((8192, 3), (4096, 2), (2048, 1), (512, 0), (256, -1)):
         fields = {
             "type": type(error).__name__[:256],
             "message": message_of(error)[:size],
             "status": found.status,
-            "retry_after_millis": found.retry_after and round(found.retry_after * 1000),
+            "retry_after_millis": None if delay is None else round(delay * 1000),
             "traceback": trace[-2 * size :],
         }
         details = {}
         with suppress(Exception):
-            details = {"python": capture(error, size, depth)} if depth >= 0 else {}
+            details = {"python": capture(error, size, depth)}
         present = {name: value for name, value in fields.items() if value is not None}
         data = json.dumps(present | details, separators=(",", ":")).encode()
         if len(data) <= _RECORD_BYTES_MAX:
-            break
-    return data
+            return data
+    return json.dumps(present).encode()
 
 
 def read(data: bytes, failure_text: str) -> Failure:
