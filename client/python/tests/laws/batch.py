@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import math
 import tempfile
 import time
 from collections import defaultdict
@@ -97,7 +98,8 @@ class Batch:
                     self._ready.add(event["pid"])
                 case "fault":
                     self.faults.append(Fault(event["kind"], event["pid"], event["ms"], event["at"]))
-                    self._healed = time.monotonic()
+                    # No run counts as stuck while a fault lasts.
+                    self._healed = math.inf
                 case "healed":
                     self.faults[-1].end = event["at"]
                     self._healed = time.monotonic()
