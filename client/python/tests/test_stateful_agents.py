@@ -141,7 +141,7 @@ def test_mistakes_leave_the_state_intact(app):
 
 
 def test_an_event_that_would_change_its_type_is_rejected(app):
-    def apply(cents: int, event: Deposited | Withdrawn): ...
+    def apply(cents: int, event: Deposited): ...
 
     @StatefulAgent(app, "account", 0, apply).task
     def withdraw(run, turn):

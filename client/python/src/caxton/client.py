@@ -2,10 +2,11 @@
 
 import os
 import weakref
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from typing import Any, Literal
 
 from caxton import _codec, _environment
+from caxton._protocol import Message
 from caxton._runtime import blocking, io_loop
 from caxton._time import Duration, seconds
 from caxton._transport.addresses import parse_addresses
@@ -13,6 +14,7 @@ from caxton._transport.token import Token
 from caxton._transport.transport import Transport
 from caxton.budgets import Budgets
 from caxton.documents import Documents
+from caxton.errors import AlreadyExists
 from caxton.schedules import Schedules
 from caxton.store.references import ObjectStore, References
 from caxton.tls import Tls
@@ -106,8 +108,24 @@ class Client:
             weakref.finalize(self, transport.close).atexit = False
         return self._transports[loop]
 
-    async def _pack(self, value: Any, type: Any, what: str, sort: bool = True) -> bytes:
-        return await self._references.slim(_codec.encode(value, type, what, sort), what)
+    async def _pack(
+        self, value: Any, type: Any, what: str, sort: bool = True, named: bool = False
+    ) -> bytes:
+        data = _codec.encode(value, type, what, sort, sent=sort, named=named)
+        return await self._references.slim(data, what)
 
     async def _unpack(self, data: bytes, type: Any, what: str, strict: bool = False) -> Any:
-        return _codec.decode(await self._references.load(data), type, what, strict)
+        return _codec.decode(await self._references.load(data), type, what, strict, sent=strict)
+
+    async def _submit(
+        self, send: Callable[[], Awaitable[Message]], task: Message, input: Any, type: Any
+    ) -> Message:
+        """Also recognizes a run that an SDK without marks and notes submitted with this input."""
+        try:
+            return await send()
+        except AlreadyExists:
+            bare = await self._references.slim(_codec.encode_bare(input, type), "the input")
+            if bare == task.payload:
+                raise
+        task.payload = bare
+        return await send()

@@ -6,6 +6,7 @@ import inspect
 import re
 import time
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar
 
 from caxton import _codec, _trace
@@ -90,7 +91,8 @@ class Function(Generic[In, Out]):
         """Starts a run. Submitting the same id and input again returns the existing run."""
         task = await self._new_task(input)
         task.id = id
-        result = await self._app.client._transport.item("SubmitTasks", "tasks", task)
+        send = partial(self._app.client._transport.item, "SubmitTasks", "tasks", task)
+        result = await self._app.client._submit(send, task, input, self._input_type)
         return self.handle(id or result.submitted.task_id)
 
     async def call(
@@ -104,7 +106,8 @@ class Function(Generic[In, Out]):
         # A call with an id may refer to a run that has already ended.
         if not id:
             check_direct_call(self._app.client.fleet, request.task)
-        response = await self._app.client._transport.call("ExecuteTask", request, wait)
+        send = partial(self._app.client._transport.call, "ExecuteTask", request, wait)
+        response = await self._app.client._submit(send, request.task, input, self._input_type)
         handle = self.handle(response.task_id)
         if response.task.state == pb.TASK_STATE_COMPLETED:
             return await handle._outcome(response.task)

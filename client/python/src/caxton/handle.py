@@ -77,9 +77,8 @@ class Handle(Generic[Out]):
 
     async def signal(self, name: str, payload: Any = None, *, id: str = "") -> bool:
         """Buffers a signal until the run waits for it. Returns false if `id` is a duplicate."""
-        data = (
-            b"" if payload is None else await self._client._pack(payload, Any, f"signal '{name}'")
-        )
+        type = None if payload is None else Any
+        data = await self._client._pack(payload, type, f"signal '{name}'", named=True)
         result = await self._send(
             "SignalTasks",
             "signals",
@@ -154,9 +153,8 @@ class Handle(Generic[Out]):
 
     async def settle(self, key: str, result: Any, by: str = "") -> None:
         """Records that an effect with an unknown outcome did happen, with this result."""
-        await self._settle(
-            key=key, by=by, result=await self._client._pack(result, Any, f"the result of '{key}'")
-        )
+        data = await self._client._pack(result, Any, f"the result of '{key}'", named=True)
+        await self._settle(key=key, by=by, result=data)
 
     async def settle_for_retry(self, key: str, by: str = "") -> None:
         """Records that an effect with an unknown outcome did not happen, so that it runs again."""

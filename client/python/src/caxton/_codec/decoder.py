@@ -1,77 +1,83 @@
 """Checks parsed JSON against a type and builds the value."""
 
 import contextlib
-import json
+import copy
 from collections import abc, defaultdict, deque
 from decimal import Decimal
-from enum import Enum
-from typing import Any, Literal
+from enum import Enum, Flag
+from typing import Any, Literal, NamedTuple
 
-from caxton._codec.encoder import write
+from caxton._codec import models, notes
+from caxton._codec.encoder import Style, write
+from caxton._codec.records import class_of, field_types, is_record, is_response, origin
+from caxton._codec.syntax import Marked, hide, parse, plain
 from caxton._codec.text import FORMATS
 from caxton._codec.types import (
     NONE,
     UNION,
     Mismatch,
+    alternatives,
     at,
     fields,
     item_types,
     pydantic_adapter,
     split,
-    variants,
 )
 
-_COLLECTIONS: dict[Any, Any] = {
+COLLECTIONS: dict[Any, Any] = {
     **{cls: cls for cls in (list, tuple, set, frozenset, deque)},
     **dict.fromkeys((abc.Sequence, abc.MutableSequence, abc.Collection, abc.Iterable), list),
     **dict.fromkeys((abc.Set, abc.MutableSet), set),
 }
 
 
-def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    members = dict(pairs)
-    if len(members) < len(pairs):
-        raise ValueError("an object has a duplicate field")
-    return members
+class Checks(NamedTuple):
+    # An unknown field is an error.
+    strict: bool = False
+    # A record that a note restores must also pass its class's validation.
+    validate: bool = False
+    # An object that fits several records of a union equally well is an error.
+    unambiguous: bool = False
 
 
-_PARSER = json.JSONDecoder(parse_float=Decimal, object_pairs_hook=_unique)
+class Rejected(Mismatch):
+    """The fields have the right types, but do not yield one record."""
 
 
-def parse(text: str) -> Any:
-    try:
-        return _PARSER.decode(text)
-    except ValueError as error:
-        raise Mismatch(f"malformed JSON {text[:40]!r}: {error}") from None
-
-
-def convert(value: Any, hint: Any, strict: bool) -> Any:
+def convert(value: Any, hint: Any, checks: Checks) -> Any:
     found = type(value)
     if (hint is found or hint is Any) and found in (str, int, bool, NONE):
         return value
     cls, args = split(hint)
     if cls is Any:
-        cls = float if found is Decimal else found
+        return plain(value)
+    if found is Marked:
+        found = dict
+        if "class" in value.note and any(is_record(kind) for kind, _ in alternatives(hint)):
+            return _restore(value, hint, checks)
     if cls is UNION:
-        return _union(value, args, strict)
+        return _union(value, args, checks)
     if cls is Literal:
         return _choice(value, args)
     if adapter := pydantic_adapter(cls):
-        return _model(value, adapter)
+        return models.validate(value, adapter)
     if (layout := fields(cls, args)) is not None:
         if found is dict:
-            return _record(value, cls, layout, strict)
-    elif cls in _COLLECTIONS:
+            return _record(value, cls, layout, checks)
+    elif cls in COLLECTIONS:
         if found is list:
             kinds = item_types(cls, args, len(value))
-            return _COLLECTIONS[cls](
-                [at(i, convert, item, kinds[i], strict) for i, item in enumerate(value)]
+            return COLLECTIONS[cls](
+                [at(i, convert, item, kinds[i], checks) for i, item in enumerate(value)]
             )
     elif not isinstance(cls, type):
         raise Mismatch(f"{hint!r} is not a supported type")
     elif issubclass(cls, abc.Mapping):
         if found is dict:
-            return _mapping(value, cls, args, strict)
+            return _mapping(value, cls, args, checks)
+    elif issubclass(cls, Flag) and found is int:
+        with contextlib.suppress(ValueError):
+            return cls(value)
     elif issubclass(cls, Enum):
         return _choice(value, tuple(cls))
     else:
@@ -106,66 +112,104 @@ def _choice(value: Any, choices: tuple[Any, ...]) -> Any:
     return texts[text]
 
 
-def _union(value: Any, members: tuple[Any, ...], strict: bool) -> Any:
-    exact = float if type(value) is Decimal else type(value)
-    if exact is dict and (tagged := variants(members)) and str(value.get("type")) in tagged:
-        rest = {name: item for name, item in value.items() if name != "type"}
-        return convert(rest, tagged[value["type"]], strict)
-    if exact in members:
-        return convert(value, exact, strict)
+def _restore(value: Marked, hint: Any, checks: Checks) -> Any:
+    record = notes.restore(value.note, value, hint)
+    cls = class_of(record)
+    if not any(is_record(kind) and issubclass(cls, origin(kind)) for kind, _ in alternatives(hint)):
+        return convert(dict(value), hint, checks)
+    if checks.validate and not is_response(cls):
+        own: Any = type(record)
+        if adapter := pydantic_adapter(own):
+            models.revalidate(record, adapter)
+        else:
+            convert(parse(write(record, own, 0, Style(bare=True))), own, Checks())
+        unknown = value.keys() - field_types(cls).keys() - {"type"}
+        if checks.strict and unknown and not adapter:
+            raise Mismatch(f"unknown field {min(unknown)} of {cls.__name__}")
+    return record
+
+
+def _union(value: Any, members: tuple[Any, ...], checks: Checks) -> Any:
+    exact = dict if isinstance(value, dict) else float if type(value) is Decimal else type(value)
     candidates = [member for member in members if member is not NONE]
+    if exact is dict and len(candidates) > 1:
+        records = [(m, origin(cls)) for m in candidates if is_record(cls := split(m)[0])]
+        for member, cls in reversed(records):
+            tagged = len(records) > 1 and "type" not in field_types(cls)
+            if tagged and value.get("type") == cls.__name__:
+                rest = copy.copy(value)
+                del rest["type"]
+                return convert(rest, member, checks)
+            if type(value) is Marked and value.note.get("name") == cls.__name__:
+                return convert(value, member, checks)
+    if exact in members:
+        return convert(value, exact, checks)
     if len(candidates) == 1:
-        return convert(value, candidates[0], strict)
+        return convert(value, candidates[0], checks)
     if all(pydantic_adapter(split(member)[0]) for member in candidates):
-        return _model(value, pydantic_adapter(*candidates))
+        chosen = models.validate(value, pydantic_adapter(*candidates))
+        if checks.unambiguous and exact is dict:
+            names = field_types(class_of(chosen)).keys()
+            alike = [m for m in candidates if field_types(split(m)[0]).keys() == names]
+            _reject_ambiguous(list(_fitting(value, alike, checks)) or [chosen])
+        return chosen
     # A member that knows every field is a better match than one that ignores some.
-    for exacting in (True,) if strict else (True, False):
-        for member in candidates:
-            with contextlib.suppress(Mismatch):
-                return convert(value, member, exacting)
+    for strict in (True,) if checks.strict else (True, False):
+        fitting = _fitting(value, candidates, checks._replace(strict=strict))
+        for first in fitting:
+            if checks.unambiguous and is_record(class_of(first)):
+                _reject_ambiguous([first, *fitting])
+            return first
     raise _expected(" or ".join(getattr(m, "__name__", str(m)) for m in candidates), value)
 
 
-def _model(value: Any, adapter: Any) -> Any:
-    try:
-        return adapter.validate_json(json.dumps(value, default=float), by_name=True)
-    except ValueError as error:
-        first = error.errors()[0]  # type: ignore[attr-defined]
-        mismatch = Mismatch(first["msg"])
-        mismatch.path = "".join(f"[{p}]" if isinstance(p, int) else f".{p}" for p in first["loc"])
-        raise mismatch from None
+def _fitting(value: Any, members: list[Any], checks: Checks) -> abc.Iterator[Any]:
+    for member in members:
+        with contextlib.suppress(Mismatch):
+            yield convert(value, member, checks)
 
 
-def _mapping(value: dict[str, Any], cls: Any, args: tuple[Any, ...], strict: bool) -> Any:
+def _reject_ambiguous(fitting: list[Any]) -> None:
+    """The first record is the right one only if it needs fewer defaults than every other."""
+    first, *others = map(class_of, fitting)
+    for other in filter(is_record, others):
+        if other is not first and len(field_types(other)) <= len(field_types(first)):
+            raise Rejected(
+                f"the object fits both {first.__name__} and {other.__name__}. Add a field such as"
+                f' "type": "{other.__name__}", or declare the union in app.remote(input=...)'
+            )
+
+
+def _mapping(value: dict[str, Any], cls: Any, args: tuple[Any, ...], checks: Checks) -> Any:
     keys, values = (*args, Any, Any)[:2]
     items = {
-        at(name, _key, name, keys): at(name, convert, item, values, strict)
+        at(name, _key, name, keys): at(name, convert, item, values, checks)
         for name, item in value.items()
     }
     if cls is defaultdict:
         return defaultdict(split(values)[0] if args else None, items)
-    return cls(items) if cls is not dict and issubclass(cls, dict) else items
+    return cls(items) if cls is not dict and issubclass(cls, dict) else hide(items, value)
 
 
 def _key(name: str, hint: Any) -> Any:
     try:
-        return convert(name, hint, False)
+        return convert(name, hint, Checks())
     except Mismatch:
-        return convert(parse(name), hint, False)
+        return convert(parse(name), hint, Checks())
 
 
 def _record(
-    value: dict[str, Any], cls: Any, layout: dict[str, tuple[Any, bool]], strict: bool
+    value: dict[str, Any], cls: Any, layout: dict[str, tuple[Any, bool]], checks: Checks
 ) -> Any:
     def reject(problem: str) -> None:
         raise Mismatch(f"{problem}; {cls.__name__} has the fields [{', '.join(layout)}]")
 
-    if strict and (unknown := value.keys() - layout.keys()):
+    if checks.strict and (unknown := value.keys() - layout.keys()):
         at(min(unknown), reject, "unknown field")
     given = {}
     for name, (hint, required) in layout.items():
         if name in value:
-            given[name] = at(name, convert, value[name], hint, strict)
+            given[name] = at(name, convert, value[name], hint, checks)
         elif required:
             kind, members = split(hint)
             if kind is not UNION or NONE not in members:
@@ -176,7 +220,7 @@ def _record(
     try:
         record = cls(**given)
     except Exception as error:
-        raise Mismatch(f"{cls.__name__} rejected the value: {error}") from None
+        raise Rejected(f"{cls.__name__} rejected the value: {error}") from None
     for name, item in late.items():
         object.__setattr__(record, name, item)
     return record

@@ -12,6 +12,7 @@ from typing import Annotated, Any, TypeVar, get_args, get_origin
 
 NONE = type(None)
 UNION = types.UnionType
+SCALARS = (str, int, float, bool, NONE)
 
 
 class Mismatch(Exception):
@@ -82,6 +83,18 @@ def split(hint: Any) -> tuple[Any, tuple[Any, ...]]:
     if type(origin).__name__ == "TypeAliasType":
         return split(_bind(origin.__value__, origin, args))
     return UNION if origin is typing.Union else origin, args
+
+
+def alternatives(hint: Any) -> list[tuple[Any, tuple[Any, ...]]]:
+    """Splits each member of a union, or the hint itself."""
+    cls, args = split(hint)
+    return [each for arg in args for each in alternatives(arg)] if cls is UNION else [(cls, args)]
+
+
+def is_instance(value: Any, cls: Any) -> bool:
+    if hasattr(cls, "__required_keys__"):
+        cls = dict
+    return cls is not Any and isinstance(cls, type) and isinstance(value, cls)
 
 
 def _bind(hint: Any, owner: Any, args: tuple[Any, ...]) -> Any:

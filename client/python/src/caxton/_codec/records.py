@@ -1,0 +1,111 @@
+"""Gives dataclasses, named tuples and Pydantic models one interface."""
+
+import dataclasses
+import functools
+from collections import abc, deque
+from typing import Any
+
+from caxton._codec.types import fields
+
+MISSING: Any = dataclasses.MISSING
+
+
+@functools.lru_cache(maxsize=1024)
+def is_model(cls: Any) -> bool:
+    return hasattr(cls, "__pydantic_root_model__")
+
+
+@functools.lru_cache(maxsize=1024)
+def is_record(cls: Any) -> bool:
+    return is_model(cls) or dataclasses.is_dataclass(cls) or hasattr(cls, "_field_defaults")
+
+
+def class_of(value: Any) -> Any:
+    return origin(type(value))  # type: ignore[arg-type]
+
+
+@functools.lru_cache(maxsize=1024)
+def origin(cls: Any) -> Any:
+    """Pydantic creates a subclass for each use of a generic model, but treats them as equal."""
+    return getattr(cls, "__pydantic_generic_metadata__", {}).get("origin") or cls
+
+
+def is_response(cls: Any) -> bool:
+    """These clients do not validate responses, and put the user's models in untyped fields."""
+    return str(cls.__module__).startswith(("openai.", "anthropic."))
+
+
+def is_secret(cls: Any) -> bool:
+    return hasattr(cls, "get_secret_value")
+
+
+@functools.lru_cache(maxsize=1024)
+def field_types(cls: Any, args: tuple[Any, ...] = ()) -> dict[str, Any]:
+    if hasattr(cls, "__pydantic_fields__"):
+        if is_model(cls) and not getattr(cls, "__pydantic_fields_complete__", True):
+            cls.model_rebuild(raise_errors=False)
+        return {name: field.annotation for name, field in cls.__pydantic_fields__.items()}
+    return {name: hint for name, (hint, _) in (fields(cls, args) or {}).items()}
+
+
+def attributes(record: Any) -> dict[str, Any]:
+    """Returns the fields and all other instance attributes, except caches."""
+    cls = class_of(record)
+    found = {} if is_model(cls) else {name: getattr(record, name) for name in field_types(cls)}
+    declared = field_types(cls)
+    for name, item in getattr(record, "__dict__", {}).items():
+        if name in declared or not (
+            name.startswith("__") or isinstance(getattr(cls, name, None), functools.cached_property)
+        ):
+            found[name] = item
+    return found | (record.__pydantic_private__ or {}) if is_model(cls) else found
+
+
+def default_of(cls: Any, name: str) -> tuple[Any, Any]:
+    """Returns a field's default value and default factory, either of which may be MISSING."""
+    if field := getattr(cls, "__pydantic_fields__", {}).get(name):
+        if field.default_factory:
+            return MISSING, field.default_factory
+        return MISSING if field.is_required() else field.default, MISSING
+    if field := getattr(cls, "__dataclass_fields__", {}).get(name):
+        return field.default, field.default_factory
+    return getattr(cls, "_field_defaults", {}).get(name, MISSING), MISSING
+
+
+def json_name(cls: Any, name: str, tree: dict[str, Any]) -> str:
+    if field := getattr(cls, "__pydantic_fields__", {}).get(name):
+        for alias in (field.serialization_alias, field.validation_alias):
+            for choice in getattr(alias, "choices", (alias,)):
+                if isinstance(choice, str) and choice in tree:
+                    return choice
+    return name
+
+
+def json_of(cls: Any, name: str, tree: Any) -> Any:
+    """Returns the part of a record's JSON that holds a field, or MISSING."""
+    if name == "root" and getattr(cls, "__pydantic_root_model__", False):
+        return tree
+    if isinstance(tree, list) and len(getattr(cls, "_fields", ())) == len(tree) > 0:
+        return tree[cls._fields.index(name)]
+    return tree.get(json_name(cls, name, tree), MISSING) if isinstance(tree, dict) else MISSING
+
+
+def walk(value: Any, tree: Any, path: str = "") -> abc.Iterator[tuple[Any, Any, str]]:
+    """Yields each part of a value, outermost first, with its JSON or MISSING, and its path."""
+    if value is None or type(value) in (str, int, float, bool):
+        return
+    yield value, tree, path
+    if is_record(cls := class_of(value)):
+        extra = getattr(value, "__pydantic_extra__", None) or {}
+        for name, item in (attributes(value) | extra).items():
+            part = json_of(cls, name, tree)
+            # A field without JSON may refer back to its parent.
+            if part is not MISSING:
+                yield from walk(item, part, f"{path}.{name}")
+    elif isinstance(value, abc.Mapping) and isinstance(tree, dict):
+        for (key, item), part in zip(value.items(), tree.values(), strict=False):
+            yield from walk(item, tree.get(key, part), f"{path}.{key}")
+    elif isinstance(value, list | tuple | deque | abc.Set) and isinstance(tree, list):
+        for index, (item, part) in enumerate(zip(value, tree, strict=False)):
+            unordered = isinstance(value, abc.Set) and isinstance(part, dict)
+            yield from walk(item, MISSING if unordered else part, f"{path}[{index}]")
