@@ -1,12 +1,16 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { PayloadError, UnreadableReference } from "./errors.js";
 import { asError } from "./failures.js";
+import { comesFrom, needsSchema, restore, snapshot, type Snapshot } from "./generated-defaults.js";
 import { readJson, writeJson } from "./json.js";
+import { validate } from "./validation.js";
 
 /** A validator from Zod, Valibot, ArkType or any other Standard Schema library. */
 export type Schema<T, Given = unknown> = StandardSchemaV1<Given, T>;
 
 const BYTES_MAX = 1 << 20;
+// This whitespace precedes a snapshot of what a schema returned.
+const VALIDATED = Buffer.from("\t \t\t ");
 const UTF8 = new TextDecoder("utf-8", { fatal: true });
 
 /** With `sort`, equal values have equal bytes, so that the cluster recognizes a repetition. */
@@ -47,26 +51,43 @@ export function decode<T>(
   what: string,
 ): T | Promise<T> {
   const value = parse(data, what);
-  return schema ? validate(value, schema, what) : (value as T);
+  if (!isValidated(data)) return schema ? validate(value, schema, what) : (value as T);
+  const { result, input } = value as { result: Snapshot; input?: unknown };
+  if (!schema || !needsSchema(result)) return restore(result, input) as T;
+  return validate(input, schema, what).then((again) => restore(result, again) as T);
+}
+
+/**
+ * Returns bytes that always decode to `value`, or undefined if `data` already does. It must see every
+ * payload from outside before a handler does, because it also rejects one that skipped the schema.
+ */
+export async function withGeneratedDefaults<T>(
+  data: Uint8Array,
+  schema: Schema<T> | undefined,
+  value: T,
+): Promise<Buffer | undefined> {
+  if (!schema) return undefined;
+  if (isValidated(data)) {
+    throw new PayloadError(
+      "the payload has a form that only a run's history may have. Send JSON without leading whitespace",
+    );
+  }
+  const what = "the value with its defaults";
+  const input = parse(data, what);
+  if (comesFrom(value, input)) return undefined;
+  const result = snapshot(value, await decode(data, schema, what));
+  return Buffer.concat([
+    VALIDATED,
+    encode(needsSchema(result) ? { result, input } : { result }, what, false),
+  ]);
+}
+
+function isValidated(data: Uint8Array): boolean {
+  return data[0] === VALIDATED[0] && VALIDATED.equals(data.subarray(0, VALIDATED.length));
 }
 
 export function checkSchema(name: string, schema: unknown): void {
   if (schema !== undefined && !("~standard" in Object(schema))) {
     throw new TypeError(`${name} must be a Standard Schema, such as a Zod schema`);
   }
-}
-
-async function validate<T>(value: unknown, schema: Schema<T>, what: string): Promise<T> {
-  const result = await schema["~standard"].validate(value);
-  if (!result.issues) return result.value;
-  if (value === null || value === undefined) {
-    // Other languages do not distinguish null from an absent value.
-    const other = await schema["~standard"].validate(value === null ? undefined : null);
-    if (!other.issues) return other.value;
-  }
-  const problems = result.issues.slice(0, 5).map(({ path = [], message }) => {
-    const keys = Array.from(path, (part) => (typeof part === "object" ? part.key : part));
-    return `$${keys.map((key) => (typeof key === "number" ? `[${key}]` : `.${String(key)}`)).join("")}: ${message}`;
-  });
-  throw new PayloadError(`${what} cannot be decoded: ${problems.join("; ")}`);
 }

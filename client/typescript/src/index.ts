@@ -22,3 +22,4 @@ export type { Schedule, ScheduleOptions, Schedules } from "./schedules.js";
 export type { Duration } from "./time.js";
 export type { Tls } from "./tls.js";
 export type { Worker, WorkerOptions } from "./worker.js";
+export { LongDecimal } from "./long-decimal.js";

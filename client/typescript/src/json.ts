@@ -1,27 +1,102 @@
-// JSON that keeps the 64-bit integers of other languages exact, and rejects duplicate keys.
+// JSON that keeps long numbers exact, and rejects duplicate keys. What JSON cannot express is marked
+// with whitespace, which other parsers skip and which no string in a user's data can produce.
 import { randomUUID } from "node:crypto";
+import { types } from "node:util";
 
-// The built-in functions see a large number as a string with this prefix.
+import { isRounded, LongDecimal } from "./long-decimal.js";
+
+const UNDEFINED = "null \t ";
+const NOT_A_BUFFER = '"Buffer" \t ';
+const HIDDEN = '" \t\t :';
+const PYTHON_NOTE = '"$python" \t :';
+// The model clients attach these without listing them, which keeps them out of the next request.
+const HIDDEN_NAMES = ["_request_id", "parsed_output"];
+
+// The built-in functions see a special value as a string with this prefix, and a hidden member as a
+// key with this suffix.
 const MARK = randomUUID();
 const MARKED = new RegExp(`"${MARK}([^"]+)"`, "g");
+const TOKENS: Record<string, string> = {
+  undefined: UNDEFINED,
+  Buffer: NOT_A_BUFFER,
+};
+const MAYBE_LONG = /(?<![\w."])\d(?:[\d.]{15,}(?:e[+-]?\d+)?|[\d.]*e[+-]?\d{3,}\b)/gi;
 const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const SCALARS = new RegExp(String.raw`${STRING}|-?\d[\d.eE+-]*`, "g");
 const KEYS = new RegExp(String.raw`(${STRING})(\s*:)?|[{}]`, "g");
 
 export function writeJson(value: unknown, sort: boolean): string {
   const text = JSON.stringify(value, lossless);
-  return (sort && text.includes("{") ? sorted(JSON.parse(text)) : text).replace(MARKED, "$1");
+  const ordered = sort && text.includes("{") ? sorted(JSON.parse(text)) : text;
+  if (!ordered.includes(MARK)) return ordered;
+  return ordered
+    .replaceAll(`${MARK}":`, HIDDEN)
+    .replace(MARKED, (_, token: string) => TOKENS[token] ?? token);
 }
 
 export function readJson(text: string): unknown {
   const value: unknown = JSON.parse(text);
   if (typeof value === "object") checkKeys(text);
-  if (!/(?<![\d."])\d{16}/.test(text)) return value;
-  const marked = text.replace(SCALARS, (token) =>
-    /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${MARK}${token}"` : token,
-  );
-  return JSON.parse(marked, (_, field: unknown) =>
-    typeof field === "string" && field.startsWith(MARK) ? BigInt(field.slice(MARK.length)) : field,
+  if (!/\t|"Buffer"/.test(text) && !text.match(MAYBE_LONG)?.some(isLong)) return value;
+  const marked = text
+    .replace(SCALARS, (token) =>
+      !token.startsWith('"') && isLong(token) ? `"${MARK}${token}"` : token,
+    )
+    .replaceAll(PYTHON_NOTE, `"${MARK}":`)
+    .replaceAll(HIDDEN, `${MARK}":`)
+    .replaceAll(UNDEFINED, `"${MARK}undefined"`)
+    .replaceAll(`":${NOT_A_BUFFER}`, `":"${MARK}Buffer"`);
+  return revive(JSON.parse(marked));
+}
+
+export function isContainer(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== "object" || value === null) return false;
+  // Jest runs code in another realm, which has its own Object.prototype.
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+function isLong(token: string): boolean {
+  if (/^-?\d+$/.test(token)) return !Number.isSafeInteger(Number(token));
+  return String(Number(token)) !== token && isRounded(token);
+}
+
+function revive(value: unknown): unknown {
+  if (typeof value === "string" && value.startsWith(MARK)) {
+    const token = value.slice(MARK.length);
+    if (token in TOKENS) return token === "undefined" ? undefined : token;
+    return /^-?\d+$/.test(token) ? BigInt(token) : new LongDecimal(token);
+  }
+  if (Array.isArray(value)) return value.map(revive);
+  if (!isContainer(value)) return value;
+  if (looksLikeBuffer(value)) {
+    // A program may also read the members of the JSON form.
+    const members = {
+      type: { value: value.type },
+      data: { value: value.data },
+    };
+    return Object.defineProperties(Buffer.from(value.data as number[]), members);
+  }
+  for (const [key, field] of Object.entries(value)) {
+    if (!key.endsWith(MARK)) value[key] = revive(field);
+    else if (Reflect.deleteProperty(value, key) && key !== MARK) {
+      const hidden = {
+        value: revive(field),
+        writable: true,
+        configurable: true,
+      };
+      Object.defineProperty(value, key.slice(0, -MARK.length), hidden);
+    }
+  }
+  return value;
+}
+
+function looksLikeBuffer(value: Record<string, unknown>): boolean {
+  return (
+    value.type === "Buffer" &&
+    Object.values(value).filter((field) => field !== undefined).length === 2 &&
+    Array.isArray(value.data) &&
+    value.data.every((byte) => typeof byte === "number" && byte === (byte & 255))
   );
 }
 
@@ -39,18 +114,36 @@ function checkKeys(text: string): void {
 }
 
 /** Rejects what JSON.stringify would silently empty, such as a Map, a Response or a promise. */
-function lossless(key: string, value: unknown): unknown {
+function lossless(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  if (typeof value === "string") return value;
   if (typeof value === "bigint") return `${MARK}${value}`;
   // With an exponent, a large number is read back as a number instead of a bigint.
   if (Number.isInteger(value) && !Number.isSafeInteger(value))
     return MARK + (value as number).toExponential();
   if (typeof value === "number" && !Number.isFinite(value)) return String(value);
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    if (key || typeof value !== "function") return value;
+  if (value === undefined) return Array.isArray(this) ? `${MARK}undefined` : value;
+  if (value === null && !types.isDate(this[key])) return value;
+  if (typeof value === "number" || typeof value === "boolean" || Array.isArray(value)) return value;
+  // A method is not part of an object's data.
+  if (typeof value === "function" && key && !Array.isArray(this)) return value;
+  if (value instanceof LongDecimal) return MARK + value.text;
+  const kind = value ? Object.prototype.toString.call(value).slice(8, -1) : "Invalid Date";
+  if (kind === "Object") return withMarks(value as Record<string, unknown>, this[key]);
+  throw new TypeError(
+    `${key ? `'${key}'` : "it"} has the type ${kind}, which is not JSON. Convert it to a plain object, an array, a string or a Buffer`,
+  );
+}
+
+function withMarks(object: Record<string, unknown>, original: unknown): unknown {
+  if (looksLikeBuffer(object) && !Buffer.isBuffer(original))
+    return { ...object, type: `${MARK}Buffer` };
+  let marked = object;
+  for (const name of HIDDEN_NAMES) {
+    if (name in object && Object.getOwnPropertyDescriptor(object, name)?.enumerable === false) {
+      marked = { ...marked, [name + MARK]: object[name] };
+    }
   }
-  const kind = Object.prototype.toString.call(value).slice(8, -1);
-  if (kind === "Object") return value;
-  throw new TypeError(`${key ? `'${key}'` : "it"} has the type ${kind}, which is not JSON`);
+  return marked;
 }
 
 function sorted(value: unknown): string {

@@ -2,6 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 
 import { decode, encode, parse, type Schema } from "../codec.js";
 import { PayloadError } from "../errors.js";
+import { isContainer } from "../json.js";
+import { LongDecimal } from "../long-decimal.js";
 
 /** Converts a keyed agent's state to and from JSON, and rejects conversions that lose data. */
 export class StateCodec<S> {
@@ -14,11 +16,11 @@ export class StateCodec<S> {
     private readonly what: string,
   ) {
     this.initialData = this.encode(initial);
-    this.#initial = structuredClone(initial);
+    this.#initial = clone(initial);
   }
 
   initial(): S {
-    return structuredClone(this.#initial);
+    return clone(this.#initial);
   }
 
   /** Keeps the order of fields, which a handler can observe. */
@@ -67,9 +69,11 @@ function findLoss(
   return undefined;
 }
 
-function isContainer(value: unknown): value is Record<string, unknown> {
-  if (typeof value !== "object" || value === null) return false;
-  // Jest runs code in another realm, which has its own Object.prototype.
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+/** structuredClone alone would turn a Buffer into a Uint8Array. */
+function clone<T>(value: T): T {
+  if (Buffer.isBuffer(value)) return Buffer.from(value) as T;
+  if (value instanceof LongDecimal) return value;
+  if (Array.isArray(value)) return value.map(clone) as T;
+  if (!isContainer(value)) return structuredClone(value);
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, clone(item)])) as T;
 }

@@ -1,0 +1,67 @@
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+
+import { PayloadError } from "./errors.js";
+import { isContainer } from "./json.js";
+import { LongDecimal } from "./long-decimal.js";
+
+/** Where the schema rejects a value that has a simpler form, it is offered that form. */
+export async function validate<T>(
+  value: unknown,
+  schema: StandardSchemaV1<unknown, T>,
+  what: string,
+): Promise<T> {
+  let result = await schema["~standard"].validate(value);
+  const rejections: string[][][] = [];
+  while (result.issues && value !== undefined && rejections.length < 2) {
+    rejections.push(
+      result.issues.map(({ path = [] }) =>
+        Array.from(path, (part) => String(typeof part === "object" ? part.key : part)),
+      ),
+    );
+    const simpler = simplify(value, rejections);
+    if (simpler === value) break;
+    result = await schema["~standard"].validate(simpler);
+  }
+  if (!result.issues) return result.value;
+  if (value === null || value === undefined) {
+    // Other languages do not distinguish null from an absent value.
+    const other = await schema["~standard"].validate(value === null ? undefined : null);
+    if (!other.issues) return other.value;
+  }
+  const problems = result.issues.slice(0, 5).map(({ path = [], message }) => {
+    const keys = Array.from(path, (part) => (typeof part === "object" ? part.key : part));
+    return `$${keys.map((key) => (typeof key === "number" ? `[${key}]` : `.${String(key)}`)).join("")}: ${message}`;
+  });
+  throw new PayloadError(`${what} cannot be decoded: ${problems.join("; ")}`);
+}
+
+/** `rejections` has the paths that each validation so far rejected, relative to this value. */
+function simplify(value: unknown, rejections: string[][][]): unknown {
+  const count = rejections.filter((paths) => paths.length).length;
+  if (!count) return value;
+  if (value instanceof LongDecimal) return count === 1 ? value.valueOf() : value.text;
+  if (Buffer.isBuffer(value)) return value.toJSON();
+  // Date cannot parse the zone that Java and Python append to a time.
+  if (typeof value === "string")
+    return value.replace(/^(\d{4}-[\d-]+T[\d:.Z+-]+)\[[\w/+-]+\]$/, "$1");
+  if (!isContainer(value)) return value ?? null;
+  const indexes = rejections.map(byFirstKey);
+  // This includes hidden members, which a schema can read too.
+  const entries = (
+    Array.isArray(value) ? Object.keys(value) : Object.getOwnPropertyNames(value)
+  ).map((key) => {
+    const below = indexes.map((index) => index.get(undefined) ?? index.get(key) ?? []);
+    return [key, simplify(value[key], below)] as const;
+  });
+  if (entries.every(([key, item]) => item === value[key])) return value;
+  return Array.isArray(value) ? entries.map(([, item]) => item) : Object.fromEntries(entries);
+}
+
+function byFirstKey(paths: string[][]): Map<string | undefined, string[][]> {
+  const index = new Map<string | undefined, string[][]>();
+  for (const [key, ...rest] of paths) {
+    if (!index.has(key)) index.set(key, []);
+    index.get(key)?.push(rest);
+  }
+  return index;
+}
