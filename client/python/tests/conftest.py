@@ -5,6 +5,8 @@ from pathlib import Path
 import pytest
 from cluster import Cluster
 
+import caxton
+
 pytest_plugins = ["caxton.testing.plugin"]
 
 PROJECT = Path(__file__).resolve().parents[1]
@@ -20,6 +22,12 @@ os.environ.update(
     PYDANTIC_AI_NO_VERSION_CHECK="1",
     PYDANTIC_AI_NO_BANNER="1",
 )
+
+
+@pytest.fixture
+def app(caxton_server):
+    with caxton.Client() as client:
+        yield caxton.App(client)
 
 
 @pytest.fixture(scope="session")

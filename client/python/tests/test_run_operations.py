@@ -5,30 +5,16 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 import pytest
-from waiting import until
+from waiting import until, until_suspended
 
 import caxton
-from caxton import App, Charge, Run, RunFailed, SyncRun
+from caxton import Charge, Run, RunFailed, SyncRun
 
 
 @dataclass
 class Order:
     id: str
     cents: int
-
-
-@pytest.fixture
-def app(caxton_server):
-    with caxton.Client() as client:
-        yield App(client)
-
-
-def until_suspended(server, handle):
-    def suspended():
-        task = server.http("tasks/get", task_id=handle.id)["task"]
-        return task["state"] == "TASK_STATE_PENDING" and task["waits_for"]
-
-    until(suspended, "a suspension", timeout=20)
 
 
 def test_a_blocking_handler_replays_every_primitive(app, caxton_server):
@@ -63,7 +49,7 @@ def test_a_blocking_handler_replays_every_primitive(app, caxton_server):
             extra.id, run.call("double", double, order.cents) + sum(run.all("all", *children))
         )
 
-    with app.worker():
+    with app.worker(cached_runs=0):
         handle = refund.submit_sync("A7", id="refund")
         assert handle.signal_sync("extra", Order("x" * 5000, 1), id="once")
         assert not handle.signal_sync("extra", Order("x" * 5000, 1), id="once")
@@ -148,6 +134,7 @@ def test_a_swallowed_suspension_changes_nothing(app, caxton_server):
     with app.worker():
         handle = stubborn.submit_sync()
         until_suspended(caxton_server, handle)
+    with app.worker():
         handle.signal_sync("go", "right")
         assert handle.result_sync() == "right"
     assert [entry.key for entry in handle.history_sync()] == ["outer", "outer/go"]
@@ -167,7 +154,7 @@ async def test_a_failed_step_is_recorded(app):
         await run.sleep("replay", 0.01)
         return failed.value.failure
 
-    async with app.worker():
+    async with app.worker(cached_runs=0):
         assert await failing.call() == "TimeoutError: no result within 0.02 s"
     assert len(tries) == 2
 
@@ -176,7 +163,7 @@ async def test_a_failed_step_is_recorded(app):
     ("mistake", "message"),
     [
         (lambda run: [run.step("a", int), run.step("a", int)], "used twice"),
-        (lambda run: run.step("a b", int), "1 to 100 characters"),
+        (lambda run: run.step("a" * 101, int), "1 to 100 characters"),
         (lambda run: run.effect("a", lambda: 1), "called with .EffectCall."),
         (lambda run: run.step("a", object), "'a' cannot be encoded"),
         (lambda run: run.step("a", lambda: "1", returns=int), "expected int"),
@@ -241,7 +228,7 @@ def test_an_effect_waits_for_its_budget_and_a_retry_replaces_its_output(app, cax
         await run.sleep("replay", 0.01)
         run.say(".")
 
-    with app.worker():
+    with app.worker(cached_runs=0):
         handle = chat.submit_sync()
         until_suspended(caxton_server, handle)
         caxton_server.http("budgets/put", limit={"key": "acme", "unit": "tokens", "amount": 20})
@@ -282,7 +269,7 @@ def test_a_changed_call_needs_a_new_approval(app):
     def pay(run: SyncRun):
         return run.approve("ok", "Pay?", permits=amounts[-1])
 
-    with app.worker():
+    with app.worker(cached_runs=0):
         handle = pay.submit_sync()
         question = handle.question_sync()
         amounts.append(2)

@@ -8,3 +8,11 @@ def until(condition, what="the condition", timeout=120):
         assert time.monotonic() < deadline, f"Waited {timeout} s for {what}."
         time.sleep(0.05)
     return value
+
+
+def until_suspended(server, handle):
+    def suspended():
+        task = server.http("tasks/get", task_id=handle.id)["task"]
+        return task["state"] == "TASK_STATE_PENDING" and task["waits_for"]
+
+    until(suspended, "a suspension", timeout=20)

@@ -1,5 +1,7 @@
 """Durable functions and agents on Caxton."""
 
+from caxton._engine.effect_call import EffectCall
+from caxton._failures import is_transient
 from caxton.app import App
 from caxton.budgets import Budget
 from caxton.charge import Charge
@@ -41,7 +43,6 @@ from caxton.keyed.method import KeyedMethod
 from caxton.keyed.state import State
 from caxton.messages.mailbox import Mailbox
 from caxton.messages.message import Message
-from caxton.run.effects import EffectCall
 from caxton.run.output import Output
 from caxton.run.pending import Pending, SyncPending
 from caxton.run.questions import Answer, Question
@@ -111,4 +112,5 @@ __all__ = [
     "WaitCancelled",
     "Worker",
     "current_run",
+    "is_transient",
 ]

@@ -9,10 +9,14 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
 
-from caxton._protocol import Message
+from caxton._log import log
+from caxton._protocol import Message, pb
+from caxton._runtime import run_sync
 from caxton._time import Duration
 from caxton._worker.intake import Served
+from caxton._worker.run_cache import CACHED_RUNS_DEFAULT
 from caxton.client import Client
+from caxton.errors import CaxtonError
 from caxton.function import Function, Handler, TaskOptions
 from caxton.run.run import Run
 from caxton.run.sync import SyncRun
@@ -95,18 +99,34 @@ class App:
         return Function(self, name, input, returns, options)
 
     def worker(
-        self, *, concurrency: int = 64, lease: Duration = 10, grace: Duration = 10
+        self,
+        *,
+        concurrency: int = 64,
+        lease: Duration = 10,
+        grace: Duration = 10,
+        cached_runs: int = CACHED_RUNS_DEFAULT,
     ) -> Worker:
         """Returns a worker to use with `with` or `async with`.
 
         `concurrency` limits the running handlers of each function. `lease` is how long the runs
         of a crashed worker wait for another, and `grace` is how long stopping waits for handlers.
+        Up to `cached_runs` waiting runs stay in memory, and continue without a replay.
         """
-        return Worker(self, concurrency, lease, grace)
+        return Worker(self, concurrency, lease, grace, cached_runs)
 
-    def serve(self, *, concurrency: int = 64, lease: Duration = 10, grace: Duration = 10) -> None:
+    def serve(
+        self,
+        *,
+        concurrency: int = 64,
+        lease: Duration = 10,
+        grace: Duration = 10,
+        cached_runs: int = CACHED_RUNS_DEFAULT,
+    ) -> None:
         """Runs a worker until SIGTERM or SIGINT, then drains it. A second signal ends the wait."""
-        worker = self.worker(concurrency=concurrency, lease=lease, grace=grace)
+        worker = self.worker(
+            concurrency=concurrency, lease=lease, grace=grace, cached_runs=cached_runs
+        )
+        self._await_cluster()
         pid = os.getpid()
         previous: dict[int, Any] = {}
         received: list[int] = []
@@ -133,6 +153,19 @@ class App:
             worker.wait_sync()
         finally:
             restore()
+
+    def _await_cluster(self) -> None:
+        """A worker often starts before its cluster, or during an outage."""
+        while True:
+            try:
+                request = pb.GetRunRequest(task_id="caxton-worker-probe")
+                run_sync(self.client._transport.call("GetRun", request))
+                return
+            except CaxtonError as error:
+                if not error.transient:
+                    return
+                log.warning("the worker is waiting for the cluster: %s", error)
+                time.sleep(2)
 
     def _serve(
         self,

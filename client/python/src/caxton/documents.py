@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import AsyncGenerator, Iterable
+from contextlib import ExitStack
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, cast
 
 from caxton import _codec
+from caxton._engine.pauses import within_quota
 from caxton._protocol import Message, pb
 from caxton._runtime import blocking, blocking_iter
 from caxton._time import Duration, from_optional_wall, from_wall, millis
@@ -200,10 +202,19 @@ class Documents:
     keys_sync = blocking_iter(keys)
 
     async def _write(self, batch: DocumentBatch, attempt: Attempt | None) -> Message:
-        fence = None if attempt is None else pb.TaskFence(task_id=attempt.id, fence=attempt.fence)
-        request = pb.WriteDocumentsRequest(task_fence=fence)
+        request = pb.WriteDocumentsRequest()
         await batch._add_to(request.writes, self._client)
-        return await self._client._transport.call("WriteDocuments", request)
+
+        async def send() -> Message:
+            with ExitStack() as cleanup:
+                # A fence is valid only while its run is not suspended.
+                if live := getattr(attempt, "_live", None):
+                    await cleanup.enter_context(live.holding())
+                if attempt is not None:
+                    request.task_fence.task_id, request.task_fence.fence = attempt.id, attempt.fence
+                return await self._client._transport.call("WriteDocuments", request)
+
+        return await within_quota(send)
 
     async def _list(
         self, limit: int | None, page_size: int, **fields: object

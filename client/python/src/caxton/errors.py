@@ -71,7 +71,7 @@ class LimitReached(CaxtonError):
 class QuotaExceeded(CaxtonError):
     """A quota of the fleet rejected the call, with the reason QUOTA_EXCEEDED or RATE_LIMITED.
 
-    If a handler or a step raises this, its run is retried later without using an attempt.
+    If a handler or a step raises this, it is retried later without using an attempt.
     """
 
     @property
@@ -140,7 +140,14 @@ class PayloadError(FinalFailure, ValueError):
 
 
 class OperationFailed(FinalFailure):
-    """The recorded failure of an operation. Every replay raises it again."""
+    """The recorded failure of an operation. Every replay raises it again.
+
+    `type` is the class name of the original exception, and `status` its HTTP status, if any.
+    """
+
+    type = ""
+    status: int | None = None
+    traceback = ""
 
     def __init__(self, key: str, failure: str) -> None:
         super().__init__(key, failure)

@@ -10,6 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar
 
 from caxton import _codec, _trace
+from caxton._engine.waits import decode_once
 from caxton._protocol import Message, pb
 from caxton._runtime import blocking, invoke, is_async
 from caxton._time import Duration, limit, millis
@@ -185,10 +186,9 @@ class Handler:
         if input and (input.default is input.empty or payload not in (b"", b"null")):
             # An unknown field is a typo in a new run, but may have been removed from an older one.
             strict = not run._live.history.entries
+            data, what = await run.client._references.load(payload), f"the input of '{run.queue}'"
             args += (
-                await run.client._unpack(
-                    payload, self.input_type, f"the input of '{run.queue}'", strict
-                ),
+                await decode_once(run._live, "caxton-input", data, self.input_type, what, strict),
             )
         if self.blocking:
             result = await invoke(self._function, run.sync, *args)

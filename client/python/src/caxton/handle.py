@@ -10,14 +10,14 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from caxton._engine.keys import kind_name
+from caxton._log import log
 from caxton._protocol import Message, enum_name, pb
 from caxton._runtime import blocking, blocking_iter, sleep, start_io
 from caxton._time import Duration, from_wall, millis, seconds
 from caxton.errors import CaxtonError, NotFound, RunCancelled, RunFailed, TaskFinished
-from caxton.run.live import kind_name
 from caxton.run.output import Output, OutputReader
 from caxton.run.questions import Question
-from caxton.run.tries import log
 
 if TYPE_CHECKING:
     from caxton.client import Client

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from caxton._protocol import pb
+from caxton._log import log
 from caxton._runtime import (
     Promise,
     blocking,
@@ -20,8 +19,7 @@ from caxton._runtime import (
 )
 from caxton._time import Duration, seconds
 from caxton._worker.queue_agent import QueueAgent
-from caxton.errors import NotFound
-from caxton.run.tries import log
+from caxton._worker.run_cache import CACHED_RUNS_DEFAULT, RunCache
 
 if TYPE_CHECKING:
     from caxton.app import App
@@ -43,12 +41,20 @@ class Worker:
 
     loop: asyncio.AbstractEventLoop
 
-    def __init__(self, app: App, concurrency: int, lease: Duration, grace: Duration) -> None:
+    def __init__(
+        self,
+        app: App,
+        concurrency: int,
+        lease: Duration,
+        grace: Duration,
+        cached_runs: int = CACHED_RUNS_DEFAULT,
+    ) -> None:
         self.client = app.client
         self.concurrency = check_concurrency(concurrency)
         self.lease = seconds(lease)
         self.grace = seconds(grace)
         self._app = app
+        self._cache = RunCache(cached_runs)
         self._stops: list[Callable[[], Awaitable[None]]] = []
         self._io_loop: asyncio.AbstractEventLoop | None = None
         self._stopping: Promise[None] = Promise()
@@ -107,11 +113,6 @@ class Worker:
         self.stop_sync()
 
     async def _register(self) -> None:
-        # A step runs before its write, so a cluster that is too old must be detected first.
-        with contextlib.suppress(NotFound):
-            await self.client._transport.call(
-                "GetRun", pb.GetRunRequest(task_id="caxton-worker-probe")
-            )
         for queue, served in list(self._app._queues.items()):
             agent = QueueAgent(
                 self, queue, replace(served, concurrency=served.concurrency or self.concurrency)

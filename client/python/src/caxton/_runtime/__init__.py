@@ -13,6 +13,7 @@ from caxton._runtime.jobs import (
     spawn,
     spawn_thread,
     start_io,
+    worker_loop,
 )
 from caxton._runtime.promise import Promise, sleep
 from caxton._runtime.sync import blocking, blocking_iter, is_blocking, run_sync
@@ -36,4 +37,5 @@ __all__ = [
     "spawn",
     "spawn_thread",
     "start_io",
+    "worker_loop",
 ]

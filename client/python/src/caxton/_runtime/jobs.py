@@ -3,14 +3,16 @@
 import asyncio
 import inspect
 from collections.abc import Awaitable, Callable, Coroutine
-from contextvars import Context, copy_context
+from contextvars import Context, ContextVar, copy_context
 from typing import Any, TypeVar
 
 from caxton._runtime.promise import Promise
 from caxton._runtime.sync import is_blocking, run_sync
-from caxton._runtime.threads import io_loop, post, start_thread
+from caxton._runtime.threads import handler_loop, io_loop, post, start_thread
 
 T = TypeVar("T")
+
+worker_loop: ContextVar[asyncio.AbstractEventLoop | None] = ContextVar("caxton_loop", default=None)
 
 # A loop refers to its tasks only weakly.
 _running: set["Job[Any]"] = set()
@@ -94,18 +96,28 @@ def is_async(function: Any) -> bool:
     )
 
 
-async def invoke(function: Callable[..., Any], *args: Any) -> Any:
+async def invoke(
+    function: Callable[..., Any], *args: Any, on_job: Callable[[Job[Any]], object] = id
+) -> Any:
     """Calls user code, which may block or return an awaitable."""
-    if not is_blocking():
-        if is_async(function):
-            return await function(*args)
-        result = await in_thread(function, *args)
-        return await result if inspect.isawaitable(result) else result
-    result = function(*args)
-    if not inspect.isawaitable(result):
-        return result
+
+    async def call() -> Any:
+        return function(*args)
 
     async def finish() -> Any:
         return await result
 
-    return await spawn_thread(in_thread(asyncio.run, finish()))
+    if is_blocking() or is_async(function):
+        result = function(*args)
+    else:
+        on_job(job := spawn_thread(call()))
+        result = await job
+    if not inspect.isawaitable(result):
+        return result
+    if not is_blocking():
+        return await result
+    # Clients keep connections that belong to one loop, so all async code should share it.
+    if (loop := worker_loop.get() or handler_loop()) is asyncio._get_running_loop():
+        return await spawn_thread(in_thread(asyncio.run, finish()))
+    on_job(job := spawn(finish(), loop))
+    return await job

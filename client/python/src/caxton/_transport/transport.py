@@ -62,13 +62,14 @@ class Transport:
             request.page.token = response.next_page_token
 
     async def list_all(self, name: str, request: Message, field: str) -> list[Message]:
+        return [row for page in await self.all_pages(name, request) for row in getattr(page, field)]
+
+    async def all_pages(self, name: str, request: Message) -> list[Message]:
         """Reads all pages, and starts again if the leader changes between them."""
         while True:
             request.page.token = ""
             try:
-                return [
-                    row async for page in self.pages(name, request) for row in getattr(page, field)
-                ]
+                return [page async for page in self.pages(name, request)]
             except CaxtonError as error:
                 if error.reason != "PAGE_EXPIRED":
                     raise

@@ -1,184 +1,203 @@
-"""One grant of a task, from the start of its handler to the report of its outcome."""
+"""One call of a task's handler, through its suspensions, up to the report of its outcome."""
 
 import asyncio
-import time
-from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 
 from caxton import _trace
+from caxton._engine.invocation import Invocation
+from caxton._engine.scheduler import Suspended
+from caxton._engine.suspension import Host, recheck_millis
+from caxton._log import log, unwrap
 from caxton._protocol import Message, pb
-from caxton._runtime import Job, Promise, spawn, spawn_thread, start_io
-from caxton._time import millis
+from caxton._runtime import Job, Promise, spawn, spawn_thread, worker_loop
+from caxton._worker.grant import HeldGrant
 from caxton._worker.lease import AgentLease
-from caxton.errors import (
-    CaxtonError,
-    FinalFailure,
-    InvalidArgument,
-    LeaseLost,
-    QuotaExceeded,
-    RetryAfter,
-    TaskFinished,
-)
-from caxton.run.live import LiveRun, Suspended
+from caxton._worker.slots import Served, Slots
+from caxton.errors import CaxtonError, LeaseLost
 from caxton.run.run import Run
-from caxton.run.tries import describe, log, unwrap
 
-# The cluster grants less than this only when the task is about to time out.
-_LEASE_SECONDS_MIN = 0.5
-_EXTEND_SECONDS_MIN = 0.05
-# The cluster never takes a release with a delay for a suspension.
-_INTERRUPTED_DELAY = 0.001
+# How long a handler whose attempt has ended may run its finally blocks before it is cancelled.
+_UNWIND_SECONDS = 5
 
 
-@dataclass(frozen=True)
-class Served:
-    """A queue's handler, which returns the stored result, or None if it completed the task."""
-
-    handler: Callable[[Run], Awaitable[bytes | None]]
-    blocking: bool | Callable[[Message], bool]
-    concurrency: int
-
-
-class Attempt:
+class Attempt(Host):
     """Lives on the I/O loop. Only `_handle` runs elsewhere."""
 
-    def __init__(self, lease: AgentLease, grant: Message) -> None:
+    def __init__(self, lease: AgentLease, grant: Message, slots: Slots) -> None:
         self.job: Job[bytes | None] | None = None
-        self._lease = lease
-        self._grant = grant
-        self._held = {"task_id": grant.task_id, "fence": grant.fence}
-        self._live = LiveRun(lease, pb.RunItem(**self._held), grant.run_id)
-        self._stopped = False
-        self._over: Promise[None] = Promise()
-        self._keeper: Job[None] | asyncio.TimerHandle | None = None
+        self.grant = grant
+        self.is_parked = False
+        # A later grant of the task that arrived on the stream.
+        self.next_grant: Message | None = None
+        self._lease, self._slots = lease, slots
+        self._held = HeldGrant(lease, grant)
+        subject = pb.RunItem(task_id=grant.task_id, fence=grant.fence)
+        self._live = Invocation(lease, subject, grant, self)
+        self._stopped = self._pinned = self._wanted = False
+        self._evicted: Promise[None] = Promise()
+        self._paused: Promise[None] = Promise()
+        self._woken: Promise[None] = Promise()
 
-    async def run(
-        self,
-        served: Served,
-        loop: asyncio.AbstractEventLoop,
-        slots: asyncio.Semaphore,
-        redelivered: bool,
-        on_handled: Callable[[], None],
-    ) -> None:
+    async def run(self, served: Served, loop: asyncio.AbstractEventLoop, redelivered: bool) -> None:
+        """The caller has taken a slot."""
+        outcomes, scheduler = None, self._live.scheduler
         try:
-            try:
-                # A redelivered grant may have ended while it was on its way.
-                self._keep(await self._extend() if redelivered else self._grant.lease_millis / 1000)
-                async with slots:
-                    self._start(served, loop)
-                    await self._over
-            finally:
-                on_handled()
-            if self.job and not self._stopped:
-                await self._report(self.job)
-            elif isinstance(self._keeper, Job):
-                await self._keeper
+            while True:
+                try:
+                    # A redelivered grant may have ended while it was on its way.
+                    seconds = (
+                        await self._held.extend() if redelivered else self.grant.lease_millis / 1000
+                    )
+                    self._held.keep(seconds, self.lose)
+                    async with self._slots.running:
+                        if outcomes:
+                            await scheduler.resumed(outcomes)
+                        elif not self._stopped:
+                            self._start(served, loop)
+                        await self._paused.wait_or(scheduler.closed)
+                        if not self.is_parked and not self._stopped:
+                            await self._unwind()
+                finally:
+                    self._slots.release()
+                if not self.is_parked:
+                    return await self._report()
+                redelivered = False
+                if not (outcomes := await self._wait_in_cache()):
+                    return None
         except CaxtonError as error:
-            log.debug("run %s is no longer held: %s", self._grant.task_id, error)
+            log.debug("run %s is no longer held: %s", self.grant.task_id, error)
         finally:
-            if self._keeper:
-                self._keeper.cancel()
+            self._held.drop()
+            if self.job and not self.job.done:
+                scheduler.close(Suspended())
+                asyncio.get_running_loop().call_later(_UNWIND_SECONDS, self.job.cancel)
+
+    def cache_size(self) -> int | None:
+        return self._slots.cache.size if self._slots.cache and not self._slots.draining else None
+
+    def is_notified(self) -> bool:
+        return self._slots.streaming
+
+    def parked(self, pinned: bool) -> None:
+        self.is_parked, self._pinned = True, pinned
+        self._paused.set(None)
+
+    def wanted(self) -> None:
+        if not self._wanted and self.is_parked:
+            self._wanted = True
+            self._woken.set(None)
+
+    def changed(self) -> None:
+        """The cluster reports that the run's wait has ended."""
+        if self.is_parked:
+            self._woken.set(None)
+        else:
+            self._live.scheduler.notified()
+
+    def refresh(self) -> None:
+        if self._live.journal.held.done:
+            self._live.scheduler.notified()
+
+    def offer(self, grant: Message) -> bool:
+        """Returns whether this attempt takes care of a later grant of its task."""
+        if self._live.journal.held.done:
+            return False
+        self.next_grant = grant
+        self._woken.set(None)
+        return True
+
+    def lose(self, why: str) -> bool:
+        """A suspension ends the grant too, and is no reason to stop."""
+        if self._live.journal.held.done:
+            self._stop_handler(why)
+        return self._stopped
 
     def stop(self, why: str) -> None:
-        """Gives up the grant. A handler that ignores this can record nothing more."""
+        """Gives up the run. A handler that ignores this can start nothing more."""
         self._stop_handler(why)
-        if self._keeper:
-            self._keeper.cancel()
+        self._held.drop()
 
     def _stop_handler(self, why: str) -> None:
-        if not self._over.done:
-            log.info("stopping the handler of run %s: %s", self._grant.task_id, why)
+        if not self._live.scheduler.closed.done:
             self._stopped = True
             self._live.stop(why)
-            self._over.set(None)
-            if self.job:
+            if self.job and not self.is_parked:
+                log.info("stopping the handler of run %s: %s", self.grant.task_id, why)
                 self.job.cancel()
 
     def _start(self, served: Served, loop: asyncio.AbstractEventLoop) -> None:
-        if not self._stopped:
-            blocking = (
-                served.blocking(self._grant) if callable(served.blocking) else served.blocking
-            )
-            work = self._handle(served)
-            self.job = spawn_thread(work) if blocking else spawn(work, loop)
-            self.job.on_done(lambda: self._over.set(None))
+        blocking = served.blocking(self.grant) if callable(served.blocking) else served.blocking
+        work = self._handle(served, loop)
+        self.job = spawn_thread(work) if blocking else spawn(work, loop)
 
-    async def _handle(self, served: Served) -> bytes | None:
-        with _trace.resumed(self._grant):
-            return await self._live.around(lambda: served.handler(Run(self._live, self._grant)))
+    async def _handle(self, served: Served, loop: asyncio.AbstractEventLoop) -> bytes | None:
+        live, run = self._live, Run(self._live, self.grant)
+        worker_loop.set(loop)
+        with _trace.resumed(self.grant):
+            if not self._slots.cache:  # A stateful agent completes its turns itself.
+                return await live.around(lambda: served.handler(run))
+            return await live.around(lambda: live.complete(lambda: served.handler(run)))
 
-    def _keep(self, seconds: float) -> None:
-        def start() -> None:
-            self._keeper = start_io(self._keep_extending(expires))
+    async def _unwind(self) -> None:
+        if self.job and not await self.job.wait(_UNWIND_SECONDS if self._live.ended.done else None):
+            self.job.cancel()
 
-        # Most handlers end before the first extension, so they cost only a timer.
-        expires = time.monotonic() + seconds
-        self._keeper = asyncio.get_running_loop().call_later(seconds / 3, start)
-
-    async def _keep_extending(self, expires: float) -> None:
-        while True:
-            sent = time.monotonic()
-            extension = start_io(self._extend())
-            if not await extension.wait(expires - sent):
-                self._stop_handler("it timed out, or its lease could not be extended")
-                await extension.wait()
-            if extension.error:
-                return self._stop_handler(str(extension.error))
-            seconds = extension.result()
-            # A task that is timing out stays held, because a release would not use an attempt.
-            if self._stopped and seconds >= _LEASE_SECONDS_MIN:
-                return await self.release(_INTERRUPTED_DELAY)
-            expires = sent + seconds
-            await asyncio.sleep(max(seconds / 3, _EXTEND_SECONDS_MIN))
-
-    async def _extend(self) -> float:
-        result = await self._lease.item("ExtendTasks", "extensions", pb.Extension(**self._held))
-        return float(result.lease_millis / 1000)
-
-    async def release(self, delay: float = 0) -> None:
-        await self._lease.item(
-            "ReleaseTasks", "releases", pb.Release(**self._held, delay_millis=millis(delay))
-        )
-
-    async def _report(self, job: Job[bytes | None]) -> None:
-        error = unwrap(job.error) if job.error else await self._complete(job.result())
-        if isinstance(error, QuotaExceeded):
-            error = error.as_retry()
-        if isinstance(error, Suspended):
-            await self.release()
-        elif isinstance(error, LeaseLost) and error is self._live.ended.error:
-            await self.release(_INTERRUPTED_DELAY)
-        elif isinstance(error, RetryAfter) and not error.charged:
-            await self.release(max(error.delay, _INTERRUPTED_DELAY))
-        elif error:
-            failure = pb.Failure(
-                **self._held, message=describe(error), final=isinstance(error, FinalFailure)
-            )
-            if isinstance(error, RetryAfter):
-                failure.delay_millis = max(1, millis(error.delay))
-            await self._lease.item("FailTasks", "failures", failure)
-            log.warning(
-                "an attempt of %s (run %s) failed",
-                self._grant.queue,
-                self._grant.task_id,
-                exc_info=error,
-            )
-
-    async def _complete(self, result: bytes | None) -> Exception | None:
-        """Returns the error with which the attempt must fail instead, if any."""
-        if result is None:
-            return None
-        completion = pb.Completion(**self._held, result=result)
+    async def _wait_in_cache(self) -> Message | None:
+        """Returns the new outcomes once the run has a grant and a slot again."""
+        live, cache = self._live, self._slots.cache
+        assert cache
+        self._held.drop()
+        cache.add(self._evict, self._pinned)
         try:
-            if commit := self._live.commit:
-                commit.completions.append(completion)
-                await self._lease.call("Commit", commit)
-            else:
-                await self._lease.item("CompleteTasks", "completions", completion)
-        except (LeaseLost, TaskFinished):
-            raise
-        except InvalidArgument as error:
-            return FinalFailure(f"the result was rejected: {error}")
-        except CaxtonError as error:
-            return error
-        return None
+            while not self._slots.draining:
+                await self._woken.wait_or(live.scheduler.closed, self._evicted)
+                if live.scheduler.closed.done or self._evicted.done:
+                    break
+                self._woken = Promise()
+                claim = self._pinned or self._wanted or self._slots.free > 0
+                outcomes = await self._resume(claim=claim, seen=live.history.seen)
+                if outcomes.HasField("grant"):
+                    self._adopt(outcomes.grant)
+                    return outcomes
+            live.scheduler.close(Suspended())
+            if self._wanted or self._woken.done:
+                await self._resume()
+            elif self._evicted.done and self._pinned:
+                await self._resume(delay_millis=recheck_millis(live.history))
+            return None
+        finally:
+            cache.remove(self._evict)
+
+    def _evict(self) -> None:
+        self._evicted.set(None)
+
+    async def _resume(self, **fields: int) -> Message:
+        return (await self._live.journal.send(pb.RunItem(resume=pb.ResumeRun(**fields)))).outcomes
+
+    def _adopt(self, grant: Message) -> None:
+        live = self._live
+        self.grant.MergeFrom(grant)
+        live.journal.subject.fence = grant.fence
+        self._held = HeldGrant(self._lease, self.grant)
+        self._paused, self._woken, self._evicted = Promise(), Promise(), Promise()
+        self.is_parked = self._wanted = False
+        self._slots.free -= 1
+        if self.next_grant and self.next_grant.fence <= grant.fence:
+            self.next_grant = None
+        if live.spent:
+            # The new grant has its own reservation, of which the handler has used nothing yet.
+            unused = [pb.Charge(key=each.key, unit=each.unit) for each in live.spent]
+            with live.lock:
+                live.scheduler.exchange.queue(pb.RunItem(spending=pb.Spending(spent=unused)))
+
+    async def _report(self) -> None:
+        ended = self._live.ended.error
+        if self._stopped or not self.job:
+            if isinstance(self._held.keeper, Job):
+                await self._held.keeper.wait()
+        elif isinstance(ended, LeaseLost):
+            await self._held.release()
+        elif error := ended or self.job.error:
+            if not isinstance(error, Suspended):
+                await self._held.fail(unwrap(error))
+        elif (result := self.job.result()) is not None:
+            await self._held.complete(result, self._live.commit)

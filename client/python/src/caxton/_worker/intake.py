@@ -5,11 +5,15 @@ import time
 from collections import deque
 from collections.abc import Iterable, Sequence
 
+from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import Job, io_loop, on_io, post, start_io
 from caxton._transport.stream import Stream
-from caxton._worker.attempt import Attempt, Served
+from caxton._worker.attempt import Attempt
+from caxton._worker.grant import HeldGrant
 from caxton._worker.lease import AgentLease
+from caxton._worker.run_cache import RunCache
+from caxton._worker.slots import Served, Slots
 from caxton.errors import CaxtonError
 
 __all__ = ["Intake", "Served"]
@@ -27,20 +31,19 @@ class Intake:
         served: Served,
         loop: asyncio.AbstractEventLoop,
         take_turns: bool = False,
+        cache: RunCache | None = None,
     ) -> None:
         self._lease = lease
         self._queues = queues
         self._take_turns = take_turns
         self._served = served
         self._loop = loop
-        self._attempts: dict[tuple[str, int], Attempt] = {}
+        self._attempts: dict[str, Attempt] = {}
         # A renewal can deliver a grant before the stream does.
         self._redelivered: deque[tuple[str, int]] = deque(maxlen=64)
-        # Redelivered grants need no credit, so credit alone does not bound the handlers.
-        self._slots = asyncio.Semaphore(served.concurrency)
+        self._slots = Slots(served.concurrency, cache, self._give_credit)
         self._stream: Stream | None = None
-        self._open = self._credit = 0
-        self._draining = False
+        self._credit = self._reopened = 0
         lease.held, lease.on_renewed = self._held, self._on_renewed
         self._reader = start_io(self._read())
         lease.ended.on_done(lambda: post(io_loop(), self._stop, "the worker's lease has ended"))
@@ -50,12 +53,16 @@ class Intake:
         await on_io(self._drain(time.monotonic() + grace))
 
     async def _drain(self, deadline: float) -> None:
-        self._draining = True
+        self._slots.draining = True
         self._reader.cancel()
+        for attempt in self._attempts.values():
+            if attempt.is_parked:
+                attempt.stop("the worker is stopping")
+        jobs = [attempt.job for attempt in self._attempts.values() if attempt.job]
         while self._attempts and not self._lease.ended.done and time.monotonic() < deadline:
             await asyncio.sleep(0.01)
         deadline = time.monotonic() + _UNWIND_SECONDS
-        for job in self._stop("the worker is stopping"):
+        for job in jobs + self._stop("the worker is stopping"):
             await job.wait(deadline - time.monotonic())
 
     def _stop(self, why: str) -> list[Job[bytes | None]]:
@@ -65,12 +72,25 @@ class Intake:
         return [attempt.job for attempt in self._attempts.values() if attempt.job]
 
     def _held(self) -> list[Message]:
-        return [pb.HeldGrant(task_id=id, fence=fence) for id, fence in self._attempts]
+        grants = (
+            each.next_grant if each.is_parked else each.grant for each in self._attempts.values()
+        )
+        return [pb.HeldGrant(task_id=each.task_id, fence=each.fence) for each in grants if each]
+
+    def _set_stream(self, stream: Stream | None) -> None:
+        self._stream, self._slots.streaming = stream, stream is not None
+        self._reopened = 2
+        self._refresh_waits()
+
+    def _refresh_waits(self) -> None:
+        """The cluster reports no changes while the stream is closed or still opening."""
+        for attempt in self._attempts.values():
+            attempt.refresh()
 
     async def _read(self) -> None:
         pause = 0.01
         while not self._lease.ended.done:
-            self._credit = max(0, self._served.concurrency - self._open)
+            self._credit = max(0, self._slots.free)
             opening = pb.OpenGrants(
                 agent_id=self._lease.agent_id,
                 epoch=self._lease.epoch,
@@ -78,6 +98,7 @@ class Intake:
                 credit=self._credit,
                 held_grants=self._held(),
                 push_cancellations=True,
+                push_changes=True,
                 take_turns=self._take_turns,
             )
             try:
@@ -85,7 +106,7 @@ class Intake:
                 with await self._lease.client._transport.stream(
                     "StreamGrants", request, more=True
                 ) as stream:
-                    self._stream = stream
+                    self._set_stream(stream)
                     self._give_credit()
                     async for response in stream:
                         pause = 0.01
@@ -93,10 +114,18 @@ class Intake:
             except CaxtonError as error:
                 if error.reason == "AGENT_DRAINING":
                     return
-                if not error.transient and error.reason not in ("STREAM_REPLACED", "LIMIT_REACHED"):
+                if error.reason == "UNSUPPORTED":
+                    log.warning(
+                        "this worker takes no runs until all servers are upgraded: %s", error
+                    )
+                    pause = 5
+                elif not error.transient and error.reason not in (
+                    "STREAM_REPLACED",
+                    "LIMIT_REACHED",
+                ):
                     self._lease.end(error)
             finally:
-                self._stream = None
+                self._set_stream(None)
             await asyncio.sleep(pause)
             pause = min(2 * pause, 0.5)
 
@@ -105,47 +134,61 @@ class Intake:
             self._credit -= len(response.grants)
         self._take(response.grants, response.redelivered)
         self._lose(response.cancelled, "the run was cancelled")
+        for run in response.changed:
+            attempt = self._attempts.get(run.task_id)
+            if not attempt:
+                start_io(self._decline(run))
+            elif attempt.grant.fence == run.fence:
+                attempt.changed()
         self._give_credit()
 
+    async def _decline(self, run: Message) -> None:
+        """Lets any worker claim a run that has been evicted from the cache."""
+        item = pb.RunItem(task_id=run.task_id, fence=run.fence, resume=pb.ResumeRun())
+        await self._lease.item("AdvanceRuns", "items", item)
+
     def _on_renewed(self, renewed: Message) -> None:
+        if self._reopened:
+            self._reopened -= 1
+            self._refresh_waits()
         self._lose(renewed.lost_grants, "the worker no longer holds the run")
         self._take(renewed.missing_grants, redelivered=True)
 
     def _lose(self, grants: Iterable[Message], why: str) -> None:
         for grant in grants:
-            if attempt := self._attempts.get((grant.task_id, grant.fence)):
+            attempt = self._attempts.get(grant.task_id)
+            if attempt and attempt.grant.fence == grant.fence and attempt.lose(why):
                 attempt.stop(why)
 
     def _take(self, grants: Iterable[Message], redelivered: bool) -> None:
         for grant in grants:
-            key = (grant.task_id, grant.fence)
-            if key in self._attempts or self._lease.ended.done:
-                continue
-            attempt = Attempt(self._lease, grant)
-            if self._draining:
-                start_io(attempt.release())
+            key, earlier = (grant.task_id, grant.fence), self._attempts.get(grant.task_id)
+            if self._lease.ended.done or (earlier and grant.fence <= earlier.grant.fence):
                 continue
             if redelivered:
                 self._redelivered.append(key)
-            self._attempts[key] = attempt
-            self._open += 1
-            start_io(self._run(key, key in self._redelivered))
+            if earlier and earlier.offer(grant):
+                continue
+            if earlier:
+                earlier.stop("the run was granted again")
+            if self._slots.draining:
+                start_io(HeldGrant(self._lease, grant).release())
+                continue
+            attempt = self._attempts[grant.task_id] = Attempt(self._lease, grant, self._slots)
+            self._slots.free -= 1
+            start_io(self._run(attempt, key in self._redelivered))
 
-    async def _run(self, key: tuple[str, int], redelivered: bool) -> None:
+    async def _run(self, attempt: Attempt, redelivered: bool) -> None:
         try:
-            await self._attempts[key].run(
-                self._served, self._loop, self._slots, redelivered, self._on_handled
-            )
+            await attempt.run(self._served, self._loop, redelivered)
         finally:
-            del self._attempts[key]
-
-    def _on_handled(self) -> None:
-        self._open -= 1
-        # Handlers that end in the same iteration share one message.
-        asyncio.get_running_loop().call_soon(self._give_credit)
+            if self._attempts.get(attempt.grant.task_id) is attempt:
+                del self._attempts[attempt.grant.task_id]
+        if attempt.next_grant and attempt.next_grant.fence > attempt.grant.fence:
+            self._take([attempt.next_grant], redelivered=True)
 
     def _give_credit(self) -> None:
-        owed = self._served.concurrency - self._open - self._credit
+        owed = self._slots.free - self._credit
         if self._stream and owed > 0 and 3 * owed >= self._credit:
             self._credit += owed
             self._stream.send(pb.StreamGrantsRequest(credit=owed))

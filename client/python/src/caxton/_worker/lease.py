@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from typing import TYPE_CHECKING, TypeVar
 
 from caxton._protocol import Message, pb
-from caxton._runtime import Promise, start_io
+from caxton._runtime import Promise, sleep, start_io
 from caxton.errors import CaxtonError, LeaseLost
 
 if TYPE_CHECKING:
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 _CLOSE_SECONDS = 3
+_LATE_SECONDS = 86_400
 
 
 class AgentLease:
@@ -24,6 +25,9 @@ class AgentLease:
 
     def __init__(self, client: Client, agent_id: str, epoch: int, seconds: float) -> None:
         self.client = client
+        self.transport = client._transport
+        self.references = client._references
+        self.reports: set[object] = set()
         self.agent_id = agent_id
         self.epoch = epoch
         self.expires = time.monotonic() + seconds
@@ -43,7 +47,27 @@ class AgentLease:
         await job.wait(_CLOSE_SECONDS)
         job.cancel()
 
+    async def report_late(self, item: Message) -> None:
+        """Offers the result of a call that finished although the lease has ended."""
+        header = {"agent_id": self.agent_id, "epoch": self.epoch, "late": True}
+        deadline = time.monotonic() + _LATE_SECONDS
+        while time.monotonic() < deadline:
+            try:
+                await self.transport.item("AdvanceRuns", "items", item, **header)
+                return
+            except CaxtonError as error:
+                if not error.transient:
+                    return
+            await sleep(0.2)
+
+    async def await_reports(self) -> None:
+        """Another worker would repeat a call whose task is released before its result arrives."""
+        pending = set(self.reports)
+        while not pending.isdisjoint(self.reports):
+            await sleep(0.02)
+
     async def deregister(self) -> None:
+        await self.await_reports()
         request = pb.DeregisterAgentRequest(agent_id=self.agent_id, epoch=self.epoch)
         try:
             await self.client._transport.call("DeregisterAgent", request)

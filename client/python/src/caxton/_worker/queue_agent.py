@@ -9,6 +9,7 @@ import socket
 import uuid
 from typing import TYPE_CHECKING
 
+from caxton._log import log
 from caxton._protocol import pb
 from caxton._runtime import start_io
 from caxton._time import millis
@@ -16,7 +17,6 @@ from caxton._worker.intake import Intake, Served
 from caxton._worker.lease import AgentLease
 from caxton._worker.retention import set_retention
 from caxton.errors import CaxtonError
-from caxton.run.tries import log
 
 if TYPE_CHECKING:
     from caxton.worker import Worker
@@ -52,7 +52,9 @@ class QueueAgent:
         )
         epoch = (await self._transport.call("RegisterAgent", request)).agent.epoch
         self._lease = AgentLease(worker.client, self._id, epoch, worker.lease)
-        self._intake = Intake(self._lease, [self._queue], self._served, worker.loop)
+        self._intake = Intake(
+            self._lease, [self._queue], self._served, worker.loop, cache=worker._cache
+        )
 
     async def _supervise(self) -> None:
         while error := await self._lease.ended:

@@ -1,9 +1,9 @@
 """Sets the default retention of a served queue."""
 
+from caxton._log import log
 from caxton._protocol import pb
 from caxton.client import Client
 from caxton.errors import CaxtonError, NotFound, RevisionMismatch
-from caxton.run.tries import log
 
 _RETENTION_MILLIS = 7 * 86_400_000
 _SETTINGS = (

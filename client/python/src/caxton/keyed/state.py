@@ -3,11 +3,11 @@
 from copy import deepcopy
 from typing import Generic, TypeVar
 
+from caxton._engine.invocation import Invocation
 from caxton._protocol import Message, pb
 from caxton._state_codec import StateCodec
 from caxton.documents import Document
 from caxton.errors import FinalFailure, PayloadError
-from caxton.run.live import LiveRun
 
 S = TypeVar("S")
 
@@ -24,7 +24,7 @@ class State(Generic[S]):
     __slots__ = ("_codec", "_copies", "_exists", "_live", "_stored", "_value", "key")
 
     def __init__(
-        self, key: str, codec: StateCodec[S], stored: Document | None, live: LiveRun
+        self, key: str, codec: StateCodec[S], stored: Document | None, live: Invocation
     ) -> None:
         self.key = key
         self._codec = codec
@@ -53,7 +53,7 @@ class State(Generic[S]):
         def check() -> None:
             self._copies.pop(operation, None)
             if repr(copy) != before:
-                self._live.root.fail(FinalFailure(_CHANGED_IN_STEP))
+                self._live.scheduler.fail(FinalFailure(_CHANGED_IN_STEP))
 
         operation.ended.on_done(check)
         return copy
@@ -61,7 +61,7 @@ class State(Generic[S]):
     @value.setter
     def value(self, value: S) -> None:
         if self._live.scope().owner:
-            raise self._live.scope().fail(FinalFailure(_CHANGED_IN_STEP))
+            raise self._live.fail(FinalFailure(_CHANGED_IN_STEP))
         self._value, self._exists = value, True
 
     def clear(self) -> None:
@@ -80,5 +80,5 @@ class State(Generic[S]):
             write.check_only = True
         else:
             self._codec.verify(self._value, data)
-            write.value = await self._live.client._references.slim(data, self._codec.what)
+            write.value = await self._live.agent.client._references.slim(data, self._codec.what)
         return write

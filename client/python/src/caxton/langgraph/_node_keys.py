@@ -2,8 +2,8 @@
 
 from langgraph.runtime import get_runtime
 
+from caxton._engine.keys import KeySpace
 from caxton.langgraph._records import digest
-from caxton.run.scope import KeySpace
 
 
 class NodeKeys:

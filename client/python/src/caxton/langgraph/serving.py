@@ -66,6 +66,7 @@ def serve_graph(
                 "a served graph does not take a Command. Resume it by answering its question, "
                 "and edit its state with update_state"
             )
+        run._live.framework_keys = NodeKeys()
         fenced = saver._fenced(run.client, run)
         # These are recorded, because a redriven task has a new id.
         ids: dict[str, str] = await run.step("thread", _new_ids, run)

@@ -18,19 +18,19 @@ from pydantic_ai.durable_exec import (
     is_non_retryable,
 )
 
+from caxton._engine.effect_call import EffectCall
+from caxton._log import describe
 from caxton.errors import EffectFailed, FinalFailure
 from caxton.pydantic_ai._keys import handled_failure, next_key
 from caxton.pydantic_ai._metering import Metering
-from caxton.run.effects import EffectCall
 from caxton.run.run import current_run
-from caxton.run.tries import describe
 
 Options = Mapping[str, Any]
 
 METADATA_KEY = "caxton"
 _RETRIED: Options = {"tries": 5, "backoff": 1}
 # A look-up would have to return Pydantic AI's private encoding of a result.
-_OPTIONS = ("tries", "backoff", "timeout", "hold_for", "charges")
+_OPTIONS = ("tries", "backoff", "timeout", "retry_if", "hold_for", "charges")
 
 _call: ContextVar[EffectCall | None] = ContextVar("caxton_call", default=None)
 
@@ -110,13 +110,13 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         key = _key(operation_id, name, cache_key, context)
         try:
             if handled := handled_failure(key):
-                raise handled
+                run._live.handled.add(handled)
             return await run.effect(key, call_once, returns=Any, **options)
         except EffectFailed as failure:
             if isinstance(operation_id, ModelRequestId):
-                raise ModelCallFailed(
-                    failure.key, failure.failure, operation_id.model_name
-                ) from failure.__cause__
+                error = ModelCallFailed(failure.key, failure.failure, operation_id.model_name)
+                vars(error).update(vars(failure))
+                raise error from failure.__cause__
             raise
 
 

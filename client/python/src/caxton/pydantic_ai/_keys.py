@@ -11,9 +11,10 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from weakref import WeakKeyDictionary
 
+from caxton._engine.invocation import Invocation, current_invocation
+from caxton._engine.keys import KeySpace
 from caxton._protocol import pb
-from caxton.errors import EffectFailed, FinalFailure
-from caxton.run.scope import KeySpace, Scope, current
+from caxton.errors import FinalFailure
 
 # Keys have at most 100 characters, and nested agents and steps need some of them.
 _READABLE_MAX = 64
@@ -38,13 +39,13 @@ _agent_run: ContextVar[str] = ContextVar("caxton_agent_run", default="agent")
 @contextmanager
 def agent_run(name: str) -> Iterator[None]:
     """Gives the keys of one agent run a common prefix."""
-    scope, numbering = _current()
+    live, numbering = _current()
     if name in numbering.running:
         problem = (
             f"agent '{name}' is running twice at the same time, so a replay could mix up the "
             "results. Give each run its own step, as in run.step(f'item-{index}', ask_agent, item)"
         )
-        raise scope.fail(FinalFailure(problem))
+        raise live.fail(FinalFailure(problem))
     numbering.running.add(name)
     token = _agent_run.set(numbering.next(_readable(name)))
     try:
@@ -56,43 +57,42 @@ def agent_run(name: str) -> Iterator[None]:
 
 def next_key(name: str, *identity: object) -> str:
     """Calls that may overlap must differ in name or identity. Equal ones are numbered."""
-    scope, numbering = _current()
+    live, numbering = _current()
     suffix = f"-{_digest(repr(identity))}" if identity else ""
-    return _fitted(scope, numbering.next(f"{_agent_run.get()}/{_readable(name)}{suffix}"))
+    return _fitted(live, numbering.next(f"{_agent_run.get()}/{_readable(name)}{suffix}"))
 
 
-def handled_failure(key: str) -> EffectFailed | None:
-    """Returns a call's recorded failure if a model has responded since.
+def handled_failure(key: str) -> str | None:
+    """Returns the whole key of a failed call if a model has responded since.
 
     A redrive would repeat the failed call, although the model may have made up for it already.
     """
-    scope, numbering = _current()
-    model, history = f"{_agent_run.get()}/model", scope.live.history
-    entry = history.settled(scope.key_space().prefix + key)
+    live, numbering = _current()
+    model, history = f"{_agent_run.get()}/model", live.history
+    entry = history.settled(live.key_space().prefix + key)
     if not entry or entry.state != pb.EFFECT_STATE_FAILED:
         return None
     number = numbering.counts[model] + 1
-    while later := history.settled(scope.key_space().prefix + _fitted(scope, f"{model}.{number}")):
+    while later := history.settled(live.key_space().prefix + _fitted(live, f"{model}.{number}")):
         if later.state == pb.EFFECT_STATE_DONE:
-            history.reached.add(entry.key)
-            return EffectFailed(entry.key, entry.failure)
+            return str(entry.key)
         number += 1
     return None
 
 
-def _fitted(scope: Scope, key: str) -> str:
-    return key if len(scope.key_space().prefix + key) <= _READABLE_MAX else _digest(key)
+def _fitted(live: Invocation, key: str) -> str:
+    return key if len(live.key_space().prefix + key) <= _READABLE_MAX else _digest(key)
 
 
 def next_run_id(name: str) -> str:
-    scope, numbering = _current()
-    return numbering.next(f"{scope.live.grant.task_id}:{scope.key_space().prefix}{name}")
+    live, numbering = _current()
+    return numbering.next(f"{live.grant.task_id}:{live.key_space().prefix}{name}")
 
 
-def _current() -> tuple[Scope, _Numbering]:
-    scope = current.get()
-    assert scope is not None
-    return scope, _numberings.setdefault(scope.key_space(), _Numbering())
+def _current() -> tuple[Invocation, _Numbering]:
+    live = current_invocation.get()
+    assert live is not None
+    return live, _numberings.setdefault(live.key_space(), _Numbering())
 
 
 def _readable(name: str) -> str:

@@ -9,9 +9,9 @@ from typing import Any
 from pydantic_ai import ModelResponse, RunContext
 from pydantic_ai.durable_exec import JSON_CODEC
 
+from caxton._engine.effect_call import EffectCall
+from caxton._log import log
 from caxton.charge import Charge
-from caxton.run.effects import EffectCall
-from caxton.run.tries import log
 
 Charges = Sequence[Charge] | Callable[[RunContext[Any]], Sequence[Charge]]
 Units = Mapping[str, Callable[[ModelResponse], int]]

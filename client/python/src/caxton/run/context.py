@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from caxton._engine.invocation import Invocation
 from caxton._protocol import Message, pb
 from caxton.errors import HandlerExit
-from caxton.run.live import LiveRun
 
 if TYPE_CHECKING:
     from caxton.client import Client
@@ -15,11 +15,11 @@ Self = TypeVar("Self", bound="RunContext")
 
 
 class RunContext:
-    def __init__(self, live: LiveRun, grant: Message, prefix: str = "") -> None:
-        self.client: Client = live.client
+    def __init__(self, live: Invocation, grant: Message, prefix: str = "") -> None:
+        self.client: Client = live.agent.client
         self._live = live
-        self._lease = live.lease
-        self._grant = live.grant = grant
+        self._lease = live.agent
+        self._grant = grant
         self._prefix = prefix
 
     @property
@@ -34,7 +34,7 @@ class RunContext:
 
     @property
     def fence(self) -> int:
-        """A token that increases with each invocation, so other systems can reject stale writes."""
+        """A token that increases with each wait and retry, for rejecting stale writes."""
         return int(self._grant.fence)
 
     @property
@@ -64,14 +64,13 @@ class RunContext:
         return type(self)(self._live, self._grant, f"{self._prefix}{name}/")
 
     def say(self, text: str) -> None:
-        """Appends to the text that `Handle.follow` streams. A replay writes the text again."""
+        """Appends to the text that `Handle.follow` streams. A replay does not repeat it."""
         if not self.id:
             raise RuntimeError("only a task handler can stream output")
-        scope = self._live.scope()
-        # A running step or effect may finish even though the run is being suspended.
-        if scope.closed or not scope.owner:
-            scope.check()
-        scope.say(text.encode(errors="replace"))
+        live = self._live
+        live.check()
+        if not live.scope().returned:
+            live.output.say(live.key_space(), text.encode(errors="replace"))
 
     def _commit(self, **fields: Any) -> None:
         """Adds fields to a Commit that also completes the task."""
@@ -79,4 +78,4 @@ class RunContext:
         self._live.commit.MergeFrom(pb.CommitRequest(**fields))
 
     def _fail(self, error: Exception) -> HandlerExit:
-        return self._live.scope().fail(error)
+        return self._live.fail(error)

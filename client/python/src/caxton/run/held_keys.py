@@ -2,9 +2,9 @@
 
 import hashlib
 
+from caxton._engine.invocation import current_invocation
 from caxton._protocol import Message
 from caxton.errors import FinalFailure
-from caxton.run.scope import current
 
 # The Java SDK reads and writes the same label, which has space for 16 hashes.
 _LABEL = "caxton/held-keys"
@@ -29,10 +29,10 @@ def find_deadlock(grant: Message, task: Message, wait: bool) -> FinalFailure | N
 
 def check_direct_call(fleet: str, task: Message) -> None:
     """Checks a call that a handler makes without its run."""
-    scope = current.get()
-    if scope is None or scope.closed or scope.live.client.fleet != fleet:
+    live = current_invocation.get()
+    if live is None or live.scope().closed or live.agent.client.fleet != fleet:
         return
-    if deadlock := find_deadlock(scope.live.grant, task, wait=True):
+    if deadlock := find_deadlock(live.grant, task, wait=True):
         raise deadlock
 
 

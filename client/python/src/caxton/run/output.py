@@ -1,14 +1,9 @@
-"""Writes and reads a run's streamed text."""
+"""Reads a run's streamed text."""
 
 import codecs
-import threading
-from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
-from caxton._protocol import Message, pb
-from caxton._runtime import Job, start_io
-
-_PART_BYTES_MAX = 256 << 10
+from caxton._protocol import Message
 
 
 @dataclass(frozen=True)
@@ -22,47 +17,8 @@ class Output:
         return self.text
 
 
-class OutputWriter:
-    """Sends one part at a time, with all the text that has accumulated meanwhile."""
-
-    def __init__(self, send: Callable[[Message], Awaitable[object]]) -> None:
-        self.text = bytearray()
-        self.job: Job[None] | None = None
-        self._send = send
-        self._lock = threading.Lock()
-        self._sent = self._seq = 0
-        self._changed = self._sending = False
-
-    def write(self, data: bytes, offset: int | None = None) -> None:
-        """Appends the data, or replaces everything from `offset` on."""
-        with self._lock:
-            offset = len(self.text) if offset is None else offset
-            self.text[offset:] = data
-            self._sent = min(self._sent, offset)
-            self._changed = True
-            if not self._sending:
-                self._sending = True
-                self.job = start_io(self._drain())
-
-    async def _drain(self) -> None:
-        while part := self._next():
-            await self._send(pb.RunItem(part=part))
-
-    def _next(self) -> Message | None:
-        with self._lock:
-            self._sending = self._changed
-            if not self._changed:
-                return None
-            start, self._sent = self._sent, min(len(self.text), self._sent + _PART_BYTES_MAX)
-            self._changed = self._sent < len(self.text)
-            self._seq += 1
-            return pb.Part(
-                seq=self._seq, offset_bytes=start, body=bytes(self.text[start : self._sent])
-            )
-
-
 class OutputReader:
-    """Turns parts, which every replay rewrites from the start, into new text."""
+    """Turns parts, which can replace earlier ones, into new text."""
 
     def __init__(self) -> None:
         self._text = bytearray()

@@ -74,7 +74,7 @@ def same_terms(recorded: Message, asked: Message) -> bool:
     return bool(recorded == asked if asked.approvers else recorded.permits == asked.permits)
 
 
-async def read_answer(entry: Message) -> Answer:
+async def read_answer(entry: Message, data: bytes) -> Answer:
     question = entry.question
     answer = Answer(question.answer)
     answer.by, answer.note = question.answered_by, question.note

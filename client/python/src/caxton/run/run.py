@@ -9,17 +9,21 @@ from random import Random
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 from uuid import UUID, uuid4
 
-from caxton import _codec
+from caxton._engine import steps, waits
+from caxton._engine.effects import Effect
+from caxton._engine.invocation import current_invocation
+from caxton._engine.operations import Work, call_local, observe, start_local, start_remote
+from caxton._engine.results import failed
+from caxton._engine.scope import Operation
 from caxton._protocol import Message, pb
-from caxton._runtime import Promise, is_blocking
+from caxton._runtime import is_blocking
 from caxton._time import Duration, from_wall, millis, to_wall
 from caxton.charge import Charge, _messages
-from caxton.errors import ChildFailed, InvalidSignal, PayloadError, SignalTimeout
-from caxton.run import pending, steps, waits
+from caxton.errors import ChildFailed, FinalFailure, InvalidSignal, PayloadError, SignalTimeout
 from caxton.run.context import RunContext
-from caxton.run.effects import Effect, EffectCall, EffectOptions
 from caxton.run.held_keys import find_deadlock
-from caxton.run.pending import Local, Pending, Remote
+from caxton.run.options import EffectOptions, StepOptions, tries_for
+from caxton.run.pending import Pending, Reader, check_members
 from caxton.run.questions import (
     Answer,
     Approval,
@@ -28,8 +32,6 @@ from caxton.run.questions import (
     read_answer,
     same_terms,
 )
-from caxton.run.scope import Operation, current
-from caxton.run.tries import StepOptions, Tries
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -44,8 +46,8 @@ T = TypeVar("T")
 class Run(RunContext):
     """The durable operations of one run. Each records its outcome under a key that is used once.
 
-    After a wait or a crash the handler starts again from the top, and recorded operations return
-    immediately. Code outside steps and effects must depend only on the input and on their outcomes.
+    After a long wait or a crash the handler starts again from the top, and observes the recorded
+    outcomes in their original order. Code outside steps and effects must do no I/O.
     """
 
     @property
@@ -72,18 +74,14 @@ class Run(RunContext):
         key: str,
         function: Callable[..., Any],
         *args: Any,
-        returns: Any = ...,
-        tries: int = 5,
-        backoff: Duration = 0.5,
-        timeout: Duration | None = None,
+        **options: Unpack[StepOptions],
     ) -> Any:
         """Calls `function(*args)`, which must be safe to repeat, and records its result.
 
         The result is decoded as `returns`, which defaults to the function's return annotation.
-        Raises `StepFailed` when the tries are used up.
+        Raises `StepFailed` when its `tries` (5) are used up, or `retry_if` rejects an exception.
         """
-        body = Tries(function, args, returns, tries, backoff, timeout)
-        return await steps.step(self._begin(key, pb.ENTRY_KIND_STEP), body)
+        return await call_local(self._live, *self._step(key, function, args, options, False))
 
     @overload
     async def start_step(
@@ -102,16 +100,10 @@ class Run(RunContext):
         key: str,
         function: Callable[..., Any],
         *args: Any,
-        returns: Any = ...,
-        tries: int = 5,
-        backoff: Duration = 0.5,
-        timeout: Duration | None = None,
+        **options: Unpack[StepOptions],
     ) -> Pending[Any]:
         """Starts a step without waiting for it."""
-        body = Tries(function, args, returns, tries, backoff, timeout)
-        operation, stop = self._begin(key, pb.ENTRY_KIND_STEP), Promise[None]()
-        self._live.concurrent = True
-        return Local(operation, operation.spawn(steps.step(operation, body, stop)), stop)
+        return self._started(*self._step(key, function, args, options, True))
 
     @overload
     async def effect(
@@ -130,27 +122,16 @@ class Run(RunContext):
         key: str,
         function: Callable[..., Any],
         *args: Any,
-        returns: Any = ...,
-        tries: int = 1,
-        backoff: Duration = 0,
-        timeout: Duration | None = None,
-        charges: Sequence[Charge] = (),
-        look_up: Callable[[EffectCall], Any] | None = None,
-        hold_for: str | None = None,
-        says: bool = False,
+        **options: Unpack[EffectOptions],
     ) -> Any:
         """Calls `function(call, *args)` to change another system, recording the intent first.
 
         A call with an unknown outcome is repeated with the same `call.idempotency_key`, unless
         `look_up` finds its result or `hold_for` names a person to decide. Each try reserves
-        `charges`. Set `says` if the function streams its text result with `say`, so that a replay
-        does too. Raises `EffectFailed` when the tries are used up.
+        `charges`. With `says`, a text result that the function did not stream is said. Raises
+        `EffectFailed` when the tries are used up.
         """
-        body = Tries(function, args, returns, tries, backoff, timeout)
-        operation = self._begin(key, pb.ENTRY_KIND_EFFECT)
-        work = Effect(operation, body, charges, look_up, hold_for, says).run()
-        # In its own task, the effect survives a TaskGroup that cancels its caller.
-        return await (work if is_blocking() else operation.spawn(work))
+        return await call_local(self._live, *self._effect(key, function, args, options))
 
     @overload
     async def start_effect(
@@ -169,33 +150,20 @@ class Run(RunContext):
         key: str,
         function: Callable[..., Any],
         *args: Any,
-        returns: Any = ...,
-        tries: int = 1,
-        backoff: Duration = 0,
-        timeout: Duration | None = None,
-        charges: Sequence[Charge] = (),
-        look_up: Callable[[EffectCall], Any] | None = None,
-        hold_for: str | None = None,
-        says: bool = False,
+        **options: Unpack[EffectOptions],
     ) -> Pending[Any]:
         """Starts an effect. The run does not end or suspend before it finishes."""
-        body = Tries(function, args, returns, tries, backoff, timeout)
-        operation = self._begin(key, pb.ENTRY_KIND_EFFECT)
-        self._live.concurrent = True
-        return Local(
-            operation,
-            operation.spawn(Effect(operation, body, charges, look_up, hold_for, says).run()),
-        )
+        return self._started(*self._effect(key, function, args, options))
 
     async def sleep(self, key: str, duration: Duration) -> None:
         """Suspends the run for at least this long by the cluster's clock."""
-        await self._timer(key, True, millis=millis(duration))
+        await self._timer(key, millis=millis(duration))._result(sole=True)
 
     async def sleep_until(self, key: str, end: datetime) -> None:
-        await self._timer(key, True, until_wall_millis=to_wall(end))
+        await self._timer(key, until_wall_millis=to_wall(end))._result(sole=True)
 
     async def start_sleep(self, key: str, duration: Duration) -> Pending[None]:
-        return await self._timer(key, False, millis=millis(duration))
+        return self._sent(self._timer(key, millis=millis(duration)))
 
     async def signal(
         self,
@@ -209,7 +177,7 @@ class Run(RunContext):
 
         Raises `SignalTimeout` if none arrives in time, and `InvalidSignal` for the wrong type.
         """
-        return await (await self._receive(key, name, returns, timeout, True)).result()
+        return await self._receive(key, name, returns, timeout)._result(sole=True)
 
     async def start_signal(
         self,
@@ -220,7 +188,7 @@ class Run(RunContext):
         timeout: Duration | None = None,
     ) -> Pending[Any]:
         """Prepares to receive a signal. If this loses a race, it consumes no signal."""
-        return await self._receive(key, name, returns, timeout, False)
+        return self._sent(self._receive(key, name, returns, timeout))
 
     async def ask(
         self,
@@ -232,9 +200,7 @@ class Run(RunContext):
     ) -> Answer:
         """Waits for a person's answer, which is any text if there are no choices."""
         item = pb.RunItem(question=new_question(text, choices, options))
-        return await (
-            await self._remote(key, pb.ENTRY_KIND_QUESTION, item, True, read_answer)
-        ).result()
+        return await self._remote(key, pb.ENTRY_KIND_QUESTION, item, read_answer)._result(sole=True)
 
     def approve(
         self, key: str, text: str, **options: Unpack[QuestionOptions]
@@ -257,11 +223,11 @@ class Run(RunContext):
         **options: Unpack[QuestionOptions],
     ) -> Pending[Answer]:
         item = pb.RunItem(question=new_question(text, choices, options))
-        return await self._remote(key, pb.ENTRY_KIND_QUESTION, item, False, read_answer)
+        return self._sent(self._remote(key, pb.ENTRY_KIND_QUESTION, item, read_answer))
 
     async def call(self, key: str, function: Function[In, T], input: In | None = None) -> T:
         """Starts a child run and waits for its result. Raises `ChildFailed` if it fails."""
-        return await (await self._child(key, function, input, False, True)).result()
+        return await (await self._child(key, function, input, False, True))._result(sole=True)
 
     async def start(
         self,
@@ -272,20 +238,32 @@ class Run(RunContext):
         detached: bool = False,
     ) -> Pending[T]:
         """Starts a child run. Unless it is detached, it is cancelled with this run."""
-        return await self._child(key, function, input, detached, False)
+        return self._sent(await self._child(key, function, input, detached, False))
 
     async def any(self, key: str, *members: Pending[Any]) -> Pending[Any]:
         """Records and returns the member that finished first, even if it failed."""
-        pending.check_members(members, 1)
-        return await pending.race(self._begin(key, pb.ENTRY_KIND_ANY), members)
+        check_members(members, 1)
+        operation = self._begin(key, pb.ENTRY_KIND_ANY)
+        winner = await waits.race(self._live, operation, [each._operation for each in members])
+        for member in members:
+            if member.key == winner:
+                return member
+        raise self._fail(
+            FinalFailure(
+                f"race '{operation.key}' was won by '{winner}', which is no longer one of its "
+                "members. Give the changed race a new key"
+            )
+        )
 
     async def all(self, key: str, *members: Pending[T]) -> list[T]:
         """Waits for every member. Returns their results, or raises the first one's failure."""
-        pending.check_members(members, len(members))
+        check_members(members, len(members))
         for member in members:
-            if isinstance(member, Local):
-                await member.finish()
-        await pending.join(self._begin(key, pb.ENTRY_KIND_ALL), members)
+            if not member._read:
+                await observe(self._live, member._operation)
+        if members:
+            operation = self._begin(key, pb.ENTRY_KIND_ALL)
+            await waits.join(self._live, operation, [each._operation for each in members])
         return [await member.result() for member in members]
 
     async def now(self, key: str) -> datetime:
@@ -303,105 +281,148 @@ class Run(RunContext):
         """Records `current`, or 0 for a run that passed this point before the marker was added."""
         if current < 1:
             raise ValueError(f"the version is {current}, but must be at least 1")
-        replaying = self._live.history.is_replaying
-        return int((await self._value(key, lambda: str(0 if replaying() else current))).result)
+        live, operation = self._live, self._begin(key, pb.ENTRY_KIND_VALUE)
+        prefix = live.key_space().prefix
+
+        def fresh() -> bytes:
+            passed = operation.origin.inserted_at or live.history.has_unreached(prefix)
+            return b"%d" % (0 if passed else current)
+
+        entry = await call_local(live, operation, lambda: steps.value(live, operation, fresh))
+        return int(entry.result)
 
     async def on_cancel(
         self, key: str, function: Function[In, Any], input: In | None = None
     ) -> Pending[None]:
         """Registers a run that starts if this one is cancelled. Its `cancel()` withdraws it."""
-        task = await self._task(key, function, input)
+        task = await self._task(function, input)
         fields = ("queue", "payload", "labels", "priority", "retry", "attempt_timeout_millis")
         item = pb.RunItem(cleanup=pb.Compensation(**{name: getattr(task, name) for name in fields}))
-        return await self._remote(key, pb.ENTRY_KIND_CLEANUP, item, False, _nothing)
+        return self._sent(self._remote(key, pb.ENTRY_KIND_CLEANUP, item, _nothing))
 
     async def spent(self, *charges: Charge) -> None:
         """Reports what this invocation has used of the charges that its function reserves."""
-        with Operation(self._live.scope(), "spent"):
-            await self._live.send(pb.RunItem(spending=pb.Spending(spent=_messages(charges))))
+        live = self._live
+        live.check()
+        with live.lock:
+            live.spent = _messages(charges)
+            live.scheduler.exchange.queue(pb.RunItem(spending=pb.Spending(spent=live.spent)))
+            live.scheduler.advance()
 
     def _begin(self, key: str, kind: int) -> Operation:
         return self._live.begin(self._prefix, key, kind)
 
+    def _step(
+        self,
+        key: str,
+        function: Callable[..., Any],
+        args: tuple[Any, ...],
+        options: StepOptions,
+        started: bool,
+    ) -> tuple[Operation, Work]:
+        body = tries_for(function, args, options, StepOptions)
+        operation = self._begin(key, pb.ENTRY_KIND_STEP)
+        return operation, steps.Step(
+            self._live, operation, body, options.get("returns", ...), started
+        ).run
+
+    def _effect(
+        self, key: str, function: Callable[..., Any], args: tuple[Any, ...], options: EffectOptions
+    ) -> tuple[Operation, Work]:
+        body = tries_for(function, args, options, EffectOptions)
+        operation = self._begin(key, pb.ENTRY_KIND_EFFECT)
+        effect = Effect(
+            self._live,
+            operation,
+            body,
+            options.get("returns", ...),
+            options.get("charges", ()),
+            options.get("look_up"),
+            options.get("hold_for"),
+            options.get("says", False),
+        )
+        return operation, effect.run
+
+    def _started(self, operation: Operation, work: Work) -> Pending[Any]:
+        start_local(self._live, operation, work)
+        return Pending(self._live, operation)
+
+    def _sent(self, pending: Pending[T]) -> Pending[T]:
+        """A task's writes are sent when it next waits, but a thread may never wait."""
+        if is_blocking():
+            self._live.scheduler.advance()
+        return pending
+
     async def _value(self, key: str, fresh: Callable[[], str]) -> Message:
-        return await steps.value(self._begin(key, pb.ENTRY_KIND_VALUE), fresh)
+        live, operation = self._live, self._begin(key, pb.ENTRY_KIND_VALUE)
+        return await call_local(
+            live, operation, lambda: steps.value(live, operation, lambda: fresh().encode())
+        )
 
-    async def _timer(self, key: str, wait: bool, **end: int) -> Pending[None]:
-        item = pb.RunItem(sleep=pb.StartSleep(**end))
-        timer = await self._remote(key, pb.ENTRY_KIND_SLEEP, item, wait, _nothing)
-        if wait:
-            await timer.result()
-        return timer
+    def _timer(self, key: str, **end: int) -> Pending[None]:
+        return self._remote(
+            key, pb.ENTRY_KIND_SLEEP, pb.RunItem(sleep=pb.StartSleep(**end)), _nothing
+        )
 
-    async def _receive(
-        self, key: str, name: str | None, returns: Any, timeout: Duration | None, wait: bool
+    def _receive(
+        self, key: str, name: str | None, returns: Any, timeout: Duration | None
     ) -> Pending[Any]:
-        async def payload(entry: Message) -> Any:
+        async def payload(entry: Message, data: bytes) -> Any:
             if entry.timed_out:
                 raise SignalTimeout(entry.key, f"signal '{entry.name}' did not arrive in time")
-            data = await self.client._references.load(entry.result)
             try:
-                return _codec.decode(data, returns, f"signal '{entry.name}'")
+                return await waits.decode_once(
+                    self._live, entry.key, data, returns, f"signal '{entry.name}'"
+                )
             except PayloadError as error:
                 raise InvalidSignal(entry.key, str(error)) from None
 
         receive = pb.ReceiveSignal(
             name=name or key, timeout_millis=None if timeout is None else millis(timeout)
         )
-        return await self._remote(
-            key, pb.ENTRY_KIND_SIGNAL, pb.RunItem(receive=receive), wait, payload
-        )
+        return self._remote(key, pb.ENTRY_KIND_SIGNAL, pb.RunItem(receive=receive), payload)
 
-    async def _task(self, key: str, function: Function[In, Any], input: In | None) -> Message:
+    async def _task(self, function: Function[In, Any], input: In | None) -> Message:
         if not hasattr(function, "_new_task"):
             raise TypeError(f"{function!r} is not a durable function; add @app.task or use a step")
-        with Operation(self._live.scope(), key):
+        try:
             return await function._new_task(input, self.client)
+        except Exception as error:
+            raise self._fail(error) from None
 
     async def _child(
         self, key: str, function: Function[In, T], input: In | None, detached: bool, wait: bool
     ) -> Pending[T]:
-        async def outcome(entry: Message) -> T:
+        async def outcome(entry: Message, data: bytes) -> T:
             if entry.state == pb.EFFECT_STATE_FAILED:
-                raise ChildFailed(entry.key, entry.failure)
-            result: T = await self.client._unpack(
-                entry.result, function._output_type, f"the result of '{entry.key}'"
+                raise failed(ChildFailed, entry)
+            result: T = await waits.decode_once(
+                self._live, entry.key, data, function._output_type, f"the result of '{entry.key}'"
             )
             return result
 
-        task = await self._task(key, function, input)
+        task = await self._task(function, input)
         deadlock = find_deadlock(self._grant, task, wait)
         if deadlock and wait:
             raise deadlock
         item = pb.RunItem(child=pb.StartChild(task=task, detached=detached))
-        child = await self._remote(key, pb.ENTRY_KIND_CHILD, item, wait, outcome)
+        child = self._remote(key, pb.ENTRY_KIND_CHILD, item, outcome)
         child._deadlock = deadlock
         return child
 
-    async def _remote(
-        self,
-        key: str,
-        kind: int,
-        item: Message,
-        wait: bool,
-        outcome: Callable[[Message], Awaitable[T]],
-    ) -> Pending[T]:
-        """Starts an entry unless it exists. With `wait`, the same write also waits for it."""
-        with self._begin(key, kind) as operation:
-            item.key = operation.key
-            entries = self._live.history.entries
-            known = entries.get(item.key)
-            if not known or not same_terms(known.question.asked, item.question):
-                entries.pop(item.key, None)
-                await (waits.wait(operation, item) if wait else self._live.write(item))
-            return Remote(operation, outcome)
+    def _remote(self, key: str, kind: int, item: Message, read: Reader[T]) -> Pending[T]:
+        live, operation = self._live, self._begin(key, kind)
+        known = live.history.entries.get(operation.key)
+        exists = known and same_terms(known.question.asked, item.question)
+        start_remote(live, operation, None if exists else item)
+        return Pending(live, operation, read)
 
 
-async def _nothing(entry: Message) -> None:
+async def _nothing(entry: Message, data: bytes) -> None:
     return None
 
 
 def current_run() -> Run | None:
     """Returns the run whose handler called this code, if there is one."""
-    scope = current.get()
-    return Run(scope.live, scope.live.grant) if scope else None
+    live = current_invocation.get()
+    return Run(live, live.grant) if live else None

@@ -8,10 +8,9 @@ from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
 
 from caxton._runtime import run_sync
 from caxton.run.context import RunContext
-from caxton.run.effects import EffectOptions
+from caxton.run.options import EffectOptions, StepOptions
 from caxton.run.pending import Pending, SyncPending
 from caxton.run.run import Run
-from caxton.run.tries import StepOptions
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack

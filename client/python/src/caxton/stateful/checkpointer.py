@@ -3,11 +3,11 @@
 import hashlib
 from typing import Any
 
+from caxton._log import log
 from caxton._protocol import pb
 from caxton._runtime import Job, spawn_thread
 from caxton._worker.lease import AgentLease
 from caxton.errors import PayloadError
-from caxton.run.tries import log
 from caxton.stateful.replica import Replica
 
 _CHUNK_BYTES = 1 << 20

@@ -8,6 +8,7 @@ import time
 import uuid
 from typing import TYPE_CHECKING, Any
 
+from caxton._log import log
 from caxton._protocol import pb
 from caxton._runtime import Promise, spawn_thread
 from caxton._time import millis
@@ -16,7 +17,6 @@ from caxton._worker.lease import AgentLease
 from caxton._worker.retention import set_retention
 from caxton.errors import CaxtonError, LeaseLost
 from caxton.messages.inbox import Inbox
-from caxton.run.tries import log
 from caxton.stateful.checkpointer import Checkpointer
 from caxton.stateful.message_loop import MessageLoop
 from caxton.stateful.recovery import recover

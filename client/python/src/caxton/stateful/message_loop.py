@@ -5,6 +5,10 @@ import math
 from dataclasses import dataclass
 
 from caxton import _trace
+from caxton._engine.invocation import Invocation
+from caxton._engine.scheduler import Suspended
+from caxton._engine.suspension import Host
+from caxton._log import describe, log, unwrap
 from caxton._protocol import Message, pb
 from caxton._time import millis
 from caxton._worker.lease import AgentLease
@@ -12,9 +16,7 @@ from caxton.errors import CaxtonError, FinalFailure, QuotaExceeded, RetryAfter
 from caxton.function import Handler
 from caxton.messages.inbox import Inbox, message_id
 from caxton.messages.message import load_message
-from caxton.run.live import LiveRun, Suspended
 from caxton.run.run import Run
-from caxton.run.tries import describe, log, unwrap
 from caxton.stateful.turns import Turns
 
 _DELAY_SECONDS_MAX = 3600
@@ -37,18 +39,17 @@ class MessageLoop:
     async def run(self, inbox: Inbox) -> None:
         """Blocks its thread until the inbox is closed."""
         while (delivered := await inbox.next()) is not None:
-            subject = pb.RunItem(message=message_id(delivered), fence=delivered.delivery_count)
             try:
                 with _trace.resumed(delivered):
-                    await self._handle(LiveRun(self._lease, subject), delivered)
+                    await self._handle(delivered)
             except BaseException as error:
                 try:
                     await self._give_back(delivered, unwrap(error))
                 except CaxtonError as failure:
                     self._lease.end(failure)
 
-    async def _handle(self, live: LiveRun, delivered: Message) -> None:
-        message = await load_message(live.client, delivered)
+    async def _handle(self, delivered: Message) -> None:
+        message = await load_message(self._lease.client, delivered)
         name = "on_failure" if message.kind in ("failure", "timeout") else "on_message"
         handler = getattr(self._handlers, name)
         if handler is None:
@@ -56,14 +57,17 @@ class MessageLoop:
         grant = pb.Grant(
             queue=self._lease.agent_id, payload=delivered.body, attempt=delivered.delivery_count
         )
+        subject = pb.RunItem(message=message_id(delivered), fence=delivered.delivery_count)
+        live = Invocation(self._lease, subject, grant, Host())
         run = Run(live, grant)
 
         async def take_turn() -> None:
             if delivered.delivery_count > 1:
                 # A delivery does not name its run, but the response to any write does.
-                await run.version("caxton-redelivered", 1)
-                await live.history.read()
-                del live.history.entries["caxton-redelivered"]
+                await live.journal.send(pb.RunItem(awaits=pb.AwaitOutcomes()))
+                await live.load()
+                # Earlier releases recorded this value for the same purpose.
+                live.history.reached.add("caxton-redelivered")
             await self._turns.take(run, handler, message, self._handlers.timeout)
 
         await live.around(take_turn)

@@ -4,13 +4,13 @@ import contextlib
 import time
 from typing import Any
 
+from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import sleep
 from caxton._time import millis
 from caxton._worker.lease import AgentLease
 from caxton.client import Client
 from caxton.errors import CaxtonError
-from caxton.run.tries import log
 from caxton.stateful.replica import ApplyFailed, Replica
 
 

@@ -6,13 +6,13 @@ from copy import deepcopy
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from caxton import _protocol
+from caxton._engine.invocation import Invocation
 from caxton._protocol import pb
 from caxton.documents import DocumentBatch
 from caxton.errors import FinalFailure
 from caxton.function import Function
 from caxton.messages.message import Message
 from caxton.messages.sending import SendOptions, new_message
-from caxton.run.live import LiveRun
 from caxton.stateful.state_type import StateType
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ class Turn(Generic[S]):
     """Collects changes that are committed atomically when the handler returns. Nothing waits."""
 
     def __init__(
-        self, live: LiveRun, state_type: StateType[S, Any], state: S, message: Message | None
+        self, live: Invocation, state_type: StateType[S, Any], state: S, message: Message | None
     ) -> None:
         self._live = live
         self._type = state_type
@@ -64,7 +64,7 @@ class Turn(Generic[S]):
     def send(self, to: str, body: object = None, **options: Unpack[SendOptions]) -> None:
         """Sends a message to an agent: bytes unchanged, and any other body as JSON."""
         self._check()
-        self._messages.append(new_message(self._live.lease.agent_id, to, body, options))
+        self._messages.append(new_message(self._live.agent.agent_id, to, body, options))
 
     def reply(self, body: object = None, *, kind: str = "inform") -> None:
         """Answers the message in its conversation."""
@@ -87,7 +87,7 @@ class Turn(Generic[S]):
     def _check(self) -> None:
         scope = self._live.scope()
         if scope.owner:
-            raise scope.fail(
+            raise self._live.fail(
                 FinalFailure(
                     "a turn cannot be changed inside a step or an effect, because a replay would"
                     " skip the change. Return a value from it, and use the turn afterwards"
@@ -97,7 +97,7 @@ class Turn(Generic[S]):
             raise RuntimeError("the handler of this turn has already returned")
 
     async def _request(self) -> _protocol.Message:
-        client = self._live.client
+        client = self._live.agent.client
         request = pb.CommitRequest(messages=self._messages)
         for event in self._events:
             request.events.add(body=await client._references.slim(event, "the event"))

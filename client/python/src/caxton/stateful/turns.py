@@ -5,7 +5,7 @@ import threading
 import time
 from typing import Any
 
-from caxton._runtime import spawn, spawn_thread
+from caxton._runtime import spawn, spawn_thread, worker_loop
 from caxton._worker.lease import AgentLease
 from caxton.errors import CaxtonError, FinalFailure, RetryAfter
 from caxton.function import Handler
@@ -63,11 +63,8 @@ class Turns:
         live = run._live
 
         async def handle() -> bytes:
-            result = await handler(run, turn)
-            await live.root.finish()
-            if live.output.job:
-                await live.output.job
-            return result
+            worker_loop.set(self._worker.loop)
+            return await live.complete(lambda: handler(run, turn))
 
         before = repr(turn.state) if self._watching else ""
         self._watching &= len(before) <= _WATCHED_CHARACTERS_MAX
@@ -75,9 +72,9 @@ class Turns:
         job = spawn_thread(handle()) if handler.blocking else spawn(handle(), self._worker.loop)
         while not await job.wait(0.1):
             if time.monotonic() > deadline:
-                live.root.fail(TimeoutError(f"the handler did not return within {timeout} s"))
-                live.root.close()
-            if live.root.closed or self._lease.ended.done:
+                live.scheduler.fail(TimeoutError(f"the handler did not return within {timeout} s"))
+                live.scheduler.close()
+            if (live.root.closed and not await job.wait(0.1)) or self._lease.ended.done:
                 job.cancel()
                 # The abandoned handler keeps its state object, so the next turn gets a new one.
                 self._stale = True

@@ -52,6 +52,9 @@ class References:
             return data
         return await in_thread(_save, self._store, data)
 
+    def is_reference(self, data: bytes) -> bool:
+        return _REFERENCE.fullmatch(data) is not None
+
     async def load(self, data: bytes) -> bytes:
         """Returns the object that a reference names, and any other data unchanged."""
         reference = _REFERENCE.fullmatch(data)

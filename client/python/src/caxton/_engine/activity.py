@@ -1,0 +1,191 @@
+"""Tells when the code of a scope has finished reacting to an outcome.
+
+asyncio cannot report that a set of tasks is idle. The loop's scheduling methods are therefore
+wrapped, and attribute each callback to a scope by its context.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import threading
+import time
+from collections.abc import Callable
+from contextvars import Context, ContextVar
+from typing import Any
+
+from caxton._engine.blocked import thread_waits, waits_only_for
+from caxton._runtime import Promise, is_blocking, post
+
+# A woken thread counts as active until it begins its next operation, ends or visibly waits.
+# Python cannot see every wait of a thread, so this has a limit.
+_THREAD_SECONDS = 0.25
+_THREAD_CHECK_SECONDS = 0.003
+# Keeps a task that polls with asyncio.sleep(0) from holding back the outcome that it polls for.
+_ITERATIONS_MAX = 2_000
+_TIMERS_PRUNED_AT = 256
+
+current_activity: ContextVar[Activity | None] = ContextVar("caxton_activity", default=None)
+
+
+class Activity:
+    def __init__(self, on_quiet: Callable[[], None]) -> None:
+        # The callbacks of a step's code matter only once it has begun an operation.
+        self.watched = False
+        self.tasks: set[asyncio.Task[Any]] = set()
+        # The threads and tasks that work for this code, and that can outlive its timeout.
+        self.jobs: list[Promise[Any]] = []
+        self._on_quiet = on_quiet
+        # The loops that have a probe queued, and whether a callback was queued behind it.
+        self._probes: dict[Any, bool] = {}
+        self._waking: set[asyncio.Future[None]] = set()
+        self._timers: dict[Any, asyncio.AbstractEventLoop] = {}
+        self._threads: set[int] = set()
+        self._blocked: set[int] = set()
+        self._active_until: dict[int, float] = {}
+
+    def enter(self) -> None:
+        """Notes that the calling task or thread runs this scope's code."""
+        self.watched = True
+        if is_blocking():
+            self._threads.add(thread := threading.get_ident())
+            self._blocked.discard(thread)
+            self._active_until[thread] = time.monotonic() + _THREAD_SECONDS
+            return
+        if not hasattr(loop := asyncio.get_running_loop(), "_caxton_call_soon"):
+            _watch(loop)
+        if self._active_until:
+            self._active_until.pop(threading.get_ident(), None)
+        self.stir(loop, asyncio.current_task(loop))
+
+    def block(self) -> None:
+        """Notes that the calling thread is inside an operation."""
+        self._threads.add(thread := threading.get_ident())
+        self._blocked.add(thread)
+        self._active_until.pop(thread, None)
+        self._probes.pop(asyncio._get_running_loop(), None)
+
+    def wake_thread(self, thread: int) -> None:
+        self._active_until[thread] = math.inf
+
+    def wake_task(self, future: asyncio.Future[None]) -> None:
+        loop = future.get_loop()
+        if asyncio._get_running_loop() is not loop:
+            self._waking.add(future)
+            return post(loop, self.wake_task, future)
+        if not future.done():
+            future.set_result(None)
+        self.stir(loop, None)
+        self._waking.discard(future)
+
+    def active_for(self) -> float:
+        """Returns 0 if the code is idle, and infinity if it will report that itself."""
+        if self._waking and not all(each.get_loop().is_closed() for each in list(self._waking)):
+            return math.inf
+        for loop in list(self._probes):
+            if loop.is_running():
+                return math.inf
+        for thread, until in list(self._active_until.items()):
+            left = until - time.monotonic()
+            if left > _THREAD_SECONDS - _THREAD_CHECK_SECONDS or (
+                left > 0 and not thread_waits(thread)
+            ):
+                return _THREAD_CHECK_SECONDS
+            self._active_until.pop(thread, None)
+        return 0
+
+    def may_advance(self, waits: set[object]) -> bool:
+        """Whether anything but these futures, such as a lock or a timer, can continue the code."""
+        if self._threads and (len(self._threads) > 1 or not self._blocked):
+            return True
+        self.tasks.difference_update([task for task in list(self.tasks) if task.done()])
+        own = waits | self.tasks
+        return self.has_timers() or not all(waits_only_for(task, own) for task in list(self.tasks))
+
+    def may_have_unseen_threads(self) -> bool:
+        return bool(self._threads) and any(
+            thread is not threading.main_thread() and not thread.name.startswith("caxton-")
+            for thread in threading.enumerate()
+        )
+
+    def has_timers(self) -> bool:
+        for timer, loop in list(self._timers.items()):
+            # An overdue timer may still be about to run.
+            if timer.cancelled() or timer.when() < loop.time() - 1:
+                self._timers.pop(timer, None)
+        return bool(self._timers)
+
+    def close(self) -> None:
+        """Keeps asyncio from logging the tasks that an unwound handler leaves behind."""
+        for task in list(self.tasks):
+            if not task.done():
+                task._log_destroy_pending = False  # type: ignore[attr-defined]
+                post(task.get_loop(), task.add_done_callback, _retrieve_exit)
+        self.watched = False
+        self.tasks.clear()
+
+    def stir(self, loop: Any, task: object) -> None:
+        if isinstance(task, asyncio.Task):
+            self.tasks.add(task)
+        if loop in self._probes:
+            self._probes[loop] = True
+        else:
+            self._probes[loop] = False
+            loop._caxton_call_soon(self._probe, loop, 0, context=Context())
+
+    def add_timer(self, loop: asyncio.AbstractEventLoop, timer: object) -> None:
+        if hasattr(timer, "when"):
+            self._timers[timer] = loop
+            if len(self._timers) % _TIMERS_PRUNED_AT == 0:
+                self.has_timers()
+
+    def _probe(self, loop: Any, iterations: int) -> None:
+        if self._probes.get(loop) and iterations < _ITERATIONS_MAX:
+            self._probes[loop] = False
+            loop._caxton_call_soon(self._probe, loop, iterations + 1)
+        else:
+            self._probes.pop(loop, None)
+            self._on_quiet()
+
+
+def _retrieve_exit(task: asyncio.Task[Any]) -> None:
+    if not task.cancelled() and not isinstance(getattr(task, "_exception", None), Exception):
+        task.exception()
+
+
+def _watch(loop: Any) -> None:
+    plain_call_soon = loop._caxton_call_soon = loop.call_soon
+
+    def call_soon(callback: Any, *args: Any, context: Context | None = None) -> Any:
+        handle = plain_call_soon(callback, *args, context=context)
+        activity = current_activity.get() if context is None else context.get(current_activity)
+        if activity is not None and activity.watched:
+            activity.stir(loop, getattr(callback, "__self__", None))
+        return handle
+
+    def timed(plain: Callable[..., Any]) -> Callable[..., Any]:
+        def schedule(*args: Any, **options: Any) -> Any:
+            timer = plain(*args, **options)
+            if (activity := current_activity.get()) and activity.watched:
+                activity.add_timer(loop, timer)
+            return timer
+
+        return schedule
+
+    def run_in_executor(executor: Any, function: Callable[..., Any], *args: Any) -> Any:
+        if executor is not None or not (activity := current_activity.get()):
+            return plain_run_in_executor(executor, function, *args)
+
+        def run() -> Any:
+            activity.jobs.append(job := Promise[None]())
+            try:
+                return function(*args)
+            finally:
+                activity.jobs.remove(job)
+                job.set(None)
+
+        return plain_run_in_executor(None, run)
+
+    plain_run_in_executor = loop.run_in_executor
+    loop.call_soon, loop.run_in_executor = call_soon, run_in_executor
+    loop.call_at, loop.call_later = timed(loop.call_at), timed(loop.call_later)

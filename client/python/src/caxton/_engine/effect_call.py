@@ -1,0 +1,28 @@
+"""What the code of an effect knows about its try."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from caxton._log import log
+from caxton._protocol import Message, pb
+from caxton.charge import Charge
+
+
+@dataclass
+class EffectCall:
+    """One try of an effect. `idempotency_key` is the same in every try; `number` starts at 1."""
+
+    idempotency_key: str
+    number: int
+    _reserved: Sequence[Charge] = field(default=(), repr=False)
+    _spent: dict[tuple[str, str], Message] = field(default_factory=dict, repr=False)
+
+    def spent(self, budget: str, unit: str, amount: int) -> None:
+        """Reports an amount that was used. The sum of the reports replaces the reservation."""
+        amount += self._spent.get((budget, unit), pb.Charge()).amount
+        self._spent[budget, unit] = pb.Charge(key=budget, unit=unit, amount=amount)
+        # Raising would lose the result of a call that has been paid for.
+        if all((each.budget, each.unit) != (budget, unit) for each in self._reserved):
+            log.warning(
+                "an effect reserved no '%s' of budget '%s', so none are charged", unit, budget
+            )

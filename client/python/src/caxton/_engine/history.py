@@ -1,0 +1,86 @@
+"""The entries of a run that one invocation of its handler knows."""
+
+from collections.abc import Sequence
+
+from caxton._engine.keys import RETRY
+from caxton._protocol import Message, pb
+
+
+def is_settled(entry: Message) -> bool:
+    return entry.state in (pb.EFFECT_STATE_DONE, pb.EFFECT_STATE_FAILED)
+
+
+class History:
+    def __init__(self, run_id: str) -> None:
+        self.run_id = run_id
+        self.entries: dict[str, Message] = {}
+        self.reached: set[str] = set()
+        # All outcomes up to this number are known.
+        self.seen = 0
+        # The last try of each operation that was followed by a durable pause.
+        self.paused_tries: dict[str, int] = {}
+        self.latest_wall_millis = 0
+        self._ahead: set[int] = set()
+        self._by_scope: dict[str, list[str]] = {}
+        # Outcomes from below feature level 12 have no number, and get negative ones.
+        self._ranks: dict[str, int] = {}
+        self._without_turn: list[Message] = []
+
+    def load(self, entries: Sequence[Message], outcomes: int) -> None:
+        self.complete_through(outcomes)
+        for entry in entries:
+            self.learn(entry)
+            owner, retry, number = entry.key.rpartition(RETRY)
+            if retry and number.isdigit():
+                self.paused_tries[owner] = int(number)
+            elif not retry and not entry.origin.turn:
+                self._without_turn.append(entry)
+        unnumbered = [entry for entry in entries if is_settled(entry) and not entry.outcome]
+        unnumbered.sort(key=lambda entry: (entry.ended_position, entry.index))
+        self._ranks = {entry.key: rank for rank, entry in enumerate(unnumbered, -len(unnumbered))}
+
+    def learn(self, entry: Message) -> None:
+        if entry.origin.turn and entry.key not in self.entries:
+            self._by_scope.setdefault(entry.key[: entry.origin.scope_length], []).append(entry.key)
+        self.entries[entry.key] = entry
+        self.latest_wall_millis = max(
+            self.latest_wall_millis, entry.begun_wall_millis, entry.ended_wall_millis
+        )
+        if entry.outcome > self.seen:
+            self._ahead.add(entry.outcome)
+            self.complete_through(self.seen)
+
+    def complete_through(self, outcome: int) -> None:
+        self.seen = max(self.seen, outcome)
+        while self.seen + 1 in self._ahead:
+            self.seen += 1
+            self._ahead.remove(self.seen)
+
+    def settled(self, key: str) -> Message | None:
+        entry = self.entries.get(key)
+        return entry if entry and is_settled(entry) else None
+
+    def number(self, entry: Message) -> int:
+        return int(entry.outcome) or self._ranks.get(entry.key, -1)
+
+    def begun_in(self, prefix: str) -> list[Message]:
+        """Returns the entries that earlier passes of a scope began, in the order of their turns."""
+        entries = [self.entries[key] for key in self._by_scope.get(prefix, ())]
+        return sorted(entries, key=lambda entry: entry.origin.turn)
+
+    def has_unreached(self, prefix: str) -> bool:
+        """Whether the entries without a turn show that an earlier pass got further."""
+        return any(
+            entry.key.startswith(prefix)
+            and entry.key not in self.reached
+            and not self._is_nested(entry, prefix)
+            for entry in self._without_turn
+        )
+
+    def _is_nested(self, entry: Message, prefix: str) -> bool:
+        key = entry.key
+        while len(key := key.rpartition("/")[0]) > len(prefix):
+            outer = self.settled(key)
+            if key in self.reached and (not outer or entry.begun_position <= outer.ended_position):
+                return True
+        return False

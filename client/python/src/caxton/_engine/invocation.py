@@ -1,0 +1,256 @@
+"""One call of a handler, which can outlast several grants of its task."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import inspect
+import random
+import time
+from collections import deque
+from collections.abc import Awaitable, Callable, Coroutine, Iterator
+from contextvars import ContextVar
+from typing import Any, TypeVar
+
+from caxton._engine.activity import current_activity
+from caxton._engine.history import History
+from caxton._engine.journal import Agent, Journal
+from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
+from caxton._engine.output import OutputWriter
+from caxton._engine.scheduler import Scheduler
+from caxton._engine.scope import Operation, Scope, Waiter, current_scope
+from caxton._engine.suspension import Host
+from caxton._log import log
+from caxton._protocol import Message, pb
+from caxton._runtime import Promise, start_io
+from caxton.errors import FinalFailure, HandlerExit, LeaseLost, RetryAfter
+
+T = TypeVar("T")
+
+_REPLAYS_MAX = 3
+# The runs whose replay was given up because a branch fell behind.
+_replayed_again: deque[str] = deque(maxlen=10_000)
+
+current_invocation: ContextVar[Invocation | None] = ContextVar("caxton_run", default=None)
+
+
+class Invocation:
+    def __init__(self, agent: Agent, subject: Message, grant: Message, host: Host) -> None:
+        self.agent = agent
+        self.grant = grant
+        self.history = History(grant.run_id)
+        self.journal = Journal(agent, subject, self.history)
+        self.scheduler = scheduler = Scheduler(self.journal, self.history, host)
+        self.lock, self.root, self.ended = scheduler.lock, scheduler.root, scheduler.ended
+        self.output = OutputWriter(self._send_part, self._write_in_background, self.lock)
+        # The fields of a Commit that completes the task.
+        self.commit: Message | None = None
+        # Set by a framework that resumes in the middle of the handler, to separate its parts.
+        self.framework_keys: Callable[[], KeySpace | None] | None = None
+        # The failed effects that a framework has reacted to, which a redrive must not repeat.
+        self.handled: set[str] = set()
+        # The effects that wait for a budget, by their charges.
+        self.budget_lines: dict[object, Promise[None]] = {}
+        # The recorded values that complete an input, a signal or a child's result.
+        self.defaults: dict[str, Operation] = {}
+        # What the handler has reported of its task's charges.
+        self.spent: list[Message] = []
+
+    async def load(self) -> None:
+        summary, entries = await self.journal.read_all()
+        self.history.load(entries, summary.outcomes)
+        if summary.parts:
+            self.output.load(await self.journal.read_parts(summary.parts))
+
+    async def around(self, handler: Callable[[], Awaitable[T]]) -> T:
+        """Calls the handler. If the attempt has ended, raises the reason instead of its outcome."""
+        token = current_invocation.set(self)
+        try:
+            if self.history.run_id:
+                await self.load()
+            with self.inside(self.root):
+                return await handler()
+        finally:
+            current_invocation.reset(token)
+            self.scheduler.close()
+            if error := self.ended.error:
+                raise error from error.__cause__
+
+    async def complete(self, handler: Callable[[], Awaitable[T]]) -> T:
+        """Calls the handler's code, and returns with a grant when all its writes are durable."""
+        self.root.activity.enter()
+        try:
+            self.check()
+            result = await handler()
+            await self._run_forgotten_tasks()
+            if not self.ended.done:
+                self.output.finish(self.root)
+            return result
+        finally:
+            await self.finish(self.root)
+            with self.lock:
+                self.scheduler.holds += 1
+                self.scheduler.advance()
+            await self.journal.held.wait()
+            if self.output.written:
+                await self.output.written.wait_or(self.scheduler.closed)
+
+    async def _run_forgotten_tasks(self) -> None:
+        """Tasks that never competed with another branch were meant to run, although unawaited."""
+        root = self.root
+        if any(map(_is_unstarted, list(root.activity.tasks))) and not root.queue.overlapped:
+            self.scheduler.drained = Promise()
+            await self.until(root, self.scheduler.drained)
+
+    async def finish(self, scope: Scope) -> None:
+        """Waits for running steps and effects, because a replay might not reach them."""
+        scope.returned = True
+        for operation in list(scope.running):
+            if not operation.racing:
+                await self.until(scope, operation.ended)
+        if scope.activity.watched and (written := self.scheduler.exchange.written):
+            await self.until(scope, written)
+
+    async def until(self, scope: Scope, promise: Promise[Any]) -> None:
+        """Lets the run suspend while the scope's code waits for this."""
+
+        def wake(waiter: Waiter) -> None:
+            with self.lock:
+                waiter.wake()
+
+        while True:
+            with self.lock:
+                if promise.done or scope.closed:
+                    return
+                waiter = Waiter(scope)
+                promise.on_done(lambda waiter=waiter: wake(waiter))  # type: ignore[misc]
+            await self.suspend_caller(scope, waiter)
+
+    async def suspend_caller(self, scope: Scope, waiter: Waiter) -> None:
+        if not waiter.future:
+            self.scheduler.advance(scope)
+        try:
+            await waiter.wait()
+        except asyncio.CancelledError:
+            with self.lock:
+                scope.waiters.discard(waiter)
+            raise
+
+    @contextlib.contextmanager
+    def inside(self, scope: Scope) -> Iterator[None]:
+        tokens = current_scope.set(scope), current_activity.set(scope.activity)
+        try:
+            yield
+        finally:
+            current_scope.reset(tokens[0])
+            current_activity.reset(tokens[1])
+
+    @contextlib.contextmanager
+    def holding(self, writes: int = 0) -> Iterator[Promise[None]]:
+        """Prevents a suspension or ends one. The promise is set when the run has a grant."""
+        scheduler = self.scheduler
+        with self.lock:
+            scheduler.holds += 1
+            scheduler.writes += writes
+            if not self.journal.held.done:
+                scheduler.advance()
+        try:
+            yield self.journal.held
+        finally:
+            with self.lock:
+                scheduler.holds -= 1
+                scheduler.writes -= writes
+                scheduler.advance()
+
+    def _write_in_background(self, write: Callable[[], Coroutine[Any, Any, None]]) -> None:
+        hold = contextlib.ExitStack()
+        hold.enter_context(self.holding())
+        start_io(write()).on_done(hold.close)
+
+    async def _send_part(self, part: Message) -> None:
+        try:
+            await self.journal.held
+            await self.journal.send(pb.RunItem(part=part))
+        except Exception as error:
+            self.scheduler.fail(error)
+
+    def stop(self, why: str) -> None:
+        self.scheduler.close(LeaseLost(why, "LEASE_LOST"))
+
+    def scope(self) -> Scope:
+        scope = current_scope.get()
+        return scope if scope and scope.history is self.history else self.root
+
+    def key_space(self) -> KeySpace:
+        scope = self.scope()
+        return scope if scope.owner or not self.framework_keys else self.framework_keys() or scope
+
+    def check(self, scope: Scope | None = None) -> None:
+        scope = scope or self.scope()
+        # After a pause of the process, the handler may wake before the I/O loop does.
+        if time.monotonic() >= self.agent.expires:
+            self.stop("the worker's lease has ended")
+        if scope.closed or (self.ended.done and (scope.incomplete or not scope.owner)):
+            raise scope.exit()
+
+    def fail(self, error: BaseException, scope: Scope | None = None) -> HandlerExit:
+        """Ends the attempt, whatever the handler does with the returned exception."""
+        scope = scope or self.scope()
+        with self.lock:
+            exit = scope.exit()
+            if not scope.closed:
+                self.scheduler.fail(error)
+                scope.wake_all()
+        return exit
+
+    def begin(self, prefix: str, given: Any, kind: int) -> Operation:
+        scope, space = self.scope(), self.key_space()
+        key = space.prefix + escape(f"{prefix}{given}")
+        with self.lock:
+            recorded = self.history.entries.get(key)
+            if not isinstance(given, str) or not 1 <= len(key) <= KEY_CHARACTERS_MAX:
+                problem = f"must be a string of 1 to {KEY_CHARACTERS_MAX} characters"
+            elif key in space.keys:
+                problem = "is used twice in one run. In a loop, use run.scope(i) or add a number"
+            elif recorded and recorded.kind != kind:
+                problem = (
+                    f"was recorded as {kind_name(recorded.kind)}, but the handler now uses it as "
+                    f"{kind_name(kind)}. Give the changed operation a new key"
+                )
+            else:
+                space.keys.add(key)
+                return self.open(scope, key, kind)
+        raise self.fail(FinalFailure(f"key '{key}' {problem}"))
+
+    def open(self, scope: Scope, key: str, kind: int) -> Operation:
+        if scope.returned and not self.ended.done:
+            if kind in (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD):
+                log.warning(
+                    "run %s did not start '%s', because the handler or step around it had already "
+                    "returned. Await every task whose work must be done",
+                    self.grant.task_id,
+                    key,
+                )
+            raise HandlerExit("the handler or step that started this operation has returned")
+        self.check(scope)
+        with self.lock:
+            if key in scope.queue.overtaken:
+                self._replay_again(scope, key)
+            scope.activity.enter()
+            operation = self.scheduler.operations[key] = Operation(scope, key, kind)
+            self.history.reached.add(key)
+            scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
+            return operation
+
+    def _replay_again(self, scope: Scope, key: str) -> None:
+        problem = f"the handler reached '{key}' too late to observe it in its recorded order"
+        if (count := _replayed_again.count(self.history.run_id)) < _REPLAYS_MAX:
+            _replayed_again.append(self.history.run_id)
+            raise self.fail(RetryAfter(random.uniform(0, 4**count), problem, charged=False))
+        scope.queue.overtaken.clear()
+        log.warning("run %s continues as if its code had changed: %s", self.grant.task_id, problem)
+
+
+def _is_unstarted(task: asyncio.Task[Any]) -> bool:
+    coroutine: Any = task.get_coro()
+    return inspect.iscoroutine(coroutine) and inspect.getcoroutinestate(coroutine) == "CORO_CREATED"

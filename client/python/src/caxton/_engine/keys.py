@@ -1,0 +1,29 @@
+"""The keys under which operations are recorded."""
+
+import re
+
+from caxton._protocol import enum_name, pb
+
+KEY_CHARACTERS_MAX = 100
+# Follows an operation's key in the key of the sleep after one of its tries.
+RETRY = "/caxton-retry-"
+
+_UNSAFE = re.compile(r"[^A-Za-z0-9._:/-]+")
+
+
+class KeySpace:
+    """A prefix for keys, the keys that were used with it, and how many bytes its code has said."""
+
+    def __init__(self, prefix: str) -> None:
+        self.prefix = prefix
+        self.keys: set[str] = set()
+        self.said = 0
+
+
+def escape(key: str) -> str:
+    """Writes each byte that a key cannot contain as a colon and two hexadecimal digits."""
+    return _UNSAFE.sub(lambda unsafe: ":" + unsafe[0].encode(errors="replace").hex(":"), key)
+
+
+def kind_name(kind: int) -> str:
+    return enum_name(pb.EntryKind, kind).removeprefix("ENTRY_KIND_").lower()

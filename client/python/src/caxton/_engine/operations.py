@@ -1,0 +1,137 @@
+"""Starts operations, and lets the handler's code wait for their outcomes."""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+from caxton._engine.activity import current_activity
+from caxton._engine.invocation import Invocation
+from caxton._engine.scheduler import LOCAL_KINDS
+from caxton._engine.scope import Operation, Waiter
+from caxton._protocol import Message, pb
+from caxton._runtime import is_blocking, spawn
+from caxton.errors import FinalFailure, HandlerExit, InvalidArgument, OperationFailed
+
+Work = Callable[[], Awaitable[Any]]
+
+
+class Dropped(BaseException):
+    """The operation ends without an outcome, because nothing would read it."""
+
+
+def start_remote(live: Invocation, operation: Operation, item: Message | None) -> None:
+    """Without an item, the entry exists. Waiting for the write would differ from a replay."""
+    with live.lock:
+        if item:
+            item.key = operation.key
+            item.origin.CopyFrom(operation.origin)
+            live.scheduler.exchange.queue(item)
+        elif entry := live.history.settled(operation.key):
+            live.scheduler.settle(operation, entry)
+
+
+def start_local(live: Invocation, operation: Operation, work: Work) -> None:
+    _register(live, operation)
+    # The operation's own task is not part of the handler's code.
+    token = current_activity.set(None)
+    spawn(_perform(live, operation, work))
+    current_activity.reset(token)
+
+
+async def call_local(live: Invocation, operation: Operation, work: Work) -> Any:
+    if is_blocking():
+        _register(live, operation)
+        await observe(live, operation, meanwhile=lambda: _perform(live, operation, work))
+    else:
+        start_local(live, operation, work)
+        await observe(live, operation, sole=True)
+    return operation.ended.result()
+
+
+def _register(live: Invocation, operation: Operation) -> None:
+    with live.lock:
+        operation.scope.running.add(operation)
+        operation.after = live.scheduler.exchange.written
+        if entry := live.history.settled(operation.key):
+            live.scheduler.settle(operation, entry)
+        else:
+            operation.scope.queue.hold(operation)
+
+
+async def _perform(live: Invocation, operation: Operation, work: Work) -> None:
+    """Lets a handler continue only from a recorded outcome, because a replay has no other."""
+    scope, value, failure, recorded = operation.scope, None, None, False
+    try:
+        value, recorded = await work(), True
+    except OperationFailed as error:
+        failure, recorded = error, True
+    except Dropped:
+        pass
+    except InvalidArgument as error:
+        live.fail(FinalFailure(f"'{operation.key}' was rejected: {error}"), scope)
+    except GeneratorExit:
+        raise
+    except BaseException as error:
+        live.fail(error, scope)
+    with live.lock:
+        scope.running.discard(operation)
+        operation.ready = recorded
+        if failure:
+            operation.ended.fail(failure)
+        else:
+            operation.ended.set(value)
+        if recorded:
+            live.scheduler.settle(operation, live.history.entries[operation.key])
+        else:
+            scope.queue.remove(operation)
+        live.scheduler.advance(scope)
+
+
+async def observe(
+    live: Invocation, operation: Operation, sole: bool = False, meanwhile: Work | None = None
+) -> None:
+    """Returns when it is this outcome's turn. Cancelling the `sole` caller abandons it."""
+    scope, exchange = live.scope(), live.scheduler.exchange
+    remote = operation.kind not in LOCAL_KINDS
+    with live.lock:
+        live.check(scope)
+        if operation.delivered:
+            return
+        if operation.scope.closed:
+            problem = f"'{operation.key}' was started inside a step or effect that has ended"
+            raise live.fail(FinalFailure(problem))
+        operation.racing = False
+        operation.waiters.append(waiter := Waiter(scope))
+        if remote:
+            exchange.watch(operation.key, operation.kind, 1)
+    try:
+        if meanwhile:
+            live.scheduler.advance(scope)
+            await meanwhile()
+        await live.suspend_caller(scope, waiter)
+    except asyncio.CancelledError:
+        if sole and not live.ended.done:
+            _abandon(live, operation)
+        raise
+    finally:
+        with live.lock:
+            operation.waiters.remove(waiter)
+            if remote:
+                exchange.watch(operation.key, operation.kind, -1)
+    if not operation.delivered:
+        raise HandlerExit("the handler or step has returned") if scope.returned else scope.exit()
+
+
+def _abandon(live: Invocation, operation: Operation) -> None:
+    with live.lock:
+        operation.abandoned = True
+        if operation.kind == pb.ENTRY_KIND_SIGNAL and operation.delivered:
+            live.scheduler.exchange.queue(pb.RunItem(key=operation.key, unread=True))
+        # An effect that may have acted continues until its outcome is known.
+        if operation.kind != pb.ENTRY_KIND_EFFECT or not _is_in_progress(live, operation):
+            operation.stopped.set(None)
+
+
+def _is_in_progress(live: Invocation, operation: Operation) -> bool:
+    entry = live.history.entries.get(operation.key)
+    return entry is not None and entry.state != pb.EFFECT_STATE_FAILED

@@ -1,0 +1,199 @@
+"""Decides which outcome the code of one scope observes next."""
+
+import heapq
+import itertools
+import time
+from collections import deque
+from collections.abc import Callable
+from enum import Enum, auto
+from typing import Generic, TypeVar
+
+from caxton._engine.history import History
+from caxton._protocol import Message, pb
+from caxton._runtime import Promise
+
+# How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
+_PATIENCE_SECONDS = 5
+_SEQUENTIAL_PATIENCE_SECONDS = 0.1
+
+
+class Ticket:
+    """An operation's place in the order."""
+
+    # The number of its outcome, once that is known.
+    number: int | None = None
+    # The outcome is final and has been loaded.
+    ready = False
+    # Set while a replay keeps the operation from acting.
+    admitted: Promise[None] | None = None
+
+    def __init__(self, key: str) -> None:
+        self.key = key
+        self.origin: Message = None
+
+
+class Stall(Enum):
+    """Why nothing can be delivered."""
+
+    IDLE = auto()
+    # An operation is still loading its outcome, or deciding whether to try again.
+    LOADING = auto()
+    # The cluster has an earlier outcome that the worker has not seen.
+    GAP = auto()
+    # The code may yet begin a recorded operation, until `DeliveryQueue.deadline`.
+    BEHIND = auto()
+
+
+T = TypeVar("T", bound=Ticket)
+
+
+class DeliveryQueue(Generic[T]):
+    """Delivers outcomes by number, each after the operations that began before it in the history.
+
+    A recorded operation that the code no longer begins is skipped.
+    """
+
+    def __init__(self, history: History, prefix: str) -> None:
+        self.open: set[T] = set()
+        self.deadline = 0.0
+        # The keys that were skipped although their branch may only have been slow.
+        self.overtaken: set[str] = set()
+        # Whether other operations were still open at the last delivery.
+        self.overlapped = False
+        self._history = history
+        self._prefix = prefix
+        self._expected = deque(history.begun_in(prefix))
+        self._begun: set[str] = set()
+        self._replaying = bool(self._expected if prefix else history.entries)
+        self._patience = _patience(self._expected)
+        self._heap: list[tuple[int, int, T]] = []
+        self._arrivals = itertools.count()
+        self._held: list[T] = []
+        self._inserted: set[T] = set()
+        self._position = 0
+        self._reacting = not prefix
+        self._since = time.monotonic()
+
+    def add(self, ticket: T, expected: bool) -> None:
+        """With `expected`, later replays wait for the code to begin this operation."""
+        self.open.add(ticket)
+        self._begun.add(ticket.key)
+        known = self._history.entries.get(ticket.key)
+        if known and known.origin.inserted_at:
+            ticket.origin = known.origin
+            self._inserted.add(ticket)
+            return
+        lag = 0 if self._reacting else 1 + int(1000 * (time.monotonic() - self._since))
+        ticket.origin = pb.Origin(
+            turn=self._position + 1 if expected else 0,
+            scope_length=len(self._prefix),
+            lag_millis=min(lag, 1 << 30),
+        )
+
+    def hold(self, ticket: T) -> None:
+        """The rest of a replay may still cancel an operation, so it must not act before then."""
+        ticket.number = None
+        if self._replaying and not ticket.admitted:
+            ticket.admitted = Promise()
+            self._held.append(ticket)
+
+    def settle(self, ticket: T, number: int) -> None:
+        if ticket.number != number and ticket in self.open:
+            ticket.number = number
+            heapq.heappush(self._heap, (number, next(self._arrivals), ticket))
+
+    def remove(self, ticket: T) -> None:
+        ticket.number = None
+        self.open.discard(ticket)
+        self._inserted.discard(ticket)
+
+    def is_empty(self) -> bool:
+        return not self._heap and not self._held
+
+    def next(self, outside_wait: Callable[[], float]) -> T | Stall:
+        """Call this when the code is idle. `outside_wait` bounds how long it may be held up."""
+        self._reacting = False
+        heap = self._heap
+        while heap and heap[0][2].number != heap[0][0]:
+            heapq.heappop(heap)
+        missing = self._missing()
+        if not heap:
+            if missing and self._held and self._is_behind(missing, outside_wait):
+                return Stall.BEHIND
+            self._replaying = bool(missing)
+            self._admit(inserted=bool(missing))
+            return Stall.IDLE
+        number, _, head = heap[0]
+        if not missing or missing.origin.turn > number:
+            return self._take(head, in_order=True)
+        # An operation that newer code added may be what keeps a branch from the missing one.
+        added = [each for each in self._inserted if number < each.origin.inserted_at]
+        if added or head in self._inserted:
+            settled = [each for each in added or [head] if each.number is not None]
+            if not settled:
+                self._admit(inserted=True)
+                return Stall.IDLE
+            return self._take(min(settled, key=lambda each: each.number or 0), in_order=False)
+        if self._is_behind(missing, outside_wait):
+            return Stall.BEHIND
+        if self._held:
+            self._admit(inserted=True)
+        else:
+            self._skip(head, number, doubtful=bool(outside_wait()))
+        return self.next(outside_wait)
+
+    def _missing(self) -> Message | None:
+        while self._expected and self._expected[0].key in self._begun:
+            self._expected.popleft()
+            self.deadline = 0
+        return self._expected[0] if self._expected else None
+
+    def _is_behind(self, missing: Message, outside_wait: Callable[[], float]) -> bool:
+        if not self._patience or not (longest := outside_wait()):
+            return False
+        lag = min(longest, 1.5 * missing.origin.lag_millis / 1000)
+        self.deadline = self.deadline or time.monotonic() + self._patience + lag
+        if time.monotonic() < self.deadline:
+            return True
+        # The code has changed, and the same operation may be missing from each turn of a loop.
+        self._patience = 0
+        return False
+
+    def _skip(self, head: T, number: int, doubtful: bool) -> None:
+        began = self._history.entries[head.key].origin.turn
+        while (missing := self._missing()) and missing.origin.turn <= number:
+            self._expected.popleft()
+            if doubtful and began <= missing.outcome < number:
+                self.overtaken.add(missing.key)
+
+    def _admit(self, inserted: bool) -> None:
+        held, self._held = self._held, []
+        for ticket in held:
+            if inserted and ticket in self.open and ticket.key not in self._history.entries:
+                ticket.origin.turn, ticket.origin.inserted_at = 0, self._history.seen + 1
+                self._inserted.add(ticket)
+            assert ticket.admitted
+            ticket.admitted.set(None)
+
+    def _take(self, ticket: T, in_order: bool) -> T | Stall:
+        assert ticket.number is not None
+        if ticket.number > self._history.seen:
+            return Stall.GAP
+        if not ticket.ready:
+            return Stall.LOADING
+        if in_order:
+            heapq.heappop(self._heap)
+            self._position = max(self._position, ticket.number)
+        self.remove(ticket)
+        self._reacting, self.overlapped = True, bool(self.open)
+        if not self.open:
+            self._since = time.monotonic()
+        return ticket
+
+
+def _patience(expected: deque[Message]) -> float:
+    sequential = all(
+        0 < one.outcome < other.origin.turn and not one.origin.lag_millis + other.origin.lag_millis
+        for one, other in itertools.pairwise(expected)
+    )
+    return _SEQUENTIAL_PATIENCE_SECONDS if sequential else _PATIENCE_SECONDS

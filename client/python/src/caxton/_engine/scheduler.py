@@ -1,0 +1,216 @@
+"""After each event of an invocation, delivers what it can and decides what to tell the cluster."""
+
+import asyncio
+import math
+import threading
+import time
+
+from caxton._engine import suspension
+from caxton._engine.exchange import Exchange
+from caxton._engine.history import History, is_settled
+from caxton._engine.journal import Journal
+from caxton._engine.order import Stall
+from caxton._engine.scope import Operation, Scope
+from caxton._protocol import Message, pb
+from caxton._runtime import Promise, io_loop, post, start_io
+from caxton.errors import LeaseLost
+
+LOCAL_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
+# A message handler and a stopping worker have no stream on which the cluster reports changes.
+_UNNOTIFIED_SECONDS = 0.2
+
+
+class Suspended(Exception):
+    """The run waits, and its handler does not stay in the worker."""
+
+
+class Scheduler:
+    """Any thread may call it. It never runs user code."""
+
+    def __init__(self, journal: Journal, history: History, host: suspension.Host) -> None:
+        self.lock = threading.RLock()
+        self.root = Scope(history, self.advance)
+        self.exchange = Exchange(journal, history, self.lock, self.learn)
+        # The operations whose outcomes have not been delivered.
+        self.operations: dict[str, Operation] = {}
+        # Fails with the exception that ends the attempt.
+        self.ended: Promise[None] = Promise()
+        self.closed: Promise[None] = Promise()
+        # If given, it is set when no step or effect is running or about to begin.
+        self.drained: Promise[None] | None = None
+        # The writes that need the grant, and those among them that may return an outcome.
+        self.holds = self.writes = 0
+        # The reason and the end of each wait that only the worker knows.
+        self.pauses: list[tuple[str, float]] = []
+        self._journal, self._history, self._host = journal, history, host
+        self._unsettled: set[Scope] = set()
+        self._parked = False
+        self._idle_since = self._asked = 0.0
+        self._alarm = math.inf
+
+    def learn(self, entry: Message) -> None:
+        self._history.learn(entry)
+        operation = self.operations.get(entry.key)
+        if operation and is_settled(entry):
+            self.settle(operation, entry)
+
+    def settle(self, operation: Operation, entry: Message) -> None:
+        """Gives the operation its place. A step or effect reports itself when it is ready."""
+        queue = operation.scope.queue
+        if operation.kind == pb.ENTRY_KIND_QUESTION and self.exchange.is_queued(entry.key):
+            return  # It may be about to be asked again with other terms.
+        queue.settle(operation, self._history.number(entry))
+        self._unsettled.add(operation.scope)
+        if operation.kind not in LOCAL_KINDS and not operation.ended.done:
+            operation.ended.set(None)
+            if self._journal.agent.references.is_reference(entry.result):
+                start_io(self._load(operation, entry.result))
+            else:
+                operation.data, operation.ready = entry.result, True
+
+    async def _load(self, operation: Operation, reference: bytes) -> None:
+        try:
+            operation.data = await self._journal.agent.references.load(reference)
+        except Exception as error:
+            operation.data = error
+        operation.ready = True
+        self.advance(operation.scope)
+
+    def fail(self, error: BaseException) -> None:
+        """Ends the attempt. The steps and effects that are running finish and record first."""
+        with self.lock:
+            self.ended.fail(error)
+            self.root.wake_all()
+            self.advance()
+
+    def close(self, error: BaseException | None = None) -> None:
+        with self.lock:
+            if error:
+                self.ended.fail(error)
+            self.root.close()
+            if not self._journal.held.done:
+                self._journal.held.fail(LeaseLost("the run is suspended", "LEASE_LOST"))
+            self.operations.clear()
+            self.closed.set(None)
+
+    def notified(self) -> None:
+        with self.lock:
+            self.exchange.stale |= self.exchange.is_waiting() or self.exchange.in_flight
+            self.advance()
+
+    async def resumed(self, outcomes: Message) -> None:
+        await self.exchange.receive(outcomes)
+        with self.lock:
+            self._parked, self.exchange.stall = False, None
+            self._journal.held_since = time.monotonic()
+            self._journal.held.set(None)
+            self.notified()
+
+    def advance(self, changed: Scope | None = None) -> None:
+        with self.lock:
+            if self.root.closed:
+                return
+            if changed:
+                self._unsettled.add(changed)
+            if not self.writes:
+                # The missing numbers belong to outcomes that have been replaced.
+                self._history.complete_through(self.exchange.through)
+            stalls = {self._deliver(scope) for scope in list(self._unsettled)} - {Stall.IDLE}
+            if self.drained and not (stalls or self.root.running) and self.root.is_idle(False):
+                self.drained.set(None)
+            if not self.exchange.in_flight:
+                self._communicate(stalls)
+
+    def _deliver(self, scope: Scope) -> Stall:
+        queue = scope.queue
+        while not scope.closed and not (self.ended.done and scope is self.root):
+            if seconds := scope.activity.active_for():
+                if not queue.is_empty() or scope.waiters:
+                    self._wake_in(seconds)
+                elif seconds < math.inf:
+                    break
+                return Stall.LOADING
+            operation = queue.next(scope.outside_wait)
+            if operation is Stall.IDLE:
+                break
+            if operation is Stall.BEHIND:
+                self._wake_in(queue.deadline - time.monotonic())
+            if isinstance(operation, Stall):
+                return operation
+            self._idle_since, operation.delivered = 0, True
+            self.operations.pop(operation.key, None)
+            if operation.abandoned and operation.kind == pb.ENTRY_KIND_SIGNAL:
+                self.exchange.queue(pb.RunItem(key=operation.key, unread=True))
+            for waiter in operation.waiters:
+                waiter.wake()
+        self._unsettled.discard(scope)
+        return Stall.IDLE
+
+    def _communicate(self, stalls: set[Stall]) -> None:
+        exchange, failed = self.exchange, self.ended.done
+        has_items, waiting = exchange.has_items(), exchange.is_waiting()
+        gap = Stall.GAP in stalls and not self.writes
+        if self._parked:
+            if self.holds or has_items or gap or failed or (exchange.stale and not stalls):
+                self._host.wanted()
+            return
+        if failed and not has_items and not self.holds and not stalls:
+            if all(each.is_idle(True) for each in self.root.running):
+                return self.close()
+        elif not (has_items or gap or waiting or self.pauses or exchange.stall):
+            return
+        if exchange.stall:
+            self._wake_in(exchange.stall[1] - time.monotonic())
+        if has_items and self.root.activity.active_for() == math.inf:
+            return  # The handler may start more in this turn.
+        suspend, pinned = (None, False) if stalls or failed or self.holds else self._terms()
+        if waiting and not suspend and not self._host.is_notified():
+            exchange.stale |= time.monotonic() >= self._asked + _UNNOTIFIED_SECONDS
+            self._wake_in(_UNNOTIFIED_SECONDS)
+        listed = not stalls and (waiting or bool(suspend))
+        if has_items or gap or suspend or (listed and exchange.stale):
+            self._asked = time.monotonic()
+            start_io(self._send(exchange.take(listed, suspend), pinned))
+
+    def _terms(self) -> tuple[Message | None, bool]:
+        root, stall = self.root, self.exchange.stall
+        pauses = [*self.pauses, stall] if stall else self.pauses
+        finished = root.returned and not stall and all(each.racing for each in root.running)
+        if finished or not (pauses or self.exchange.is_waiting()) or not root.is_idle(bool(stall)):
+            return None, False
+        size, pinned = self._host.cache_size(), bool(self.pauses) or suspension.is_pinned(root)
+        if pinned and size is None:
+            self._idle_since = self._idle_since or time.monotonic()
+            end = self._idle_since + suspension.linger_seconds(root, self.exchange.awaited())
+            if (left := end - time.monotonic()) > 0:
+                self._wake_in(left)
+                return None, False
+        return suspension.terms(root, size, pinned, pauses), pinned
+
+    async def _send(self, items: list[Message], pinned: bool) -> None:
+        cached, suspended = items[0].awaits.suspend.cached, False
+        try:
+            suspended = await self.exchange.send(items)
+        except Exception as error:
+            self._journal.held.set(None)
+            return self.close(error)
+        with self.lock:
+            self.exchange.in_flight, self._parked = False, suspended
+            if not suspended:
+                self._journal.held.set(None)
+            elif cached:
+                self._host.parked(pinned)
+            else:
+                return self.close(Suspended())
+            self.advance()
+
+    def _wake_in(self, seconds: float) -> None:
+        if (at := time.monotonic() + seconds) < self._alarm:
+            self._alarm = at
+            post(io_loop(), lambda: asyncio.get_running_loop().call_later(seconds, self._ring, at))
+
+    def _ring(self, at: float) -> None:
+        with self.lock:
+            if self._alarm == at:
+                self._alarm = math.inf
+                self.advance()

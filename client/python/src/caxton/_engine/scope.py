@@ -1,0 +1,149 @@
+"""The tree of operations that are in progress in one invocation of a handler."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import threading
+from collections.abc import Callable
+from contextvars import ContextVar
+from functools import cached_property
+from typing import Any
+
+from caxton._engine.activity import Activity
+from caxton._engine.history import History
+from caxton._engine.keys import KeySpace
+from caxton._engine.order import DeliveryQueue, Ticket
+from caxton._runtime import Promise, is_blocking
+from caxton.errors import HandlerExit
+
+_LOCK_SECONDS_MAX = 60
+
+current_scope: ContextVar[Scope | None] = ContextVar("caxton_scope", default=None)
+
+
+class Scope(KeySpace):
+    """The handler itself, or one try of a step or effect, whose key prefixes nested keys."""
+
+    # The scope's code has returned, so stray tasks must start nothing more.
+    returned = False
+    closed = False
+    # The attempt ended inside this scope, so what its code returns is not its outcome.
+    incomplete = False
+
+    def __init__(
+        self, history: History, on_quiet: Callable[[Scope], None], owner: Operation | None = None
+    ) -> None:
+        super().__init__(owner.key + "/" if owner else "")
+        self.history = history
+        self.owner = owner
+        self.activity = Activity(lambda: on_quiet(self))
+        # The steps, effects and values that have no outcome yet.
+        self.running: set[Operation] = set()
+        self.waiters: set[Waiter] = set()
+
+    @cached_property
+    def queue(self) -> DeliveryQueue[Operation]:
+        return DeliveryQueue(self.history, self.prefix)
+
+    def exit(self) -> HandlerExit:
+        self.incomplete = True
+        return HandlerExit("Caxton is ending this call of the handler; do not catch this")
+
+    def outside_wait(self) -> float:
+        """How long something other than an outcome may hold up a branch; 0 if nothing can."""
+        if self.returned:
+            return 0
+        if self.activity.has_timers():
+            return math.inf
+        futures: set[object] = {waiter.future for waiter in self.waiters}
+        return _LOCK_SECONDS_MAX if self.owner or self.activity.may_advance(futures) else 0
+
+    def is_idle(self, writes_stalled: bool) -> bool:
+        """Whether its code, and all code inside it, only waits for the cluster."""
+        return (
+            bool(self.waiters)
+            and all(operation.is_idle(writes_stalled) for operation in self.running)
+            and not self.activity.active_for()
+        )
+
+    def wake_all(self) -> None:
+        for waiter in list(self.waiters):
+            waiter.wake()
+
+    def close(self) -> None:
+        self.closed = True
+        for operation in list(self.running):
+            operation.stopped.set(None)
+            if operation.inner:
+                operation.inner.close()
+        self.activity.close()
+        self.wake_all()
+
+
+class Operation(Ticket):
+    # The try that is running.
+    inner: Scope | None = None
+    # What it waits for between tries, if that may suspend the run.
+    waiting_for: Promise[Any] | None = None
+    # The write of the last wait or child that was started before it.
+    after: Promise[None] | None = None
+    # A step that entered a race. The run can end or suspend without its result.
+    racing = False
+    # The undecided races in which it takes part.
+    contests = 0
+    # Its caller was cancelled, so nothing will read its outcome.
+    abandoned = False
+    delivered = False
+    # The stored result, after any reference to an object store has been resolved.
+    data: bytes | Exception = b""
+
+    def __init__(self, scope: Scope, key: str, kind: int) -> None:
+        super().__init__(key)
+        self.scope = scope
+        self.kind = kind
+        self.waiters: list[Waiter] = []
+        self.stopped: Promise[None] = Promise()
+        # Set when it has an outcome, or will not get one in this invocation.
+        self.ended: Promise[Any] = Promise()
+
+    def is_idle(self, writes_stalled: bool) -> bool:
+        if self.racing and not self.contests:
+            return True
+        if self.inner:
+            return self.inner.is_idle(writes_stalled)
+        if self.after and not self.after.done:
+            return writes_stalled
+        return bool(self.waiting_for and not self.waiting_for.done and not self.stopped.done)
+
+
+class Waiter:
+    """A task or thread of a scope's code that is inside an operation."""
+
+    def __init__(self, scope: Scope) -> None:
+        self._scope = scope
+        self.future: asyncio.Future[None] | None = None
+        if is_blocking():
+            self._thread, self._gate = threading.get_ident(), threading.Lock()
+            self._gate.acquire()
+            scope.activity.block()
+        else:
+            self.future = asyncio.get_running_loop().create_future()
+            scope.activity.enter()
+        scope.waiters.add(self)
+
+    def wake(self) -> None:
+        if self in self._scope.waiters:
+            self._scope.waiters.remove(self)
+            if self.future:
+                self._scope.activity.wake_task(self.future)
+            else:
+                self._scope.activity.wake_thread(self._thread)
+                self._gate.release()
+
+    async def wait(self) -> None:
+        if self.future:
+            await self.future
+        else:
+            self._gate.acquire()
+            self._scope.activity.enter()

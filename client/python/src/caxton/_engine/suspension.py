@@ -1,0 +1,74 @@
+"""Decides on what terms an idle run is suspended."""
+
+import time
+
+from caxton._engine.history import History
+from caxton._engine.scope import Scope
+from caxton._protocol import Message, pb
+
+_CENTURY_MILLIS = 100 * 365 * 86_400_000
+_UNSEEN_THREADS_MILLIS = 600_000
+_RECHECK_MILLIS_MIN = 10_000
+# How long a handler that cannot be cached keeps its grant for a lock, and for a timer.
+_LOCK_SECONDS, _TIMER_SECONDS = 1, 60
+_REASON_CHARACTERS_MAX = 240
+
+
+class Host:
+    """What the worker offers an invocation. These defaults are those of a message handler."""
+
+    def cache_size(self) -> int | None:
+        """Returns None if the handler cannot stay in the worker while its run is suspended."""
+        return None
+
+    def is_notified(self) -> bool:
+        """Whether the cluster can report changes of the run."""
+        return False
+
+    def parked(self, pinned: bool) -> None:
+        """The run is suspended. A `pinned` handler has more state than its history."""
+
+    def wanted(self) -> None:
+        """The suspended handler needs a grant again."""
+
+
+def is_pinned(root: Scope) -> bool:
+    return _has_running_code(root) or bool(root.outside_wait())
+
+
+def _has_running_code(root: Scope) -> bool:
+    return any(operation.inner or operation.racing for operation in root.running)
+
+
+def recheck_millis(history: History) -> int:
+    """When to replay an unwound handler that could have advanced. It doubles without progress."""
+    now = int(1000 * time.time())
+    return max(_RECHECK_MILLIS_MIN, now - (history.latest_wall_millis or now))
+
+
+def linger_seconds(root: Scope, awaited: list[Message]) -> float:
+    """How long a pinned handler that cannot be cached stays idle before it is unwound."""
+    soon = 1000 * (time.time() + _TIMER_SECONDS)
+    due_soon = any(0 < entry.due_wall_millis < soon for entry in awaited)
+    timed = root.activity.has_timers() or (due_soon and _has_running_code(root))
+    return _TIMER_SECONDS if timed else _LOCK_SECONDS
+
+
+def terms(
+    root: Scope, cache_size: int | None, pinned: bool, pauses: list[tuple[str, float]]
+) -> Message:
+    suspend, wakes = pb.Suspend(), []
+    if cache_size is None:
+        wakes = [recheck_millis(root.history)] if root.outside_wait() else []
+    elif pinned:
+        suspend.cached, suspend.provisional_millis = True, _CENTURY_MILLIS
+    elif cache_size and root.activity.may_have_unseen_threads():
+        suspend.cached, suspend.provisional_millis = True, _UNSEEN_THREADS_MILLIS
+    else:
+        suspend.cached = cache_size > 0
+    if pauses:
+        reason, end = min(pauses, key=lambda pause: pause[1])
+        suspend.reason = reason.encode("ascii", "replace").decode()[:_REASON_CHARACTERS_MAX]
+        wakes.append(max(1, int(1000 * (end - time.monotonic()))))
+    suspend.wake_millis = min(wakes, default=0)
+    return suspend

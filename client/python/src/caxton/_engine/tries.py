@@ -1,0 +1,157 @@
+"""What steps and effects have in common: running user code, and deciding when to run it again."""
+
+import asyncio
+import inspect
+import secrets
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from caxton._engine import pauses
+from caxton._engine.invocation import Invocation
+from caxton._engine.operations import Dropped
+from caxton._engine.scope import Operation, Scope
+from caxton._log import describe, unwrap
+from caxton._runtime import Job, Promise, invoke, is_async, is_blocking, post, spawn
+from caxton._time import Duration, limit, seconds
+from caxton.errors import FinalFailure, HandlerExit, QuotaExceeded, RetryAfter
+
+TRIES_DEFAULT = 5
+_PAUSE_SECONDS_MAX = 60
+_QUOTA_PAUSE_SECONDS_MAX = 600
+
+
+@dataclass
+class Tries:
+    function: Callable[..., Any]
+    args: tuple[Any, ...]
+    tries: int | None
+    backoff: Duration
+    timeout: Duration | None
+    retry_if: Callable[[Exception], bool] | None
+
+    def __post_init__(self) -> None:
+        if not callable(self.function):
+            raise TypeError(
+                f"expected a function, but got a {type(self.function).__name__}. "
+                "Pass the function and its arguments without calling it"
+            )
+        if self.tries is not None and self.tries < 1:
+            raise ValueError(f"tries is {self.tries}, but must be at least 1")
+        test = self.retry_if
+        if test is not None and (not callable(test) or isinstance(test, type) or is_async(test)):
+            raise TypeError(f"retry_if is {test!r}, but must be a plain function of the exception")
+        self._limit = limit(self.timeout)
+        self._attempts = self._rejections = 0
+        # The code of tries that timed out, which may still be running.
+        self.stragglers: list[Promise[Any]] = []
+
+    def pause(self, failures: int, retry_after: float | None) -> float:
+        first = seconds(self.backoff)
+        doubled = min(max(first, _PAUSE_SECONDS_MAX), first * (1 << min(failures - 1, 30)))
+        return max(doubled, retry_after or 0)
+
+    def is_final(self, error: Exception) -> bool:
+        return isinstance(error, FinalFailure) or bool(self.retry_if and not self.retry_if(error))
+
+    async def postpone(self, live: Invocation, operation: Operation, error: Exception) -> None:
+        """Ends the attempt, or acts as if it had if that would interrupt other steps or effects."""
+        if isinstance(error, QuotaExceeded):
+            delay = min(_QUOTA_PAUSE_SECONDS_MAX, error.as_retry().delay * 2**self._rejections)
+            self._rejections = min(self._rejections + 1, 30)
+            return await pauses.pause(live, operation, delay, str(error))
+        if live.root.running == {operation} and not self._attempts:
+            raise error
+        delay = min(_PAUSE_SECONDS_MAX, 0.2 * 2 ** min(self._attempts, 30))
+        if not isinstance(error, RetryAfter) or error.charged:
+            if live.grant.attempt + self._attempts >= await live.journal.attempts_max():
+                raise FinalFailure(describe(error)) if self._attempts else error
+            self._attempts += 1
+        delay = error.delay if isinstance(error, RetryAfter) else delay
+        await pauses.back_off(live, operation, f"x{secrets.token_hex(4)}", delay)
+
+    async def once(
+        self,
+        live: Invocation,
+        operation: Operation,
+        function: Callable[..., Any],
+        args: tuple[Any, ...],
+        detached: bool = False,
+    ) -> Any:
+        """Runs one try. A `detached` one is left behind when the operation is stopped."""
+        with live.lock:
+            if operation.stopped.done:
+                raise Dropped
+            scope = operation.inner = Scope(live.history, live.scheduler.advance, operation)
+        try:
+            if self._limit is None and not detached:
+                return await _inside(live, scope, function, args)
+            return await self._in_time(live, operation, spawn(_inside(live, scope, function, args)))
+        except asyncio.CancelledError:
+            if operation.stopped.done:
+                raise Dropped from None
+            raise
+        except TypeError as error:
+            if _accepts(function, args):
+                raise
+            given = ", ".join(type(arg).__name__ for arg in args)
+            problem = f"the function of '{operation.key}' is called with ({given}), but {error}"
+            raise live.fail(FinalFailure(problem), scope) from None
+        finally:
+            with live.lock:
+                incomplete, operation.inner = scope.incomplete, None
+                if function is self.function and not incomplete and not scope.closed:
+                    live.output.finish(scope)
+                scope.close()
+            # The attempt ended inside the try, even if the code caught that.
+            if incomplete:
+                raise Dropped if operation.stopped.done else operation.scope.exit()
+
+    async def _in_time(self, live: Invocation, operation: Operation, job: Job[Any]) -> Any:
+        left, journal, scope = self._limit, live.journal, operation.inner
+        while not await job.wait_or(operation.stopped, seconds=left):
+            if self._limit is None or operation.stopped.done:
+                raise Dropped
+            # The time for which the run was suspended inside this try does not count.
+            if scope and scope.waiters and not journal.held.done:
+                await job.wait_or(operation.stopped, journal.held)
+            left = journal.held_since + self._limit - time.monotonic()
+            if left <= 0 or not (scope and scope.activity.watched):
+                for straggler in (job, *(scope.activity.jobs if scope else ())):
+                    self.stragglers.append(straggler)
+                    if isinstance(straggler, Job):
+                        straggler.cancel()
+                raise TimeoutError(f"no result within {self._limit} s")
+        return job.result()
+
+
+def asks_for_later(error: Exception) -> RetryAfter | QuotaExceeded | None:
+    first = unwrap(error)
+    return first if isinstance(first, RetryAfter | QuotaExceeded) else None
+
+
+def _accepts(function: Callable[..., Any], args: tuple[Any, ...]) -> bool:
+    try:
+        inspect.signature(function, follow_wrapped=False).bind(*args)
+    except (TypeError, ValueError) as error:
+        # ValueError means that the function has no signature to inspect.
+        return isinstance(error, ValueError)
+    return True
+
+
+async def _inside(
+    live: Invocation, scope: Scope, function: Callable[..., Any], args: tuple[Any, ...]
+) -> Any:
+    if scope.owner and not is_blocking() and (task := asyncio.current_task()):
+        scope.owner.stopped.on_done(
+            lambda: post(task.get_loop(), lambda: scope.returned or task.cancel())
+        )
+    with live.inside(scope):
+        try:
+            return await invoke(function, *args, on_job=scope.activity.jobs.append)
+        except HandlerExit:
+            scope.incomplete = True
+            raise
+        finally:
+            await live.finish(scope)

@@ -1,0 +1,77 @@
+"""Joins of several operations, and the values that arrive from outside a run."""
+
+import hashlib
+from collections.abc import Sequence
+from typing import Any
+
+from caxton import _codec
+from caxton._engine import steps
+from caxton._engine.invocation import Invocation
+from caxton._engine.operations import observe, start_local, start_remote
+from caxton._engine.scheduler import LOCAL_KINDS
+from caxton._engine.scope import Operation
+from caxton._protocol import pb
+
+
+async def race(live: Invocation, operation: Operation, members: Sequence[Operation]) -> str:
+    """The cluster decides among its own entries and the local ones that have finished."""
+
+    def has_entry(member: Operation) -> bool:
+        return member.kind not in LOCAL_KINDS or member.ready
+
+    def enter() -> None:
+        keys = [member.key for member in members if has_entry(member)]
+        if keys and not live.history.settled(operation.key):
+            start_remote(live, operation, pb.RunItem(join=pb.JoinEntries(keys=keys)))
+
+    def finished() -> None:
+        if running:
+            running.clear()
+            enter()
+
+    with live.lock:
+        running = [member for member in members if not has_entry(member)]
+        start_remote(live, operation, None)
+        for member in list(running):
+            member.racing = member.kind == pb.ENTRY_KIND_STEP and not member.waiters
+            member.ended.on_done(finished)
+            member.contests += 1
+        contestants = list(running)
+        # An outcome that is only being loaded may be the earliest.
+        if not any(_succeeded(live, member) for member in running):
+            enter()
+    try:
+        await observe(live, operation)
+    finally:
+        for member in contestants:
+            member.contests -= 1
+    return str(live.history.entries[operation.key].winner)
+
+
+def _succeeded(live: Invocation, member: Operation) -> bool:
+    entry = live.history.entries.get(member.key)
+    return entry is not None and entry.state == pb.EFFECT_STATE_DONE
+
+
+async def join(live: Invocation, operation: Operation, members: Sequence[Operation]) -> None:
+    item = pb.RunItem(join=pb.JoinEntries(keys=[member.key for member in members], all=True))
+    start_remote(live, operation, None if live.history.settled(operation.key) else item)
+    await observe(live, operation)
+
+
+async def decode_once(
+    live: Invocation, key: str, data: bytes, type: Any, what: str, strict: bool = False
+) -> Any:
+    """Decodes a value, and records the defaults that its type generates, such as a new id."""
+    value = _codec.decode(data, type, what, strict)
+    if (complete := _codec.with_generated_defaults(data, type, value)) is None:
+        return value
+    # A fork can have another input.
+    key = f"{key}/defaults-{hashlib.sha256(data).hexdigest()[:12]}"
+    with live.lock:
+        if not (operation := live.defaults.get(key)):
+            new = operation = live.defaults[key] = live.open(live.scope(), key, pb.ENTRY_KIND_VALUE)
+            start_local(live, new, lambda: steps.value(live, new, lambda: complete))
+    await observe(live, operation)
+    assert isinstance(operation.data, bytes)
+    return _codec.decode(operation.data, type, what)

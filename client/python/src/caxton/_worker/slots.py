@@ -1,0 +1,35 @@
+"""What the attempts of one agent share."""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+
+from caxton._protocol import Message
+from caxton._worker.run_cache import RunCache
+from caxton.run.run import Run
+
+
+@dataclass(frozen=True)
+class Served:
+    """A queue's handler, which returns the stored result, or None if it completed the task."""
+
+    handler: Callable[[Run], Awaitable[bytes | None]]
+    blocking: bool | Callable[[Message], bool]
+    concurrency: int
+
+
+class Slots:
+    """Limits the running handlers. A stateful agent has no cache."""
+
+    def __init__(self, size: int, cache: RunCache | None, on_free: Callable[[], None]) -> None:
+        self.cache = cache
+        # Resumed and redelivered grants need no credit, so credit alone is no bound.
+        self.running = asyncio.Semaphore(size)
+        self.free = size
+        self.draining = self.streaming = False
+        self._on_free = on_free
+
+    def release(self) -> None:
+        self.free += 1
+        # Handlers that end in the same iteration share one message.
+        asyncio.get_running_loop().call_soon(self._on_free)

@@ -1,0 +1,301 @@
+"""Ordinary asyncio code behaves the same with and without replays."""
+
+import asyncio
+from concurrent.futures import ThreadPoolExecutor, as_completed
+
+import pytest
+from waiting import until, until_suspended
+
+from caxton import Charge, Run, StepFailed, SyncRun
+
+
+@pytest.fixture(params=[0, 1000], ids=["replayed", "cached"])
+def worker(app, request):
+    return app.worker(cached_runs=request.param)
+
+
+class Gate:
+    """Makes the step of "ann" finish after the handler has seen that of "bob"."""
+
+    def __init__(self):
+        self.open = asyncio.Event()
+
+    async def find(self, name):
+        if name == "ann":
+            await self.open.wait()
+        return name
+
+
+@pytest.mark.parametrize("detour", [False, True])
+async def test_each_person_found_is_paid_once(app, worker, detour):
+    paid, gate = [], Gate()
+
+    @app.task
+    async def pay_all(run: Run):
+        found = []
+
+        async def one(name):
+            if detour and name == "bob":
+                await asyncio.sleep(0.05)
+            found.append(await run.step(f"find-{name}@example.com", gate.find, name))
+            gate.open.set()
+
+        await asyncio.gather(one("ann"), one("bob"))
+        for i, name in enumerate(found):
+            await run.scope(i).effect("pay", lambda call, name: paid.append(name), name)
+            await run.scope(i).sleep("pause", 0.02)
+        return found
+
+    async with worker:
+        assert await pay_all.call() == paid == ["bob", "ann"]
+
+
+def test_threads_observe_the_recorded_order(app, worker):
+    seen = []
+
+    @app.task
+    def ordered(run: SyncRun):
+        def find(name):
+            return run.step(name, lambda: until(lambda: name == "bob" or seen) and name)
+
+        with ThreadPoolExecutor() as pool:
+            for future in as_completed([pool.submit(find, name) for name in ("ann", "bob")]):
+                seen.append(future.result())
+        if run.attempt == 1:
+            raise RuntimeError("replay")
+
+    with worker:
+        ordered.options(backoff=0).call_sync()
+    assert seen == ["bob", "ann"] * 2
+
+
+async def test_a_waiting_run_continues_without_a_replay(app):
+    passes = []
+
+    @app.task(concurrency=1)
+    async def count_down(run: Run, n: int) -> int:
+        passes.append(n)
+        await run.sleep("nap", 0.01)
+        return n and 1 + await run.call("next", count_down, n - 1)
+
+    async with app.worker(), app.worker():
+        assert await count_down.call(5) == 5
+    assert passes == [5, 4, 3, 2, 1, 0]
+
+
+@pytest.mark.parametrize("restart", [False, True])
+async def test_a_branch_behind_a_shared_limiter_continues(app, worker, caxton_server, restart):
+    limiter = asyncio.Semaphore(0)
+
+    @app.task
+    async def ask(run: Run):
+        async def request():
+            async with limiter:
+                await run.effect("send", lambda call: ask.handle(run.id).signal("reply", "pong"))
+
+        return (await asyncio.gather(run.signal("reply"), request()))[0]
+
+    async with worker:
+        handle = await ask.submit()
+        await asyncio.to_thread(until_suspended, caxton_server, handle)
+        if restart:
+            await worker.stop()
+        limiter.release()
+        async with app.worker():
+            assert await handle.result(20) == "pong"
+
+
+async def test_a_pool_of_tasks_drains_its_queue(app, worker):
+    @app.task
+    async def double(run: Run, n: int) -> int:
+        return 2 * n
+
+    @app.task
+    async def pool(run: Run):
+        queue, results = asyncio.Queue(), []
+
+        async def work():
+            while True:
+                n = await queue.get()
+                results.append(await run.call(f"c{n}", double, n))
+                queue.task_done()
+
+        for n in range(6):
+            queue.put_nowait(n)
+        tasks = [asyncio.create_task(work()) for _ in range(2)]
+        await queue.join()
+        for task in tasks:
+            task.cancel()
+        return sorted(results)
+
+    async with worker:
+        assert await pool.call(timeout=20) == [0, 2, 4, 6, 8, 10]
+
+
+async def test_a_plain_timeout_holds_in_a_replay_and_consumes_no_signal(app, worker):
+    finish, starts = asyncio.Event(), []
+
+    async def slow(*call):
+        starts.append(len(call))
+        await finish.wait()
+
+    @app.task(backoff=0)
+    async def impatient(run: Run):
+        late = []
+        for name, wait in [
+            ("x", run.signal("x")),
+            ("s", run.step("s", slow)),
+            ("e", run.effect("e", slow)),
+        ]:
+            try:
+                await asyncio.wait_for(wait, 0.5)
+            except asyncio.TimeoutError:
+                late.append(name)
+        await run.step("send", impatient.handle(run.id).signal, "x", 7)
+        finish.set()
+        if run.attempt == 1:
+            raise RuntimeError("replay")
+        return [late, await run.signal("again", "x")]
+
+    async with worker:
+        assert await impatient.call(timeout=30) == [["x", "s", "e"], 7]
+    assert len(starts) == len(set(starts))
+
+
+async def test_parallel_branches_of_a_new_run_get_the_current_version(app, worker):
+    @app.task
+    async def versions(run: Run):
+        async def branch(scope):
+            await scope.step("s", int)
+            await scope.sleep("nap", 0.02)
+            return await scope.version("v", 1)
+
+        return await asyncio.gather(*(branch(run.scope(i)) for i in range(3)))
+
+    async with worker:
+        assert await versions.call() == [1, 1, 1]
+
+
+async def test_changed_code_keeps_the_order_of_the_remaining_operations(app):
+    gate, passes = Gate(), []
+
+    @app.task(backoff=0)
+    async def changing(run: Run):
+        passes.append(found := [])
+
+        async def one(name):
+            await run.step(f"{'old' if run.attempt == 1 else 'new'}-{name}", int)
+            found.append(await run.step(name, gate.find, name))
+            gate.open.set()
+
+        await asyncio.gather(one("ann"), one("bob"))
+        if run.attempt < 3:
+            raise RuntimeError("replay")
+
+    async with app.worker():
+        await changing.call()
+    assert passes == [["bob", "ann"]] * 3
+
+
+async def test_a_budget_wait_leaves_other_branches_running(app, worker, caxton_server):
+    caxton_server.http("budgets/put", limit={"key": "acme", "unit": "tokens", "amount": 10_000})
+    starts, paid = [], asyncio.Semaphore(0)
+
+    async def slow():
+        starts.append(1)
+        for _ in range(8):
+            await paid.acquire()
+
+    async def model(call):
+        call.spent("acme", "tokens", 300)
+        call.spent("acme", "tokens", 20)
+        paid.release()
+
+    @app.task
+    async def many(run: Run):
+        async with asyncio.TaskGroup() as group:
+            group.create_task(run.step("slow", slow))
+            for i in range(8):
+                group.create_task(
+                    run.effect(f"e{i}", model, charges=[Charge("acme", "tokens", 4000)])
+                )
+
+    async with worker:
+        await many.call(timeout=20)
+    assert starts == [1]
+    assert int(caxton_server.http("budgets/list")["budgets"][0]["spent"]) == 8 * 320
+
+
+async def test_a_step_that_its_task_group_cancelled_does_not_start_again(app, worker):
+    starts, started = [], asyncio.Event()
+
+    async def hang():
+        starts.append(1)
+        started.set()
+        await asyncio.Event().wait()
+
+    async def broken():
+        await started.wait()
+        raise KeyError("price")
+
+    @app.task
+    async def group(run: Run):
+        with pytest.RaisesGroup(StepFailed) as caught:
+            async with asyncio.TaskGroup() as tasks:
+                tasks.create_task(run.step("hang", hang))
+                tasks.create_task(run.step("broken", broken, tries=1))
+        await run.sleep("nap", 0.02)
+        (error,) = caught.value.exceptions
+        return [error.type, isinstance(error.__cause__, KeyError), "in broken" in error.traceback]
+
+    async with worker:
+        assert await group.call() == ["KeyError", True, True]
+    assert starts == [1]
+
+
+async def test_an_unawaited_task_still_makes_its_call(app, worker):
+    sent = []
+
+    @app.task
+    async def forgetful(run: Run):
+        async def send():
+            await run.effect("send", lambda call, n: sent.append(n), await run.step("load", int))
+
+        asyncio.create_task(send())  # noqa: RUF006
+
+    async with worker:
+        await forgetful.call()
+    assert sent == [0]
+
+
+async def test_streamed_text_survives_waits_and_the_retry_of_a_sibling(app, worker):
+    first, second, tries = asyncio.Event(), asyncio.Event(), []
+
+    @app.task
+    async def chat(run: Run):
+        async def flaky():
+            tries.append(1)
+            run.say(f" Try {len(tries)}." if len(tries) > 1 else "Oops.")
+            first.set()
+            await second.wait()
+            assert len(tries) > 1
+
+        async def draft(call):
+            await first.wait()
+            run.say("Draft.")
+            second.set()
+            return {"content": "Draft."}
+
+        run.say("> ")
+        await asyncio.gather(
+            run.step("flaky", flaky, backoff=0), run.effect("draft", draft, says=True)
+        )
+        await run.sleep("nap", 0.02)
+        run.say(" Sent.")
+        await run.sleep("again", 0.02)
+
+    async with worker:
+        text = ""
+        async for output in (await chat.submit()).follow():
+            text = output.text if output.replaces else text + output.text
+    assert text == "> Draft. Try 2. Sent."

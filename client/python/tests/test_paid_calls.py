@@ -1,0 +1,263 @@
+"""A call is repeated only after a fault of its own, and only as its policy allows."""
+
+import asyncio
+import threading
+import uuid
+from dataclasses import dataclass, field
+from urllib.error import HTTPError
+
+import pytest
+from waiting import until, until_suspended
+
+import caxton
+from caxton import Charge, Run, RunFailed, SyncRun
+
+
+def rejection(status, **headers):
+    return HTTPError(
+        "http://localhost",
+        status,
+        "rejected",
+        {k.replace("_", "-"): v for k, v in headers.items()},
+        None,
+    )
+
+
+def failing(*errors):
+    """Returns a body that raises these errors in turn and then succeeds, and its calls."""
+    calls = []
+
+    def body(*call):
+        calls.append(call)
+        if len(calls) <= len(errors):
+            raise errors[len(calls) - 1]
+        return "ok"
+
+    return body, calls
+
+
+async def test_nested_waits_and_a_siblings_timeout_do_not_repeat_an_effect(app):
+    transfers, (other, tries) = [], failing(TimeoutError())
+
+    @app.task
+    async def wire(run: Run):
+        async def pay(call):
+            transfers.append(call.number)
+            await asyncio.to_thread(until, lambda: tries)
+            await run.sleep("submitted", 0.3)
+            await run.sleep("polled", 0.02)
+            return "paid"
+
+        return await asyncio.gather(
+            run.effect("pay", pay, hold_for="ops"), run.effect("other", other)
+        )
+
+    async with app.worker(cached_runs=0):
+        assert await wire.call(timeout=20) == ["paid", "ok"]
+    assert (transfers, len(tries)) == ([1], 2)
+
+
+def test_one_attempt_allows_no_repeat_beside_a_sibling(app):
+    pay, calls = failing(TimeoutError())
+
+    @app.task(attempts=1)
+    async def once(run: Run):
+        await asyncio.gather(run.effect("pay", pay), run.step("s", asyncio.sleep, 0.3))
+
+    with app.worker(), pytest.raises(RunFailed, match="unknown"):
+        once.call_sync()
+    assert len(calls) == 1
+
+
+def test_a_rejected_repetition_does_not_settle_a_doubt(app):
+    pay, calls = failing(ConnectionResetError(), rejection(409))
+
+    @app.task(backoff=0)
+    def paying(run: SyncRun):
+        return run.effect("pay", pay)
+
+    with app.worker():
+        assert paying.call_sync() == "ok"
+    assert len({call.idempotency_key for (call,) in calls}) == 1
+
+
+@pytest.mark.parametrize("kind", ["step", "effect"])
+def test_retry_after_is_awaited_across_workers(app, caxton_server, kind):
+    body, calls = failing(*[rejection(429, Retry_After="3600")] * 9)
+
+    @app.task
+    def limited(run: SyncRun):
+        with pytest.raises(caxton.OperationFailed) as failed:
+            getattr(run, kind)("model", body)
+        return failed.value.status
+
+    with app.worker():
+        until_suspended(caxton_server, handle := limited.submit_sync())
+    with app.worker(cached_runs=0):
+        caxton_server.advance(3500)
+        assert len(calls) == 1
+        caxton_server.advance(5 * 3600)
+        assert handle.result_sync(20) == 429
+    assert len(calls) == 5
+
+
+@pytest.mark.parametrize("kind", ["step", "effect"])
+def test_a_predicate_ends_the_tries_for_every_pass(app, kind):
+    body, calls = failing(rejection(503), rejection(400))
+
+    @app.task
+    def picky(run: SyncRun):
+        with pytest.raises(caxton.OperationFailed) as failed:
+            getattr(run, kind)("model", body, backoff=0, retry_if=caxton.is_transient)
+        run.sleep("replay", 0.02)
+        return failed.value.status
+
+    with app.worker(cached_runs=0):
+        assert picky.call_sync() == 400
+    assert len(calls) == 2
+
+
+def test_a_write_inside_an_effect_waits_for_the_quota(app, caxton_server):
+    caxton_server.http("quotas/set", stored_bytes=100_000)
+    sent = []
+
+    @app.task
+    def wire(run: SyncRun):
+        def transfer(call):
+            sent.append(1)
+            run.client.documents.put_sync("out", "x" * 300_000)
+
+        run.effect("wire", transfer, hold_for="finance")
+
+    with app.worker():
+        until_suspended(caxton_server, handle := wire.submit_sync())
+        assert "quota" in str(caxton_server.http("tasks/explain", task_id=handle.id))
+        caxton_server.http("quotas/set", stored_bytes=10_000_000)
+        handle.result_sync(20)
+    assert sent == [1]
+
+
+def test_an_unencodable_result_is_not_paid_for_again(app, caxton_server):
+    sent = []
+
+    @app.task
+    def mail(run: SyncRun):
+        return run.effect("mail", lambda call: sent.append(1) or object())
+
+    with app.worker():
+        handle = mail.submit_sync()
+        for settle in (False, True):
+            with pytest.raises(RunFailed, match="the call was made") as failed:
+                handle.result_sync()
+            if settle:
+                handle.settle_sync("mail", "sent")
+            caxton_server.http("tasks/redrive", selection={"task_ids": [failed.value.id]})
+        assert handle.result_sync() == "sent"
+    assert sent == [1]
+
+
+def test_a_look_up_that_returns_false_has_found_nothing(app):
+    send, calls = failing(TimeoutError())
+
+    @app.task(backoff=0)
+    def mail(run: SyncRun):
+        return run.effect("mail", send, look_up=lambda call: False)
+
+    with app.worker():
+        assert mail.call_sync() == "ok"
+    assert len(calls) == 2
+
+
+@pytest.mark.parametrize("to_thread", [False, True])
+def test_a_look_up_waits_for_the_thread_that_timed_out(app, to_thread):
+    looked, paid = threading.Event(), []
+
+    def pay(call):
+        looked.wait()
+        paid.append(call.number)
+
+    def look_up(call):
+        found = "paid" if paid else None
+        looked.set()
+        return found
+
+    @app.task
+    async def paying(run: Run):
+        body = (lambda call: asyncio.to_thread(pay, call)) if to_thread else pay
+        return await run.effect("pay", body, timeout=0.3, tries=2, look_up=look_up)
+
+    with app.worker():
+        assert paying.call_sync() == "paid"
+    assert paid == [1]
+
+
+def test_a_postponed_call_spends_nothing(app, caxton_server):
+    caxton_server.http("budgets/put", limit={"key": "acme", "unit": "tokens", "amount": 10_000})
+    model, _ = failing(*[caxton.RetryAfter(0, charged=False)] * 3)
+
+    @app.task
+    def chat(run: SyncRun):
+        run.effect("model", model, charges=[Charge("acme", "tokens", 1000)])
+
+    with app.worker():
+        chat.call_sync()
+    assert int(caxton_server.http("budgets/list")["budgets"][0]["spent"]) == 1000
+
+
+async def test_async_steps_of_a_blocking_handler_share_the_workers_loop(app):
+    async def loop_id():
+        return id(asyncio.get_running_loop())
+
+    @app.task
+    def blocking(run: SyncRun):
+        return [run.step(key, loop_id) for key in "ab"]
+
+    async with app.worker():
+        assert await blocking.call() == [await loop_id()] * 2
+
+
+@dataclass
+class Ticket:
+    id: str = field(default_factory=lambda: uuid.uuid4().hex)
+
+
+def test_generated_defaults_are_the_same_in_every_pass(app):
+    seen = []
+
+    @app.task
+    def order(run: SyncRun, ticket: Ticket):
+        seen.append((ticket, run.signal("next", returns=Ticket)))
+        run.sleep("replay", 0.02)
+
+    with app.worker(cached_runs=0):
+        handle = app.remote("order").submit_sync({})
+        handle.signal_sync("next", {})
+        handle.result_sync()
+    assert seen == [seen[0]] * 2
+
+
+@pytest.mark.long
+def test_results_survive_an_outage_that_outlasts_the_lease(cluster):
+    calls, answer = [], threading.Event()
+    with caxton.Client(timeout=2) as client:
+        app = caxton.App(client)
+
+        def paid(*call):
+            calls.append(len(call))
+            return answer.wait()
+
+        @app.task
+        async def both(run: Run):
+            return await asyncio.gather(run.step("s", paid), run.effect("e", paid, hold_for="ops"))
+
+        with app.worker(lease=3) as worker:
+            handle = both.submit_sync()
+            until(lambda: len(calls) == 2)
+            lease = worker._stops[0].__self__._lease
+            for node in cluster.nodes:
+                node.kill()
+            answer.set()
+            until(lambda: lease.ended.done)
+            cluster.start()
+            assert handle.result_sync(60) == [True, True]
+    assert sorted(calls) == [0, 1]
