@@ -50,6 +50,29 @@ async def test_each_person_found_is_paid_once(app, worker, detour):
         assert await pay_all.call() == paid == ["bob", "ann"]
 
 
+async def test_sets_of_tasks_and_coroutines_have_one_order(app):
+    passes, ballast = [], []
+
+    @app.task(backoff=0)
+    async def limited(run: Run):
+        slots = asyncio.Semaphore(2)
+
+        async def one(n):
+            async with slots:
+                return await run.step(f"s{n}", int, n)
+
+        ballast.append([asyncio.Future() for _ in range(7)])
+        seen = [await each for each in asyncio.as_completed([one(n) for n in range(12)])]
+        done, _ = await asyncio.wait({asyncio.create_task(one(n)) for n in range(12, 24)})
+        passes.append(seen + [task.result() for task in done])
+        if run.attempt < 4:
+            raise RuntimeError("replay")
+
+    async with app.worker():
+        await limited.call(timeout=20)
+    assert passes == [passes[0]] * 4
+
+
 def test_threads_observe_the_recorded_order(app, worker):
     seen = []
 

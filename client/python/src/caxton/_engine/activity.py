@@ -15,6 +15,7 @@ from contextvars import Context, ContextVar
 from typing import Any
 
 from caxton._engine.blocked import thread_waits, waits_only_for
+from caxton._engine.task_order import NumberedTask, start_coroutines_in_order
 from caxton._runtime import Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
@@ -32,6 +33,7 @@ class Activity:
     def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
+        self.task_count = 0
         self.tasks: set[asyncio.Task[Any]] = set()
         # The threads and tasks that work for this code, and that can outlive its timeout.
         self.jobs: list[Promise[Any]] = []
@@ -186,6 +188,14 @@ def _watch(loop: Any) -> None:
 
         return plain_run_in_executor(None, run)
 
+    def create_task(work: Any, **options: Any) -> Any:
+        if not (activity := current_activity.get()) or loop.get_task_factory():
+            return plain_create_task(work, **options)
+        activity.task_count += 1
+        return NumberedTask(activity.task_count, work, loop=loop, **options)
+
+    start_coroutines_in_order(current_activity.get)
+    plain_create_task, loop.create_task = loop.create_task, create_task
     plain_run_in_executor = loop.run_in_executor
     loop.call_soon, loop.run_in_executor = call_soon, run_in_executor
     loop.call_at, loop.call_later = timed(loop.call_at), timed(loop.call_later)

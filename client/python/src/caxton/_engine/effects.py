@@ -218,6 +218,8 @@ class Effect:
         try:
             args = (call, *self.body.args)
             value = await self.body.once(live, operation, self.body.function, args)
+            if live.observer:
+                live.observer.called(operation, value, self._type.type, self.hold_for is not None)
         except Exception as error:
             await self._raised(call, error, in_doubt=settled == _REPEATED)
         else:

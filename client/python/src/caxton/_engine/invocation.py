@@ -55,6 +55,7 @@ class Invocation:
         self.defaults: dict[str, Operation] = {}
         # What the handler has reported of its task's charges.
         self.spent: list[Message] = []
+        self.observer = host.observer(self)
 
     async def load(self) -> None:
         summary, entries = await self.journal.read_all()
@@ -83,6 +84,8 @@ class Invocation:
             self.check()
             result = await handler()
             await self._run_forgotten_tasks()
+            if self.observer:
+                self.observer.returned(result)
             if not self.ended.done:
                 self.output.finish(self.root)
             return result
@@ -203,7 +206,7 @@ class Invocation:
                 scope.wake_all()
         return exit
 
-    def begin(self, prefix: str, given: Any, kind: int) -> Operation:
+    def begin(self, prefix: str, given: Any, kind: int, *arguments: Any) -> Operation:
         scope, space = self.scope(), self.key_space()
         key = space.prefix + escape(f"{prefix}{given}")
         with self.lock:
@@ -219,7 +222,10 @@ class Invocation:
                 )
             else:
                 space.keys.add(key)
-                return self.open(scope, key, kind)
+                operation = self.open(scope, key, kind)
+                if self.observer:
+                    self.observer.began(operation, arguments)
+                return operation
         raise self.fail(FinalFailure(f"key '{key}' {problem}"))
 
     def open(self, scope: Scope, key: str, kind: int) -> Operation:

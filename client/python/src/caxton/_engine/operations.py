@@ -120,6 +120,8 @@ async def observe(
                 exchange.watch(operation.key, operation.kind, -1)
     if not operation.delivered:
         raise HandlerExit("the handler or step has returned") if scope.returned else scope.exit()
+    if live.observer:
+        live.observer.observed(operation)
 
 
 def _abandon(live: Invocation, operation: Operation) -> None:

@@ -1,8 +1,10 @@
 """Decides on what terms an idle run is suspended."""
 
 import time
+from typing import Any
 
 from caxton._engine.history import History
+from caxton._engine.observer import Observer
 from caxton._engine.scope import Scope
 from caxton._protocol import Message, pb
 
@@ -19,6 +21,9 @@ class Host:
 
     def cache_size(self) -> int | None:
         """Returns None if the handler cannot stay in the worker while its run is suspended."""
+        return None
+
+    def observer(self, invocation: Any) -> Observer | None:
         return None
 
     def is_notified(self) -> bool:

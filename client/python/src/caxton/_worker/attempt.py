@@ -4,6 +4,7 @@ import asyncio
 
 from caxton import _trace
 from caxton._engine.invocation import Invocation
+from caxton._engine.observer import Observer
 from caxton._engine.scheduler import Suspended
 from caxton._engine.suspension import Host, recheck_millis
 from caxton._log import log, unwrap
@@ -73,6 +74,9 @@ class Attempt(Host):
 
     def cache_size(self) -> int | None:
         return self._slots.cache.size if self._slots.cache and not self._slots.draining else None
+
+    def observer(self, invocation: Invocation) -> Observer | None:
+        return self._slots.observe(invocation) if self._slots.observe else None
 
     def is_notified(self) -> bool:
         return self._slots.streaming

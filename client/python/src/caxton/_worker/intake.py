@@ -41,7 +41,7 @@ class Intake:
         self._attempts: dict[str, Attempt] = {}
         # A renewal can deliver a grant before the stream does.
         self._redelivered: deque[tuple[str, int]] = deque(maxlen=64)
-        self._slots = Slots(served.concurrency, cache, self._give_credit)
+        self._slots = Slots(served, cache, self._give_credit)
         self._stream: Stream | None = None
         self._credit = self._reopened = 0
         lease.held, lease.on_renewed = self._held, self._on_renewed

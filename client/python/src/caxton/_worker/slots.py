@@ -4,6 +4,8 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
+from caxton._engine.invocation import Invocation
+from caxton._engine.observer import Observer
 from caxton._protocol import Message
 from caxton._worker.run_cache import RunCache
 from caxton.run.run import Run
@@ -16,13 +18,14 @@ class Served:
     handler: Callable[[Run], Awaitable[bytes | None]]
     blocking: bool | Callable[[Message], bool]
     concurrency: int
+    observe: Callable[[Invocation], Observer] | None = None
 
 
 class Slots:
     """Limits the running handlers. A stateful agent has no cache."""
 
-    def __init__(self, size: int, cache: RunCache | None, on_free: Callable[[], None]) -> None:
-        self.cache = cache
+    def __init__(self, served: Served, cache: RunCache | None, on_free: Callable[[], None]) -> None:
+        self.cache, self.observe, size = cache, served.observe, served.concurrency
         # Resumed and redelivered grants need no credit, so credit alone is no bound.
         self.running = asyncio.Semaphore(size)
         self.free = size

@@ -309,8 +309,8 @@ class Run(RunContext):
             live.scheduler.exchange.queue(pb.RunItem(spending=pb.Spending(spent=live.spent)))
             live.scheduler.advance()
 
-    def _begin(self, key: str, kind: int) -> Operation:
-        return self._live.begin(self._prefix, key, kind)
+    def _begin(self, key: str, kind: int, *arguments: Any) -> Operation:
+        return self._live.begin(self._prefix, key, kind, *arguments)
 
     def _step(
         self,
@@ -321,7 +321,7 @@ class Run(RunContext):
         started: bool,
     ) -> tuple[Operation, Work]:
         body = tries_for(function, args, options, StepOptions)
-        operation = self._begin(key, pb.ENTRY_KIND_STEP)
+        operation = self._begin(key, pb.ENTRY_KIND_STEP, function, *args)
         return operation, steps.Step(
             self._live, operation, body, options.get("returns", ...), started
         ).run
@@ -330,7 +330,7 @@ class Run(RunContext):
         self, key: str, function: Callable[..., Any], args: tuple[Any, ...], options: EffectOptions
     ) -> tuple[Operation, Work]:
         body = tries_for(function, args, options, EffectOptions)
-        operation = self._begin(key, pb.ENTRY_KIND_EFFECT)
+        operation = self._begin(key, pb.ENTRY_KIND_EFFECT, function, *args)
         effect = Effect(
             self._live,
             operation,
@@ -411,7 +411,7 @@ class Run(RunContext):
         return child
 
     def _remote(self, key: str, kind: int, item: Message, read: Reader[T]) -> Pending[T]:
-        live, operation = self._live, self._begin(key, kind)
+        live, operation = self._live, self._begin(key, kind, item)
         known = live.history.entries.get(operation.key)
         exists = known and same_terms(known.question.asked, item.question)
         start_remote(live, operation, None if exists else item)

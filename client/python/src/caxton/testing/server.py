@@ -5,17 +5,22 @@ from __future__ import annotations
 import asyncio
 import os
 import warnings
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from http.client import HTTPException
-from typing import Any
+from typing import Any, TypeVar
 
-from caxton import App, Client
+from caxton import App, Client, Function, Handle
+from caxton._runtime import blocking
+from caxton.testing._check import Check
 from caxton.testing._http import post
 from caxton.testing._process import run_server
 from caxton.testing._served import ServedApp
+
+In = TypeVar("In")
+Out = TypeVar("Out")
 
 
 @dataclass(frozen=True)
@@ -60,6 +65,26 @@ class TestServer:
         The options are those of `App.worker`. The client is closed at the end of the block.
         """
         return ServedApp(app, client or self.client(), options)
+
+    async def check_async(
+        self,
+        function: Function[In, Out],
+        input: In | None = None,
+        *,
+        setup: Callable[[], Any] | None = None,
+        drive: Callable[[Handle[Out]], Any] | None = None,
+        invariant: Callable[[Out], Any] | None = None,
+        timeout: float = 30,
+    ) -> int:
+        """Serves the function's app, and runs it once for each point that can be interrupted.
+
+        Each run is preceded by `setup()`, accompanied by `drive(handle)` and followed by
+        `invariant(result)`. Raises `AssertionError` for the first interruption that changes the
+        run's behaviour, and otherwise returns the number of interruptions.
+        """
+        return await Check(self, function, input, setup, drive, invariant, timeout).run()
+
+    check = blocking(check_async)
 
     def advance(
         self,

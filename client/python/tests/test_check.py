@@ -1,0 +1,75 @@
+import asyncio
+import random
+
+import pytest
+
+from caxton import Run, SyncRun
+
+
+def test_a_missing_idempotency_key_is_found(app, caxton_server):
+    charges = []
+
+    @app.task
+    def order(run: SyncRun):
+        run.effect("charge", lambda call: charges.append(1))
+
+    with pytest.raises(AssertionError, match="effect 'charge' of order ran twice"):
+        caxton_server.check(order, setup=charges.clear, invariant=lambda _: len(charges) == 1)
+
+
+def test_an_unrecorded_random_branch_is_found(app, caxton_server):
+    coin = random.Random(1)
+
+    @app.task
+    async def toss(run: Run):
+        await run.step(coin.choice(["heads", "tails"]), int)
+
+    with pytest.raises(AssertionError, match=r"the replay .* '(heads|tails)'"):
+        caxton_server.check(toss)
+
+
+def test_state_that_a_step_changes_is_found(app, caxton_server):
+    @app.task
+    async def chat(run: Run):
+        messages = []
+        await run.step("remember", messages.append, "hello")
+        await run.step("model", len, messages)
+
+    with pytest.raises(AssertionError, match=r"'model' was given ..hello.. in one pass and \[]"):
+        caxton_server.check(chat)
+
+
+def test_a_run_that_needs_a_driver_is_explained(app, caxton_server):
+    @app.task
+    async def waiting(run: Run):
+        await run.signal("go")
+
+    with pytest.raises(AssertionError, match=r"waits for go.*drive="):
+        caxton_server.check(waiting, timeout=2)
+
+
+async def test_a_correct_agent_passes(app, caxton_server):
+    ledger, wires = {}, []
+
+    @app.task
+    async def tool(run: Run, n: int) -> int:
+        return await run.effect("pay", lambda call: ledger.setdefault(call.idempotency_key, n))
+
+    @app.task
+    async def agent(run: Run) -> int:
+        total = sum([await run.step(f"think-{n}", int, n) for n in range(13)])
+        await run.sleep("overnight", 86_400)
+        assert await run.approve("ok", "Pay?", timeout=3600)
+        await run.effect("wire", lambda call, wires: wires.append(total), wires, hold_for="ops")
+        return sum(await asyncio.gather(*(run.call(f"t{n}", tool, n) for n in (1, 2))))
+
+    async def approve(handle):
+        await handle.answer(await handle.question("ok"), "yes")
+
+    def invariant(result):
+        assert (result, sorted(ledger.values()), wires) == (3, [1, 2], [78])
+
+    interruptions = await caxton_server.check_async(
+        agent, setup=lambda: (ledger.clear(), wires.clear()), drive=approve, invariant=invariant
+    )
+    assert interruptions == 20 + 1 + 3
