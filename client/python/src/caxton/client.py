@@ -122,10 +122,10 @@ class Client:
     ) -> Message:
         """Also recognizes a run that an SDK without marks and notes submitted with this input."""
         try:
-            return await send()
+            return await within_quota(send)
         except AlreadyExists:
             bare = await self._references.slim(_codec.encode_bare(input, type), "the input")
             if bare == task.payload:
                 raise
         task.payload = bare
-        return await send()
+        return await within_quota(send)

@@ -11,8 +11,7 @@ const SECRET =
 const URL_SECRETS = /(?<=:\/\/)[^/]*@|\?.*/g;
 const SAFE_HEADER = /^retry-after|^content-type$|ratelimit|request-?id$/;
 const RESPONSE_FIELDS = ["status", "statusCode", "statusText", "ok", "headers", "data"];
-// JavaScript cannot find other classes by name. Remembering those that this process has seen would
-// make `instanceof` differ after a recovery.
+// JavaScript cannot find other classes by name; see matchRecordedClasses.
 const CLASSES = new Map<string, { prototype: Error }>(
   Object.entries({
     ...errors,
@@ -26,6 +25,8 @@ const CLASSES = new Map<string, { prototype: Error }>(
     URIError,
   }),
 );
+
+const recordedClasses = new WeakMap<object, string[]>();
 
 function isError(value: unknown): value is Error {
   return types.isNativeError(value) || classNames(value).includes("Error");
@@ -59,6 +60,7 @@ export function rebuild(type: string, message: string, data?: unknown): Error {
   const error = Object.setPrototypeOf(new Error(message), base.prototype) as Error;
   const define = (key: string, value: unknown, enumerable = false) =>
     Object.defineProperty(error, key, { value, enumerable, writable: true, configurable: true });
+  if (!names.every((each) => CLASSES.has(each) || each === "Error" || each === "Object")) matchRecordedClasses(error, names);
   if (error.constructor.name !== name)
     define("constructor", { [name]: class extends Error {} }[name]);
   define("name", name);
@@ -67,6 +69,19 @@ export function rebuild(type: string, message: string, data?: unknown): Error {
     define(key, value, !["name", "cause", "errors"].includes(key));
   }
   return error;
+}
+
+/** Lets `instanceof` compare a rebuilt error by class name, which is the same in every process. */
+function matchRecordedClasses(error: Error, names: string[]): void {
+  recordedClasses.set(error, names);
+  if (Object.hasOwn(Error, Symbol.hasInstance)) return;
+  Reflect.defineProperty(Error, Symbol.hasInstance, {
+    configurable: true,
+    writable: true,
+    value(this: ErrorConstructor, value: object): boolean {
+      return Function.prototype[Symbol.hasInstance].call(this, value) || (recordedClasses.get(value)?.includes(this.name) ?? false);
+    },
+  });
 }
 
 function encodeAll(source: object, names: string[], size: number, depth: number): object {

@@ -101,7 +101,8 @@ class Exchange:
             entry = self._history.entries.get(key)
             return key == item.key or (entry is not None and not is_settled(entry))
 
-        eager = list(itertools.islice(filter(is_open, self._eager), _EAGER_LISTED_MAX))
+        limit = None if self._journal.older_cluster else _EAGER_LISTED_MAX
+        eager = list(itertools.islice(filter(is_open, self._eager), limit))
         wait.keys.extend([*filter(is_open, self._lazy), *eager])
         wait.more = len(eager) == _EAGER_LISTED_MAX
         if suspend and (wait.keys or wait.blocked or suspend.wake_millis):
@@ -111,7 +112,7 @@ class Exchange:
     async def send(self, items: list[Message]) -> bool:
         """Returns whether the run is now suspended."""
         try:
-            results = await self._write(items)
+            results = await self._journal.send_in_order(items)
             written = list(itertools.takewhile(lambda one: not one.HasField("refusal"), results))
             if written:
                 count = len(written) if items[0].WhichOneof("action") else 0
@@ -128,16 +129,16 @@ class Exchange:
         except InvalidArgument as error:
             raise FinalFailure(f"'{_culprit(items, error).key}' was rejected: {error}") from None
 
-    async def _write(self, items: list[Message]) -> Sequence[Message]:
-        if len(items) > 1:
-            return await self._journal.send_in_order(items)
-        return [await self._journal.send(items[0])]
-
     async def receive(self, outcomes: Message, written: Sequence[Message] = ()) -> None:
         entries = {result.effect.key: result.effect for result in written if result.effect.key}
         for entry in outcomes.entries:
             known = self._history.entries.get(entry.key)
-            if entry.key in entries or not known or known.outcome < entry.outcome:
+            if (
+                entry.key in entries
+                or not known
+                or not is_settled(known)
+                or known.outcome < entry.outcome
+            ):
                 entries[entry.key] = entry
         short = [key for key, entry in entries.items() if entry.truncated and is_settled(entry)]
         entries.update((entry.key, entry) for entry in await self._journal.read(short))

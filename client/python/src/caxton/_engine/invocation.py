@@ -55,12 +55,14 @@ class Invocation:
         self.defaults: dict[str, Operation] = {}
         # What the handler has reported of its task's charges.
         self.spent: list[Message] = []
+        # Describes state that only the handler itself may change, and gives the error otherwise.
+        self.guarded_state: tuple[Callable[[], str], str] | None = None
         self.observer = host.observer(self)
 
     async def load(self) -> None:
         summary, entries = await self.journal.read_all()
         self.history.load(entries, summary.outcomes)
-        if summary.parts:
+        if summary.parts and not self.journal.older_cluster:
             self.output.load(await self.journal.read_parts(summary.parts))
 
     async def around(self, handler: Callable[[], Awaitable[T]]) -> T:

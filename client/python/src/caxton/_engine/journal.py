@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Any, Protocol
 
 from caxton._engine.history import History
+from caxton._engine.older_cluster import translate
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise
 from caxton._transport.transport import Transport
@@ -34,6 +35,8 @@ class Agent(Protocol):
     transport: Transport
     references: References
     expires: float
+    # The cluster is known to be below feature level 12.
+    older_cluster: bool
     # The results that are being recorded. The registration must outlast them.
     reports: set[object]
 
@@ -47,6 +50,7 @@ class Journal:
     def __init__(self, agent: Agent, subject: Message, history: History) -> None:
         self.agent = agent
         self.subject = subject
+        self.older_cluster = agent.older_cluster
         # Unset from the moment that a suspension is sent until the run has a grant again.
         self.held: Promise[None] = Promise()
         self.held.set(None)
@@ -60,15 +64,37 @@ class Journal:
         return item
 
     async def send(self, item: Message) -> Message:
-        result = await self.agent.item("AdvanceRuns", "items", self.addressed(item))
-        self._history.run_id = result.run_id or self._history.run_id
-        return result
+        return (await self.send_in_order([item]))[0]
 
     async def send_in_order(self, items: Sequence[Message]) -> Sequence[Message]:
-        request = pb.AdvanceRunsRequest(items=map(self.addressed, items))
-        results: Sequence[Message] = (await self.agent.call("AdvanceRuns", request)).results
+        if not self.older_cluster:
+            try:
+                return await self._write(items)
+            except CaxtonError as error:
+                if error.reason != "UNSUPPORTED":
+                    raise
+                self.older_cluster = True
+        return [await translate(item, self._write_older, self._release) for item in items]
+
+    async def _write(self, items: Sequence[Message]) -> Sequence[Message]:
+        if len(items) == 1:
+            results = [await self.agent.item("AdvanceRuns", "items", self.addressed(items[0]))]
+        else:
+            request = pb.AdvanceRunsRequest(items=map(self.addressed, items))
+            results = (await self.agent.call("AdvanceRuns", request)).results
         self._history.run_id = results[0].run_id or self._history.run_id
         return results
+
+    async def _write_older(self, item: Message) -> Message:
+        (result,) = await self._write([item])
+        # If the level has just been raised, this invocation could not learn all numbers.
+        result.effect.outcome = 0
+        return result
+
+    async def _release(self, delay_millis: int) -> None:
+        if id := self.subject.task_id:
+            release = pb.Release(task_id=id, fence=self.subject.fence, delay_millis=delay_millis)
+            await self.agent.item("ReleaseTasks", "releases", release)
 
     async def report(self, item: Message, after: Promise[None] | None) -> Message:
         """Sends the result of a call, which is worth recording even if the lease has ended."""
@@ -93,6 +119,7 @@ class Journal:
             return await self.agent.transport.all_pages("GetRun", request)
 
         pages = await self.agent.retry(read)
+        self.older_cluster &= not pages[0].run.outcomes
         return pages[0].run, [each for page in pages for each in page.entries if not each.derived]
 
     async def read(self, keys: Sequence[str]) -> list[Message]:
@@ -102,6 +129,8 @@ class Journal:
             entries += await self.agent.retry(
                 lambda some=some: self.agent.transport.list_all("GetRun", some, "entries")
             )
+        for entry in entries if self.older_cluster else ():
+            entry.outcome = 0
         return entries
 
     async def read_parts(self, count: int) -> list[Message]:

@@ -164,7 +164,11 @@ class Scheduler:
         if has_items and self.root.activity.active_for() == math.inf:
             return  # The handler may start more in this turn.
         suspend, pinned = (None, False) if stalls or failed or self.holds else self._terms()
-        if waiting and not suspend and not self._host.is_notified():
+        if (
+            waiting
+            and not suspend
+            and (self._journal.older_cluster or not self._host.is_notified())
+        ):
             exchange.stale |= time.monotonic() >= self._asked + _UNNOTIFIED_SECONDS
             self._wake_in(_UNNOTIFIED_SECONDS)
         listed = not stalls and (waiting or bool(suspend))
@@ -178,7 +182,8 @@ class Scheduler:
         finished = root.returned and not stall and all(each.racing for each in root.running)
         if finished or not (pauses or self.exchange.is_waiting()) or not root.is_idle(bool(stall)):
             return None, False
-        size, pinned = self._host.cache_size(), bool(self.pauses) or suspension.is_pinned(root)
+        size = None if self._journal.older_cluster else self._host.cache_size()
+        pinned = bool(self.pauses) or suspension.is_pinned(root)
         if pinned and size is None:
             self._idle_since = self._idle_since or time.monotonic()
             end = self._idle_since + suspension.linger_seconds(root, self.exchange.awaited())

@@ -84,6 +84,7 @@ class Tries:
             if operation.stopped.done:
                 raise Dropped
             scope = operation.inner = Scope(live.history, live.scheduler.advance, operation)
+        state = _guarded_state(live, operation)
         try:
             if self._limit is None and not detached:
                 return await _inside(live, scope, function, args)
@@ -99,6 +100,8 @@ class Tries:
             problem = f"the function of '{operation.key}' is called with ({given}), but {error}"
             raise live.fail(FinalFailure(problem), scope) from None
         finally:
+            if state and live.guarded_state and _guarded_state(live, operation) not in ("", state):
+                live.scheduler.fail(FinalFailure(live.guarded_state[1]))
             with live.lock:
                 incomplete, operation.inner = scope.incomplete, None
                 if function is self.function and not incomplete and not scope.closed:
@@ -124,6 +127,14 @@ class Tries:
                         straggler.cancel()
                 raise TimeoutError(f"no result within {self._limit} s")
         return job.result()
+
+
+def _guarded_state(live: Invocation, operation: Operation) -> str:
+    """Empty unless the handler can do nothing but wait for this operation."""
+    with live.lock:
+        alone = live.guarded_state and operation.waiters and live.root.queue.open == {operation}
+        alone = alone and not live.root.outside_wait()
+    return live.guarded_state[0]() if alone and live.guarded_state else ""
 
 
 def asks_for_later(error: Exception) -> RetryAfter | QuotaExceeded | None:

@@ -102,7 +102,7 @@ class HeldGrant:
             **self._held,
             message=describe(error),
             final=isinstance(error, FinalFailure),
-            traceback=_traceback(error),
+            traceback="" if self._lease.older_cluster else _traceback(error),
         )
         if isinstance(error, RetryAfter):
             failure.delay_millis = max(1, millis(error.delay))

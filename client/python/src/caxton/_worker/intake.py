@@ -19,6 +19,7 @@ from caxton.errors import CaxtonError
 __all__ = ["Intake", "Served"]
 
 _UNWIND_SECONDS = 1
+_LEVEL_CHECK_SECONDS = 30
 
 
 class Intake:
@@ -44,6 +45,7 @@ class Intake:
         self._slots = Slots(served, cache, self._give_credit)
         self._stream: Stream | None = None
         self._credit = self._reopened = 0
+        self._next_level_check = 0.0
         lease.held, lease.on_renewed = self._held, self._on_renewed
         self._reader = start_io(self._read())
         lease.ended.on_done(lambda: post(io_loop(), self._stop, "the worker's lease has ended"))
@@ -98,7 +100,7 @@ class Intake:
                 credit=self._credit,
                 held_grants=self._held(),
                 push_cancellations=True,
-                push_changes=True,
+                push_changes=time.monotonic() >= self._next_level_check,
                 take_turns=self._take_turns,
             )
             try:
@@ -107,18 +109,21 @@ class Intake:
                     "StreamGrants", request, more=True
                 ) as stream:
                     self._set_stream(stream)
+                    if not opening.push_changes:
+                        asyncio.get_running_loop().call_later(_LEVEL_CHECK_SECONDS, stream.close)
                     self._give_credit()
                     async for response in stream:
+                        self._lease.older_cluster = not opening.push_changes
                         pause = 0.01
                         self._on_grants(response)
             except CaxtonError as error:
                 if error.reason == "AGENT_DRAINING":
                     return
-                if error.reason == "UNSUPPORTED":
-                    log.warning(
-                        "this worker takes no runs until all servers are upgraded: %s", error
-                    )
-                    pause = 5
+                if error.reason == "UNSUPPORTED" and opening.push_changes:
+                    if not self._lease.older_cluster:
+                        log.warning("replays keep their order only after 'cluster raise-level'")
+                    self._lease.older_cluster = True
+                    self._next_level_check = time.monotonic() + _LEVEL_CHECK_SECONDS
                 elif not error.transient and error.reason not in (
                     "STREAM_REPLACED",
                     "LIMIT_REACHED",

@@ -28,6 +28,7 @@ class AgentLease:
         self.transport = client._transport
         self.references = client._references
         self.reports: set[object] = set()
+        self.older_cluster = False
         self.agent_id = agent_id
         self.epoch = epoch
         self.expires = time.monotonic() + seconds

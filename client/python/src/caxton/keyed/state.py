@@ -11,6 +11,8 @@ from caxton.errors import FinalFailure, PayloadError
 
 S = TypeVar("S")
 
+# Watching a larger state for changes would slow every step down.
+_GUARDED_BYTES_MAX = 65_536
 _CHANGED_IN_STEP = (
     "the state cannot be changed inside a step or an effect, because a replay would skip the"
     " change. Return a value from it, and change the state afterwards"
@@ -37,6 +39,8 @@ class State(Generic[S]):
         except PayloadError as error:
             # This failure is retried, because a worker with newer code may read the state.
             raise RuntimeError(f"for the key {key!r}, {error}") from None
+        if not stored or len(stored.data) <= _GUARDED_BYTES_MAX:
+            live.guarded_state = lambda: repr(self._value), _CHANGED_IN_STEP
 
     @property
     def value(self) -> S:

@@ -64,10 +64,11 @@ class MessageLoop:
         async def take_turn() -> None:
             if delivered.delivery_count > 1:
                 # A delivery does not name its run, but the response to any write does.
-                await live.journal.send(pb.RunItem(awaits=pb.AwaitOutcomes()))
+                marker = pb.RecordStep(value=True, result=b"1")
+                await live.journal.send(pb.RunItem(key="caxton-redelivered", step=marker))
                 await live.load()
-                # Earlier releases recorded this value for the same purpose.
                 live.history.reached.add("caxton-redelivered")
+                del live.history.entries["caxton-redelivered"]
             await self._turns.take(run, handler, message, self._handlers.timeout)
 
         await live.around(take_turn)
