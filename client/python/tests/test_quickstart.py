@@ -76,6 +76,8 @@ def test_testing_guide(caxton_server):
     guide = {}
     exec(code_blocks("docs/python/testing.md")[0], guide)
     guide["test_trial_ends_after_30_days"](caxton_server)
+    exec(code_blocks("docs/python/testing.md")[1], guide)
+    guide["test_an_order_is_charged_once"](caxton_server)
 
 
 def wheel(folder):

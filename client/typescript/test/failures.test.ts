@@ -31,6 +31,7 @@ test("the cause keeps plain properties but no credentials", () => {
   assert.deepEqual([type, cause.constructor.name], ["Declined", "Declined"]);
   assert.ok(cause instanceof RangeError && cause.cause instanceof TimeoutError);
   assert.deepEqual({ ...cause }, { ...kept, url: "db://h/p" });
+  assert.ok(cause instanceof Declined && !(new RangeError() instanceof Declined));
   assert.match(traceback, /failures\.test/);
 });
 

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from typing import Any, Literal
 
 from caxton import _codec, _environment
+from caxton._engine.pauses import within_quota
 from caxton._protocol import Message
 from caxton._runtime import blocking, io_loop
 from caxton._time import Duration, seconds

@@ -1,6 +1,7 @@
 """Starts the programs with the SDKs of this source tree or of a release."""
 
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -35,6 +36,18 @@ def _unpack(archive, folder, *options):
 def _is_ours(jar):
     with ZipFile(jar) as archive:
         return any(name.startswith("io/caxton/") for name in archive.namelist())
+
+
+def server_command(release, folder):
+    """Returns a script that takes the place of `caxton` for a release's server."""
+    jdk = subprocess.check_output([ROOT / "bin/caxton", "--print-java-home"], text=True).strip()
+    classes = _unpack(RELEASED / release / "build.tar.xz", folder / "classes")
+    jars = [jar for jar in (ROOT / "target/caxton/lib").glob("*.jar") if not _is_ours(jar)]
+    java = [f"{jdk}/bin/java", *JVM_OPTIONS, "-cp", ":".join(map(str, [classes, *jars]))]
+    script = folder / "caxton"
+    script.write_text(f'#!/bin/sh\nexec {shlex.join(java)} io.caxton.server.Main "$@"\n')
+    script.chmod(0o755)
+    return script
 
 
 def _java(release, folder):

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from builds import PROGRAMS, RELEASED
+from builds import PROGRAMS, RELEASED, server_command
 from phases import Phase, restored
 
 RELEASES = sorted(file.parent.name for file in RELEASED.glob("*/runs.json"))
@@ -53,6 +53,18 @@ def test_released_workers_start_runs_on_the_current_server(release, program, clu
     )
 
     assert points(calls) == points(expected["start"])
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("program", PROGRAMS)
+def test_workers_finish_them_below_the_current_level(release, program, tmp_path, monkeypatch):
+    monkeypatch.setenv("CAXTON_COMMAND", str(server_command(release, tmp_path / "server")))
+    expected = recorded(release, program)["finish"]
+
+    with restored(RELEASED / release / "runs.zip", tmp_path) as cluster:
+        finish = Phase(cluster, program, None, tmp_path / "work").finish(expected["runs"])
+
+    assert finish == expected
 
 
 def points(calls):

@@ -60,7 +60,8 @@ export function rebuild(type: string, message: string, data?: unknown): Error {
   const error = Object.setPrototypeOf(new Error(message), base.prototype) as Error;
   const define = (key: string, value: unknown, enumerable = false) =>
     Object.defineProperty(error, key, { value, enumerable, writable: true, configurable: true });
-  if (!names.every((each) => CLASSES.has(each) || each === "Error" || each === "Object")) matchRecordedClasses(error, names);
+  if (!names.every((each) => CLASSES.has(each) || each === "Error" || each === "Object"))
+    matchRecordedClasses(error, names);
   if (error.constructor.name !== name)
     define("constructor", { [name]: class extends Error {} }[name]);
   define("name", name);
@@ -79,7 +80,10 @@ function matchRecordedClasses(error: Error, names: string[]): void {
     configurable: true,
     writable: true,
     value(this: ErrorConstructor, value: object): boolean {
-      return Function.prototype[Symbol.hasInstance].call(this, value) || (recordedClasses.get(value)?.includes(this.name) ?? false);
+      return (
+        Function.prototype[Symbol.hasInstance].call(this, value) ||
+        (recordedClasses.get(value)?.includes(this.name) ?? false)
+      );
     },
   });
 }
