@@ -51,6 +51,7 @@ def relay(run, key: str):
 
 MISTAKES = {
     "mutate": lambda run, state: run.step("a", lambda: state.value.items.append(1)),
+    "alias": lambda run, state: run.step("a", state.value.items.append, 1),
     "assign": lambda run, state: run.step("a", state.clear),
     "typo": lambda run, state: setattr(state, "items", []),
     "wrong_type": lambda run, state: state.value.items.append("one"),
@@ -144,6 +145,7 @@ def test_a_schedule_calls_an_instance(caxton_server):
 def test_mistakes_fail_the_call():
     for mistake, problem in {
         "mutate": "inside a step",
+        "alias": "inside a step",
         "assign": "inside a step",
         "typo": "no attribute 'items'",
         "wrong_type": "expected int",

@@ -57,6 +57,19 @@ async def test_nested_waits_and_a_siblings_timeout_do_not_repeat_an_effect(app):
     assert (transfers, len(tries)) == ([1], 2)
 
 
+async def test_a_full_cache_interrupts_no_call(app, monkeypatch):
+    monkeypatch.setattr("caxton._worker.run_cache.CACHED_RUNS_DEFAULT", 2)
+    sent = []
+
+    @app.task
+    async def poll(run: Run, n: int):
+        await run.effect("send", lambda call: sent.append(n) or run.sleep("poll", 0.2))
+
+    async with app.worker(cached_runs=0, concurrency=4):
+        await asyncio.gather(*(poll.call(n) for n in range(20)))
+    assert sorted(sent) == list(range(20))
+
+
 def test_one_attempt_allows_no_repeat_beside_a_sibling(app):
     pay, calls = failing(TimeoutError())
 

@@ -39,13 +39,14 @@ def _is_ours(jar):
 
 
 def server_command(release, folder):
-    """Returns a script that takes the place of `caxton` for a release's server."""
+    """Returns a script that takes the place of `caxton` for a release."""
     jdk = subprocess.check_output([ROOT / "bin/caxton", "--print-java-home"], text=True).strip()
     classes = _unpack(RELEASED / release / "build.tar.xz", folder / "classes")
     jars = [jar for jar in (ROOT / "target/caxton/lib").glob("*.jar") if not _is_ours(jar)]
     java = [f"{jdk}/bin/java", *JVM_OPTIONS, "-cp", ":".join(map(str, [classes, *jars]))]
     script = folder / "caxton"
-    script.write_text(f'#!/bin/sh\nexec {shlex.join(java)} io.caxton.server.Main "$@"\n')
+    choice = '[ "$1" = server ] && main=server || main=client.cli'
+    script.write_text(f'#!/bin/sh\n{choice}\nexec {shlex.join(java)} io.caxton.$main.Main "$@"\n')
     script.chmod(0o755)
     return script
 

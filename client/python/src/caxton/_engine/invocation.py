@@ -9,7 +9,7 @@ import random
 import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
-from contextvars import ContextVar
+from contextvars import ContextVar, Token
 from typing import Any, TypeVar
 
 from caxton._engine.activity import current_activity
@@ -22,7 +22,7 @@ from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.suspension import Host
 from caxton._log import log
 from caxton._protocol import Message, pb
-from caxton._runtime import Promise, start_io
+from caxton._runtime import Promise, start_io, worker_loop
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, RetryAfter
 
 T = TypeVar("T")
@@ -38,6 +38,8 @@ class Invocation:
     def __init__(self, agent: Agent, subject: Message, grant: Message, host: Host) -> None:
         self.agent = agent
         self.grant = grant
+        # Where the async steps of a blocking handler run.
+        self.loop: asyncio.AbstractEventLoop | None = None
         self.history = History(grant.run_id)
         self.journal = Journal(agent, subject, self.history)
         self.scheduler = scheduler = Scheduler(self.journal, self.history, host)
@@ -67,14 +69,12 @@ class Invocation:
 
     async def around(self, handler: Callable[[], Awaitable[T]]) -> T:
         """Calls the handler. If the attempt has ended, raises the reason instead of its outcome."""
-        token = current_invocation.set(self)
         try:
             if self.history.run_id:
                 await self.load()
             with self.inside(self.root):
                 return await handler()
         finally:
-            current_invocation.reset(token)
             self.scheduler.close()
             if error := self.ended.error:
                 raise error from error.__cause__
@@ -143,12 +143,18 @@ class Invocation:
 
     @contextlib.contextmanager
     def inside(self, scope: Scope) -> Iterator[None]:
-        tokens = current_scope.set(scope), current_activity.set(scope.activity)
+        """Sets the whole context, because a thread that the handler starts inherits none."""
+        tokens: list[Token[Any]] = [
+            current_invocation.set(self),
+            current_scope.set(scope),
+            current_activity.set(scope.activity),
+            worker_loop.set(self.loop),
+        ]
         try:
             yield
         finally:
-            current_scope.reset(tokens[0])
-            current_activity.reset(tokens[1])
+            for token in tokens:
+                token.var.reset(token)
 
     @contextlib.contextmanager
     def holding(self, writes: int = 0) -> Iterator[Promise[None]]:

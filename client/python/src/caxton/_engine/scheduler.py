@@ -11,6 +11,7 @@ from caxton._engine.history import History, is_settled
 from caxton._engine.journal import Journal
 from caxton._engine.order import Stall
 from caxton._engine.scope import Operation, Scope
+from caxton._engine.suspension import Pin
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, io_loop, post, start_io
 from caxton.errors import LeaseLost
@@ -18,6 +19,7 @@ from caxton.errors import LeaseLost
 LOCAL_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
 # A message handler and a stopping worker have no stream on which the cluster reports changes.
 _UNNOTIFIED_SECONDS = 0.2
+_ROOM_SECONDS = 0.5
 
 
 class Suspended(Exception):
@@ -163,7 +165,7 @@ class Scheduler:
             self._wake_in(exchange.stall[1] - time.monotonic())
         if has_items and self.root.activity.active_for() == math.inf:
             return  # The handler may start more in this turn.
-        suspend, pinned = (None, False) if stalls or failed or self.holds else self._terms()
+        suspend, pin = (None, Pin.NOTHING) if stalls or failed or self.holds else self._terms()
         if (
             waiting
             and not suspend
@@ -174,25 +176,28 @@ class Scheduler:
         listed = not stalls and (waiting or bool(suspend))
         if has_items or gap or suspend or (listed and exchange.stale):
             self._asked = time.monotonic()
-            start_io(self._send(exchange.take(listed, suspend), pinned))
+            start_io(self._send(exchange.take(listed, suspend), pin))
 
-    def _terms(self) -> tuple[Message | None, bool]:
+    def _terms(self) -> tuple[Message | None, Pin]:
         root, stall = self.root, self.exchange.stall
         pauses = [*self.pauses, stall] if stall else self.pauses
         finished = root.returned and not stall and all(each.racing for each in root.running)
         if finished or not (pauses or self.exchange.is_waiting()) or not root.is_idle(bool(stall)):
-            return None, False
+            return None, Pin.NOTHING
         size = None if self._journal.older_cluster else self._host.cache_size()
-        pinned = bool(self.pauses) or suspension.is_pinned(root)
-        if pinned and size is None:
+        pin = suspension.pin_of(root, bool(self.pauses))
+        if pin is Pin.CALL and size is not None and not self._host.has_room_for_call():
+            self._wake_in(_ROOM_SECONDS)
+            return None, pin
+        if pin is not Pin.NOTHING and size is None:
             self._idle_since = self._idle_since or time.monotonic()
             end = self._idle_since + suspension.linger_seconds(root, self.exchange.awaited())
             if (left := end - time.monotonic()) > 0:
                 self._wake_in(left)
-                return None, False
-        return suspension.terms(root, size, pinned, pauses), pinned
+                return None, Pin.NOTHING
+        return suspension.terms(root, size, pin, pauses), pin
 
-    async def _send(self, items: list[Message], pinned: bool) -> None:
+    async def _send(self, items: list[Message], pin: Pin) -> None:
         cached, suspended = items[0].awaits.suspend.cached, False
         try:
             suspended = await self.exchange.send(items)
@@ -204,7 +209,7 @@ class Scheduler:
             if not suspended:
                 self._journal.held.set(None)
             elif cached:
-                self._host.parked(pinned)
+                self._host.parked(pin)
             else:
                 return self.close(Suspended())
             self.advance()

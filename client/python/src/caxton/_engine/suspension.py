@@ -1,6 +1,7 @@
 """Decides on what terms an idle run is suspended."""
 
 import time
+from enum import Enum, auto
 from typing import Any
 
 from caxton._engine.history import History
@@ -14,6 +15,16 @@ _RECHECK_MILLIS_MIN = 10_000
 # How long a handler that cannot be cached keeps its grant for a lock, and for a timer.
 _LOCK_SECONDS, _TIMER_SECONDS = 1, 60
 _REASON_CHARACTERS_MAX = 240
+
+
+class Pin(Enum):
+    """What a suspended handler has besides its history."""
+
+    NOTHING = auto()
+    # A branch that may be behind a lock or a timer. Evicting it costs later replays.
+    BRANCH = auto()
+    # A step or effect in progress. Evicting it repeats a call.
+    CALL = auto()
 
 
 class Host:
@@ -30,15 +41,21 @@ class Host:
         """Whether the cluster can report changes of the run."""
         return False
 
-    def parked(self, pinned: bool) -> None:
-        """The run is suspended. A `pinned` handler has more state than its history."""
+    def has_room_for_call(self) -> bool:
+        """If not, a run with a call in progress keeps its grant, which slows the intake."""
+        return True
+
+    def parked(self, pin: Pin) -> None:
+        """The run is suspended, and its handler stays."""
 
     def wanted(self) -> None:
         """The suspended handler needs a grant again."""
 
 
-def is_pinned(root: Scope) -> bool:
-    return _has_running_code(root) or bool(root.outside_wait())
+def pin_of(root: Scope, paused: bool) -> Pin:
+    if paused or _has_running_code(root):
+        return Pin.CALL
+    return Pin.BRANCH if root.outside_wait() else Pin.NOTHING
 
 
 def _has_running_code(root: Scope) -> bool:
@@ -60,12 +77,12 @@ def linger_seconds(root: Scope, awaited: list[Message]) -> float:
 
 
 def terms(
-    root: Scope, cache_size: int | None, pinned: bool, pauses: list[tuple[str, float]]
+    root: Scope, cache_size: int | None, pin: Pin, pauses: list[tuple[str, float]]
 ) -> Message:
     suspend, wakes = pb.Suspend(), []
     if cache_size is None:
         wakes = [recheck_millis(root.history)] if root.outside_wait() else []
-    elif pinned:
+    elif pin is not Pin.NOTHING:
         suspend.cached, suspend.provisional_millis = True, _CENTURY_MILLIS
     elif cache_size and root.activity.may_have_unseen_threads():
         suspend.cached, suspend.provisional_millis = True, _UNSEEN_THREADS_MILLIS

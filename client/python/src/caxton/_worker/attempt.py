@@ -6,10 +6,10 @@ from caxton import _trace
 from caxton._engine.invocation import Invocation
 from caxton._engine.observer import Observer
 from caxton._engine.scheduler import Suspended
-from caxton._engine.suspension import Host, recheck_millis
+from caxton._engine.suspension import Host, Pin, recheck_millis
 from caxton._log import log, unwrap
 from caxton._protocol import Message, pb
-from caxton._runtime import Job, Promise, spawn, spawn_thread, worker_loop
+from caxton._runtime import Job, Promise, spawn, spawn_thread
 from caxton._worker.grant import HeldGrant
 from caxton._worker.lease import AgentLease
 from caxton._worker.slots import Served, Slots
@@ -33,7 +33,8 @@ class Attempt(Host):
         self._held = HeldGrant(lease, grant)
         subject = pb.RunItem(task_id=grant.task_id, fence=grant.fence)
         self._live = Invocation(lease, subject, grant, self)
-        self._stopped = self._pinned = self._wanted = False
+        self._stopped = self._wanted = False
+        self._pin = Pin.NOTHING
         self._evicted: Promise[None] = Promise()
         self._paused: Promise[None] = Promise()
         self._woken: Promise[None] = Promise()
@@ -81,8 +82,11 @@ class Attempt(Host):
     def is_notified(self) -> bool:
         return self._slots.streaming
 
-    def parked(self, pinned: bool) -> None:
-        self.is_parked, self._pinned = True, pinned
+    def has_room_for_call(self) -> bool:
+        return not self._slots.cache or self._slots.cache.has_room_for_call()
+
+    def parked(self, pin: Pin) -> None:
+        self.is_parked, self._pin = True, pin
         self._paused.set(None)
 
     def wanted(self) -> None:
@@ -135,7 +139,7 @@ class Attempt(Host):
 
     async def _handle(self, served: Served, loop: asyncio.AbstractEventLoop) -> bytes | None:
         live, run = self._live, Run(self._live, self.grant)
-        worker_loop.set(loop)
+        live.loop = loop
         with _trace.resumed(self.grant):
             if not self._slots.cache:  # A stateful agent completes its turns itself.
                 return await live.around(lambda: served.handler(run))
@@ -150,14 +154,15 @@ class Attempt(Host):
         live, cache = self._live, self._slots.cache
         assert cache
         self._held.drop()
-        cache.add(self._evict, self._pinned)
+        cache.add(self._evict, self._pin)
+        pinned = self._pin is not Pin.NOTHING
         try:
             while not self._slots.draining:
                 await self._woken.wait_or(live.scheduler.closed, self._evicted)
                 if live.scheduler.closed.done or self._evicted.done:
                     break
                 self._woken = Promise()
-                claim = self._pinned or self._wanted or self._slots.free > 0
+                claim = pinned or self._wanted or self._slots.free > 0
                 outcomes = await self._resume(claim=claim, seen=live.history.seen)
                 if outcomes.HasField("grant"):
                     self._adopt(outcomes.grant)
@@ -165,7 +170,7 @@ class Attempt(Host):
             live.scheduler.close(Suspended())
             if self._wanted or self._woken.done:
                 await self._resume()
-            elif self._evicted.done and self._pinned:
+            elif self._evicted.done and pinned:
                 await self._resume(delay_millis=recheck_millis(live.history))
             return None
         finally:

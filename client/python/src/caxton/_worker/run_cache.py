@@ -3,6 +3,8 @@
 import asyncio
 from collections.abc import Callable
 
+from caxton._engine.suspension import Pin
+
 CACHED_RUNS_DEFAULT = 1000
 _IDLE_SECONDS = 60
 
@@ -10,29 +12,38 @@ Evict = Callable[[], None]
 
 
 class RunCache:
-    """Lives on the I/O loop. Pinned runs have more state than their histories, so they have
-    their own limit and do not expire.
-    """
+    """Lives on the I/O loop. Each kind of pin has its own limit, and pinned runs do not expire."""
 
     def __init__(self, size: int) -> None:
         if not isinstance(size, int) or size < 0:
             raise ValueError(f"cached_runs is {size!r}, but must be an integer of at least 0")
         self.size = size
-        self._plain: dict[Evict, asyncio.TimerHandle] = {}
-        self._pinned: dict[Evict, None] = {}
+        self._pinned_max = max(size, CACHED_RUNS_DEFAULT)
+        self._runs: dict[Pin, dict[Evict, asyncio.TimerHandle]] = {pin: {} for pin in Pin}
+        # Only these calls may be evicted, so that a burst of short waits repeats nothing.
+        self._old_calls: set[Evict] = set()
 
-    def add(self, evict: Evict, pinned: bool) -> None:
-        if pinned:
-            self._pinned[evict] = None
-        else:
-            self._plain[evict] = asyncio.get_running_loop().call_later(_IDLE_SECONDS, evict)
-        limits = (self._plain, self.size), (self._pinned, max(self.size, CACHED_RUNS_DEFAULT))
-        for runs, limit in limits:
-            if len(runs) > limit:
-                self.remove(oldest := next(iter(runs)))
-                oldest()
+    def has_room_for_call(self) -> bool:
+        return len(self._runs[Pin.CALL]) - len(self._old_calls) < self._pinned_max
+
+    def add(self, evict: Evict, pin: Pin) -> None:
+        runs = self._runs[pin]
+        runs[evict] = asyncio.get_running_loop().call_later(_IDLE_SECONDS, self._age, evict, pin)
+        while len(runs) > (self.size if pin is Pin.NOTHING else self._pinned_max):
+            oldest = next(iter(runs))
+            if pin is Pin.CALL and oldest not in self._old_calls:
+                break
+            self.remove(oldest)
+            oldest()
 
     def remove(self, evict: Evict) -> None:
-        self._pinned.pop(evict, None)
-        if timer := self._plain.pop(evict, None):
-            timer.cancel()
+        self._old_calls.discard(evict)
+        for runs in self._runs.values():
+            if timer := runs.pop(evict, None):
+                timer.cancel()
+
+    def _age(self, evict: Evict, pin: Pin) -> None:
+        if pin is Pin.NOTHING:
+            evict()
+        elif pin is Pin.CALL:
+            self._old_calls.add(evict)

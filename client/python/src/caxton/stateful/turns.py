@@ -5,7 +5,7 @@ import threading
 import time
 from typing import Any
 
-from caxton._runtime import spawn, spawn_thread, worker_loop
+from caxton._runtime import spawn, spawn_thread
 from caxton._worker.lease import AgentLease
 from caxton.errors import CaxtonError, FinalFailure, RetryAfter
 from caxton.function import Handler
@@ -63,7 +63,7 @@ class Turns:
         live = run._live
 
         async def handle() -> bytes:
-            worker_loop.set(self._worker.loop)
+            live.loop = self._worker.loop
             return await live.complete(lambda: handler(run, turn))
 
         before = repr(turn.state) if self._watching else ""
