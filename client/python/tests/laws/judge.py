@@ -222,12 +222,22 @@ def output_stays(run):
             said = [f"{key}#{start['call']}{part}" for part in "ab"]
             if start["call"] == recorded:
                 speakers["body", key] = said
-            elif {*said} & {*words} and (recorded or run.outcome(start) in (*FAILURES, "final")):
+            elif {*said} & {*words} and (recorded or _was_retried(run, key, start)):
                 yield "text of a failed try", f"{said} in {output!r}"
     for said in speakers.values():
         if (found := [word for word in dict.fromkeys(words) if word in said]) != said:
             rule = "erased text" if len(found) < len(said) else "reordered text"
             yield rule, f"{said} in {output!r}"
+
+
+def _was_retried(run, key, start):
+    """Whether a later try has certainly replaced this one's text."""
+    last = run.starts(key)[-1]
+    return (
+        start["call"] != last["call"]
+        and run.outcome(last) in (*FAILURES, "final")
+        and not run.may_be_unrecorded(last)
+    )
 
 
 def signals_arrive_once(run):
