@@ -1,5 +1,6 @@
 package io.caxton.client.codec;
 
+import com.google.gson.JsonElement;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import java.util.function.Function;
  * <p>It supports records, classes with a no-argument constructor, sealed interfaces (through a
  * {@code "type"} field), enums, collections, arrays, {@code Optional} and {@code java.time}.
  * Decoding rejects unknown fields, and missing fields that are neither {@code Optional} nor
- * annotated with {@link JsonDefault}.
+ * annotated with {@link JsonDefault}. Encoding rejects a value that its declared type would read
+ * back as a different one.
  */
 public final class JsonCodec implements Codec {
   static final JsonCodec DEFAULT = new JsonCodec(TextFormat.STANDARD);
@@ -20,12 +22,14 @@ public final class JsonCodec implements Codec {
   private final JsonEncoder encoder;
   private final JsonDecoder strict;
   private final JsonDecoder tolerant;
+  private final RoundTripCheck check;
 
   private JsonCodec(List<TextFormat<?>> formats) {
     this.formats = formats;
     encoder = new JsonEncoder(formats);
     strict = new JsonDecoder(formats, false);
     tolerant = new JsonDecoder(formats, true);
+    check = new RoundTripCheck(formats, encoder);
   }
 
   /** Returns a codec that also stores values and map keys of the given class as JSON strings. */
@@ -37,7 +41,22 @@ public final class JsonCodec implements Codec {
 
   @Override
   public byte[] encode(Object value, Type type) {
-    return JsonText.print(encoder.encode(value, "$", 0));
+    JsonElement json = encoder.encode(value, "$", 0);
+    if (type != null && !ResolvedType.of(type).isPlain()) {
+      verify(value, json, type);
+    }
+    return JsonText.print(json);
+  }
+
+  private void verify(Object value, JsonElement json, Type type) {
+    Object read;
+    try {
+      read = tolerant.decode(json, ResolvedType.of(type), "$");
+    } catch (DecodeException e) {
+      // The reader reports this. It may also have another type, which accepts the JSON.
+      return;
+    }
+    check.compare(value, read, "$");
   }
 
   @Override

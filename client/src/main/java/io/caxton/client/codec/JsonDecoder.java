@@ -1,7 +1,5 @@
 package io.caxton.client.codec;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.primitives.Primitives;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -71,7 +69,7 @@ final class JsonDecoder {
     return decode(JsonText.parse(bytes, type.raw().getSimpleName()), type, "$");
   }
 
-  private Object decode(JsonElement json, ResolvedType type, String path) {
+  Object decode(JsonElement json, ResolvedType type, String path) {
     if (json.isJsonNull() && !type.raw().isPrimitive()) {
       return type.raw() == JsonElement.class ? json : EMPTY.get(type.raw());
     }
@@ -217,6 +215,9 @@ final class JsonDecoder {
       String at = path + "." + JsonText.excerpt(name);
       Object key = decode(textKeys ? new JsonPrimitive(name) : jsonOrText(name), keyType, at);
       try {
+        if (!ignoresUnknownFields && map.containsKey(key)) {
+          throw new DecodeException(at, "another field stands for the same key");
+        }
         map.put(key, decode(json.get(name), valueType, at));
       } catch (NullPointerException | ClassCastException e) {
         throw mismatch(json.get(name), "an entry of " + type, at);
@@ -300,7 +301,7 @@ final class JsonDecoder {
 
   private static JsonElement jsonOrText(String text) {
     try {
-      return JsonText.parse(text.getBytes(UTF_8), "a value");
+      return JsonText.parse(JsonText.utf8(text), "a value");
     } catch (DecodeException e) {
       return new JsonPrimitive(text);
     }

@@ -104,7 +104,7 @@ final class JsonEncoder {
     return object;
   }
 
-  private static Object read(Field field, Object owner) {
+  static Object read(Field field, Object owner) {
     try {
       return field.get(owner);
     } catch (IllegalAccessException e) {

@@ -24,12 +24,21 @@ final class JsonText {
   private static final int EXCERPT_CHARS_MAX = 80;
   private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
+  // The Python SDK marks the member that only it reads with whitespace, unlike a user's "$python".
+  private static final String PYTHON_NOTE = "\"$python\" \t :";
+  private static final String SKIPPED_NAME = "\0$python\0";
+  private static final String SKIPPED_MEMBER = new JsonPrimitive(SKIPPED_NAME) + ":";
+
   private JsonText() {}
 
   static byte[] print(JsonElement json) {
+    return utf8(json.toString());
+  }
+
+  static byte[] utf8(String json) {
     // UTF-8 cannot hold half of a surrogate pair, which a truncated string may end with.
     return LONE_SURROGATE
-        .matcher(json.toString())
+        .matcher(json)
         .replaceAll(match -> "\\\\u" + Integer.toHexString(match.group().charAt(0)))
         .getBytes(UTF_8);
   }
@@ -42,7 +51,7 @@ final class JsonText {
       throw new DecodeException(
           "$", "expected " + expected + " as JSON, but the data is not UTF-8", e);
     }
-    JsonReader reader = new JsonReader(new StringReader(text));
+    JsonReader reader = new JsonReader(new StringReader(text.replace(PYTHON_NOTE, SKIPPED_MEMBER)));
     reader.setStrictness(Strictness.STRICT);
     try {
       JsonElement json = read(reader, 0);
@@ -71,6 +80,10 @@ final class JsonText {
         reader.beginObject();
         while (reader.hasNext()) {
           String name = reader.nextName();
+          if (name.equals(SKIPPED_NAME)) {
+            reader.skipValue();
+            continue;
+          }
           if (object.has(name)) {
             throw new DecodeException(excerpt(reader.getPath()), "the field appears twice");
           }

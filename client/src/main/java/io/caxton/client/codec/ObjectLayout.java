@@ -69,7 +69,7 @@ record ObjectLayout(Constructor<?> constructor, Map<String, Field> fields, Optio
     Object instance = constructor.newInstance();
     int index = 0;
     for (Field field : fields.values()) {
-      field.set(instance, values.get(index++));
+      field.set(instance, SortedContainers.orderedLike(field.get(instance), values.get(index++)));
     }
     return instance;
   }

@@ -1,10 +1,12 @@
 package io.caxton.client.codec;
 
 import com.google.common.base.Suppliers;
+import com.google.common.primitives.Primitives;
 import com.google.common.reflect.TypeToken;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +35,14 @@ final class ResolvedType {
 
   Class<?> raw() {
     return raw;
+  }
+
+  /** Whether the type has only JSON's own values, which decoding cannot change. */
+  boolean isPlain() {
+    if (raw == List.class) {
+      return argument(List.class, 0).raw != List.class && argument(List.class, 0).isPlain();
+    }
+    return raw == Object.class || raw == String.class || Primitives.unwrap(raw).isPrimitive();
   }
 
   /** Resolves the declared type of one of this type's fields. */

@@ -31,13 +31,13 @@ record TextFormat<T>(Class<T> type, Function<T, String> format, Function<String,
           of(Character.class, TextFormat::character),
           new TextFormat<>(
               byte[].class, Base64.getEncoder()::encodeToString, Base64.getDecoder()::decode),
-          of(Instant.class, Instant::parse),
+          of(Instant.class, text -> Instant.parse(withoutZone(text))),
           of(Duration.class, Duration::parse),
           of(Period.class, Period::parse),
           of(LocalDate.class, LocalDate::parse),
           of(LocalTime.class, LocalTime::parse),
           of(LocalDateTime.class, LocalDateTime::parse),
-          of(OffsetDateTime.class, OffsetDateTime::parse),
+          of(OffsetDateTime.class, text -> OffsetDateTime.parse(withoutZone(text))),
           of(OffsetTime.class, OffsetTime::parse),
           of(ZonedDateTime.class, ZonedDateTime::parse),
           of(Year.class, Year::parse),
@@ -45,10 +45,10 @@ record TextFormat<T>(Class<T> type, Function<T, String> format, Function<String,
           of(MonthDay.class, MonthDay::parse),
           of(ZoneOffset.class, ZoneOffset::of),
           of(ZoneId.class, ZoneId::of),
-          of(UUID.class, UUID::fromString),
+          of(UUID.class, TextFormat::uuid),
           of(URI.class, URI::create),
           of(Currency.class, Currency::getInstance),
-          new TextFormat<>(Locale.class, Locale::toLanguageTag, Locale::forLanguageTag));
+          new TextFormat<>(Locale.class, Locale::toLanguageTag, TextFormat::locale));
 
   static Optional<TextFormat<?>> find(List<TextFormat<?>> formats, Class<?> type) {
     for (TextFormat<?> format : formats) {
@@ -65,6 +65,24 @@ record TextFormat<T>(Class<T> type, Function<T, String> format, Function<String,
 
   private static <T> TextFormat<T> of(Class<T> type, Function<String, T> parse) {
     return new TextFormat<>(type, Object::toString, parse);
+  }
+
+  private static String withoutZone(String text) {
+    return text.endsWith("]") ? text.substring(0, text.indexOf('[')) : text;
+  }
+
+  private static UUID uuid(String text) {
+    UUID id = UUID.fromString(text);
+    if (!id.toString().equalsIgnoreCase(text)) {
+      throw new IllegalArgumentException("a group of digits has the wrong length");
+    }
+    return id;
+  }
+
+  private static Locale locale(String text) {
+    String tag = text.replace('_', '-');
+    // Unlike forLanguageTag, the builder rejects a malformed tag.
+    return tag.isEmpty() ? Locale.ROOT : new Locale.Builder().setLanguageTag(tag).build();
   }
 
   private static Character character(String text) {

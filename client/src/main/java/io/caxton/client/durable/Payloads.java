@@ -64,6 +64,14 @@ final class Payloads {
   }
 
   static Type typeOf(Object value) {
+    if (value instanceof Enum<?> constant) {
+      // The reader may declare the sealed interface, where another enum can have the same constant.
+      for (Class<?> parent : constant.getDeclaringClass().getInterfaces()) {
+        if (parent.isSealed()) {
+          return parent;
+        }
+      }
+    }
     return value == null ? Void.class : value.getClass();
   }
 }
