@@ -1,11 +1,15 @@
 import { Client } from "./client.js";
 import { checkSchema, type Schema } from "./codec.js";
-import { DurableFunction, invoke, type TaskOptions } from "./function.js";
-import { handled } from "./latch.js";
+import { DurableFunction, type TaskOptions } from "./function.js";
+import { describe, warn } from "./failures.js";
+import { Latch } from "./latch.js";
+import { invoke } from "./run/invoke.js";
 import type { Run } from "./run/run.js";
+import { isTransient } from "./transport/status.js";
 import { checkConcurrency, Worker, type WorkerOptions } from "./worker.js";
-import type { QueueHandler } from "./worker/attempt.js";
-import type { Served } from "./worker/intake.js";
+import type { QueueHandler, Served } from "./worker/slots.js";
+
+const RECONNECT_MILLIS = 2000;
 
 export type Handler<In, Out> = (run: Run, input: In) => Out | Promise<Out>;
 
@@ -70,15 +74,23 @@ export class App {
 
   /** Runs a worker until SIGTERM or SIGINT, then drains it. A second signal ends the process. */
   async serve(options: WorkerOptions = {}): Promise<void> {
-    const starting = this.start(options);
+    const stopping = new Latch();
     const restore = () => process.off("SIGTERM", drain).off("SIGINT", drain);
     const drain = (): void => {
       restore();
-      void handled(starting.then((worker) => worker.stop()));
+      stopping.set();
     };
     process.on("SIGTERM", drain).on("SIGINT", drain);
     try {
-      await (await starting).wait();
+      do {
+        const worker = await this.start(options).catch((error: unknown) => {
+          if (!isTransient(error)) throw error;
+          warn(`the worker is waiting for the cluster: ${describe(error)}`);
+        });
+        if (!worker) continue;
+        stopping.onDone(() => void worker.stop());
+        return await worker.wait();
+      } while (!(await stopping.wait(RECONNECT_MILLIS)));
     } finally {
       restore();
     }

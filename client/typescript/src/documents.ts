@@ -1,6 +1,7 @@
 import type { Client } from "./client.js";
 import { decode, parse, type Schema } from "./codec.js";
 import { DocumentBatch } from "./document-batch.js";
+import { withinQuota } from "./engine/pauses.js";
 import { checkOptions } from "./options.js";
 import type { pb } from "./protocol/index.js";
 import type { Duration } from "./time.js";
@@ -126,8 +127,11 @@ export class Documents {
   }
 
   #write(batch: DocumentBatch, { fencedBy }: WriteOptions) {
-    const taskFence = fencedBy && { taskId: fencedBy.id, fence: fencedBy.fence };
-    return this.#client.transport.call("WriteDocuments", { writes: batch.writes(), taskFence });
+    const writes = batch.writes();
+    return withinQuota(() => {
+      const taskFence = fencedBy && { taskId: fencedBy.id, fence: fencedBy.fence };
+      return this.#client.transport.call("WriteDocuments", { writes, taskFence });
+    });
   }
 
   async *#list(prefix: string, options: ScanOptions, keysOnly: boolean) {

@@ -76,6 +76,13 @@ export class PayloadError extends FinalFailure {}
 
 /** The recorded failure of an operation. Every replay throws it again. */
 export class OperationFailed extends FinalFailure {
+  /** The class name of the original error, or empty if there was none. */
+  readonly type: string = "";
+  /** The original error's HTTP status (100 to 599) or gRPC status (1 to 16). */
+  readonly status?: number;
+  /** The original error's stack. */
+  readonly traceback: string = "";
+
   constructor(
     readonly key: string,
     readonly failure: string,
@@ -134,5 +141,5 @@ export class RetryAfter extends NamedError {
   }
 }
 
-/** Unwinds a handler whose run is suspended or whose attempt has ended. Rethrow it if caught. */
+/** Unwinds a handler that leaves its worker or whose attempt has ended. Rethrow it if caught. */
 export class HandlerExit extends NamedError {}

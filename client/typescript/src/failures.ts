@@ -7,8 +7,11 @@ export function asError(thrown: unknown): Error {
 /** Returns the text that is recorded for a failure, within the cluster's limit of 1 KiB. */
 export function describe(thrown: unknown, prefix = ""): string {
   const { name, message } = asError(thrown);
-  const bytes = Buffer.from(`${prefix}${name}: ${message}`).subarray(0, 1024);
-  return new TextDecoder().decode(bytes, { stream: true });
+  return truncate(`${prefix}${name}: ${message}`, 1024);
+}
+
+export function truncate(text: string, bytes: number): string {
+  return new TextDecoder().decode(Buffer.from(text).subarray(0, bytes), { stream: true });
 }
 
 export function warn(...parts: unknown[]): void {

@@ -1,11 +1,11 @@
-import type { App } from "./app.js";
 import { type Charge, chargeMessage } from "./charge.js";
-import { checkSchema, decode, encode, type Schema } from "./codec.js";
+import type { Client } from "./client.js";
+import { checkSchema, encode, type Schema } from "./codec.js";
+import { withinQuota } from "./engine/pauses.js";
 import { Handle } from "./handle.js";
 import { checkInteger, checkOptions } from "./options.js";
 import { type Init, pb } from "./protocol/index.js";
 import { checkDirectCall } from "./run/held-keys.js";
-import type { Run } from "./run/run.js";
 import { type Duration, limit, millis, now } from "./time.js";
 
 // A waiting write makes the session retain all later responses, so a longer wait uses a read.
@@ -46,12 +46,12 @@ export class DurableFunction<In, Out> {
   readonly name: string;
   /** @internal */
   readonly returns?: Schema<Out>;
-  readonly #app: App;
+  readonly #app: { client: Client };
   readonly #options: TaskOptions;
   readonly #template: Init<pb.NewTask>;
 
   /** @internal */
-  constructor(app: App, name: string, options: TaskOptions, returns?: Schema<Out>) {
+  constructor(app: { client: Client }, name: string, options: TaskOptions, returns?: Schema<Out>) {
     if (typeof name !== "string" || !/^[\w.:/-]{1,128}$/.test(name)) {
       throw new TypeError(
         `the name is '${name}', but must have 1 to 128 characters of [A-Za-z0-9._:/-]`,
@@ -63,6 +63,11 @@ export class DurableFunction<In, Out> {
     this.#app = app;
     this.#options = options;
     this.#template = template(name, options);
+  }
+
+  /** @internal */
+  get app(): unknown {
+    return this.#app;
   }
 
   /** Returns a copy with other options. Labels are added to the existing ones. */
@@ -84,9 +89,8 @@ export class DurableFunction<In, Out> {
   /** Starts a run. Submitting the same id and input again returns the existing run. */
   async submit(input: In, options: { id?: string } = {}): Promise<Handle<Out>> {
     checkOptions(options, ["id"]);
-    const { submitted } = await this.#app.client.transport.submissions.add(
-      this.newTask(input, options.id),
-    );
+    const task = this.newTask(input, options.id);
+    const { submitted } = await withinQuota(() => this.#app.client.transport.submissions.add(task));
     return this.handle(options.id || submitted.taskId);
   }
 
@@ -100,7 +104,9 @@ export class DurableFunction<In, Out> {
     const task = this.newTask(input, options.id);
     // A call with an id may refer to a run that has already ended.
     if (!options.id) checkDirectCall(client.fleet, task);
-    const response = await client.transport.call("ExecuteTask", { task, waitMillis }, waitMillis);
+    const response = await withinQuota(() =>
+      client.transport.call("ExecuteTask", { task, waitMillis }, waitMillis),
+    );
     const handle = this.handle(response.taskId);
     if (response.task.state === pb.TaskState.COMPLETED) return handle.outcome(response.task);
     return handle.result({ timeout: Math.max(0, deadline - now()) });
@@ -137,14 +143,4 @@ function template(queue: string, options: TaskOptions): Init<pb.NewTask> {
     charges: options.charges?.map(chargeMessage),
   };
   return Object.fromEntries(Object.entries(task).filter(([, value]) => value));
-}
-
-/** @internal Decodes a run's input, calls the handler and encodes its result. */
-export async function invoke<In>(
-  run: Run,
-  schema: Schema<In> | undefined,
-  handler: (input: In) => unknown,
-): Promise<Buffer> {
-  const input = await decode(run.grant.payload, schema, `the input of '${run.queue}'`);
-  return encode(await handler(input), `the result of '${run.queue}'`, false);
 }

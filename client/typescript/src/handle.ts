@@ -277,7 +277,7 @@ export class Handle<Out = unknown> {
 
   #timedOut(what: string): TimeoutError {
     return new TimeoutError(
-      `run ${this.id} ${what} yet. To see why, run: caxton task explain ${this.id}`,
+      `run ${this.id} ${what} yet. To see why, run: caxton task explain ${this.id} --fleet ${this.#client.fleet}`,
     );
   }
 }

@@ -1,14 +1,20 @@
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { Worker as Thread } from "node:worker_threads";
 import type { Client } from "./client.js";
-import { HandlerExit, NotFound } from "./errors.js";
+import { timerHook } from "./engine/activity.js";
+import { watchRaces } from "./engine/races.js";
+import { containRejections } from "./engine/rejections.js";
+import { NotFound } from "./errors.js";
 import { asError, describe, warn } from "./failures.js";
 import { Latch } from "./latch.js";
 import { checkInteger, checkOptions } from "./options.js";
 import { type Duration, limit, millis } from "./time.js";
-import type { Served } from "./worker/intake.js";
+import { Transport } from "./transport/transport.js";
 import { QueueAgent } from "./worker/queue-agent.js";
 import { setRetention } from "./worker/retention.js";
+import { CACHED_RUNS_DEFAULT, RunCache } from "./worker/run-cache.js";
+import type { Served } from "./worker/slots.js";
 
 export interface WorkerOptions {
   /** Limits the running handlers of each function. The default is 64. */
@@ -17,6 +23,8 @@ export interface WorkerOptions {
   lease?: Duration;
   /** How long stopping waits for handlers. The default is 10 seconds. */
   grace?: Duration;
+  /** How many waiting handlers stay in memory, to continue without a replay. The default is 1,000. */
+  cachedRuns?: number;
 }
 
 /** @internal */
@@ -32,7 +40,11 @@ export class Worker {
 
   /** @internal */
   async start(client: Client, queues: Served[], options: WorkerOptions): Promise<this> {
-    checkOptions(options, ["concurrency", "lease", "grace"]);
+    checkOptions(options, ["concurrency", "lease", "grace", "cachedRuns"]);
+    const cache = new RunCache(
+      checkInteger("cachedRuns", options.cachedRuns ?? CACHED_RUNS_DEFAULT, 0),
+    );
+    const script = leaseThreadScript();
     const concurrency = checkConcurrency(options.concurrency ?? 64);
     const lease = millis(options.lease ?? "10s");
     checkInteger("the lease in milliseconds", lease, 1);
@@ -42,24 +54,24 @@ export class Worker {
     await transport.call("GetRun", { taskId: "caxton-worker-probe" }).catch((error: unknown) => {
       if (!(error instanceof NotFound)) throw error;
     });
-    process
-      .off("unhandledRejection", ignoreHandlerExit)
-      .on("unhandledRejection", ignoreHandlerExit);
-    const thread = new Thread(new URL("./worker/lease-thread.js", import.meta.url), {
-      workerData: {
-        ...transport.settings,
-        addresses: [...transport.leader.addresses],
-        cluster: transport.leader.guard.chosen,
-      },
-      execArgv: [],
-    }).on("error", this.#fail);
-    this.#stopped = this.#drainWhenStopping(thread, grace);
+    watchHandlers();
+    const workerData = {
+      ...transport.settings,
+      addresses: [...transport.leader.addresses],
+      cluster: transport.leader.guard.chosen,
+    };
+    const thread = new Thread(script, { workerData, execArgv: [] }).on("error", this.#fail);
+    // Closing the worker's own connection ends the calls that an outage holds up.
+    const own = new Transport(workerData);
+    this.#stopped = this.#drainWhenStopping(thread, own, grace);
     try {
       await once(thread, "message");
       for (const served of queues) {
         await setRetention(transport, served.queue);
         const agent = new QueueAgent(
           client,
+          own,
+          cache,
           { ...served, concurrency: served.concurrency || concurrency },
           lease,
           thread,
@@ -93,18 +105,32 @@ export class Worker {
     this.#stopping.set(asError(error));
   };
 
-  async #drainWhenStopping(thread: Thread, grace: number): Promise<void> {
+  async #drainWhenStopping(thread: Thread, transport: Transport, grace: number): Promise<void> {
     const exited = Latch.of(once(thread, "exit"));
     await this.#stopping.wait();
     await Promise.all(this.#agents.map((agent) => agent.stop(grace)));
     thread.postMessage("close");
-    await exited.wait();
+    await Promise.all([exited.wait(), transport.close()]);
   }
 }
 
-/** A suspension also rejects promises that the handler has not awaited yet, which is no bug. */
-function ignoreHandlerExit(reason: unknown): void {
-  if (reason instanceof HandlerExit || process.listenerCount("unhandledRejection") > 1) return;
-  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
-  if (!/--unhandled-rejections[= ](warn|none|strict)( |$)/.test(flags)) throw reason;
+function leaseThreadScript(): URL {
+  const script =
+    URL.canParse(import.meta.url) && new URL("./worker/lease-thread.js", import.meta.url);
+  if (script && existsSync(script)) return script;
+  throw new Error(
+    "a worker loads worker/lease-thread.js from the caxton-sdk package, which seems to have been bundled. " +
+      "Mark caxton-sdk as external in your bundler, and install it beside the bundle",
+  );
+}
+
+let watching = false;
+
+/** These hooks stay installed, because a handler can outlive its worker. */
+function watchHandlers(): void {
+  if (watching) return;
+  watching = true;
+  timerHook.enable();
+  watchRaces();
+  containRejections();
 }

@@ -43,14 +43,14 @@ test("a replay sees the recorded steps, values, failures and output", async (t) 
     run.say("done");
   });
   const server = await testServer(t);
-  await server.serve(app);
+  await server.serve(app, { cachedRuns: 0 });
   const handle = await f.submit();
   await until(async () => (await handle.history()).some(({ kind }) => kind === "sleep"));
   await server.advance("2d");
   let text = "";
   for await (const part of handle.follow()) text = (part.replaces ? "" : text) + part.text;
   await handle.result();
-  assert.deepEqual([text, tries, seen[0]], ["done", 2, seen[1]]);
+  assert.deepEqual([text, tries, seen[0]], ["é2done", 2, seen[1]]);
   assert((await handle.previewFork("pause")).some(({ reused }) => reused));
   assert(await (await handle.fork("pause")).cancel());
 });
@@ -148,7 +148,7 @@ test("a handler that swallows errors cannot change the outcome", async (t) => {
         return "woke";
   });
   const twice = app.task("twice", (run) => Promise.allSettled([run.uuid("a"), run.uuid("a")]));
-  await (await testServer(t)).serve(app);
+  await (await testServer(t)).serve(app, { cachedRuns: 0 });
   assert.equal(await stubborn.call(), "woke");
   await assert.rejects(twice.call(), /key 'a' is used twice/);
 });

@@ -1,8 +1,10 @@
 import type { App } from "../app.js";
 import { checkSchema, type Schema } from "../codec.js";
+import { outside } from "../engine/scope.js";
 import { FinalFailure } from "../errors.js";
-import { DurableFunction, invoke, type TaskOptions } from "../function.js";
+import { DurableFunction, type TaskOptions } from "../function.js";
 import { checkOptions } from "../options.js";
+import { invoke } from "../run/invoke.js";
 import type { Run } from "../run/run.js";
 import { checkedKey, checkedName, keyOf } from "./keys.js";
 import { KeyedMethod } from "./method.js";
@@ -127,14 +129,14 @@ export class KeyedAgent<S> {
       const target = this.remote(name, method.options).forKey(key);
       return invoke(run, undefined, (input) => run.call("forward", target, input));
     }
-    const state = await this.#load(run, key);
+    const state = await outside(() => this.#load(run, key));
     const result = await method.execute(run, state);
     run.live.commit = { documents: [await state.toWrite(this.#prefix + key)] };
     return result;
   }
 
   async #load(run: Run, key: string): Promise<State<S>> {
-    const stored = await run.live.lease.retry(() => run.client.documents.get(this.#prefix + key));
+    const stored = await run.live.agent.retry(() => run.client.documents.get(this.#prefix + key));
     try {
       const value = stored ? await this.#codec.decode(stored.data) : this.#codec.initial();
       return new State(key, value, stored, this.#codec, run);

@@ -10,6 +10,14 @@ const CHANGED_IN_STEP =
   "the state cannot be changed inside a step or an effect, because a replay would skip the" +
   " change. Return a value from it, and change the state afterwards";
 
+function fingerprint(state: unknown): string | undefined {
+  try {
+    return JSON.stringify(state);
+  } catch {
+    return undefined;
+  }
+}
+
 /** A keyed agent's state during one call. Changes are committed when the handler returns. */
 export class State<S> {
   readonly key: string;
@@ -34,6 +42,7 @@ export class State<S> {
     this.#exists = stored !== undefined;
     this.#codec = codec;
     this.#run = run;
+    run.live.guard = (operation, body) => this.#guard(operation, body);
     // Assigning to state.cents instead of state.value.cents must fail.
     Object.freeze(this);
   }
@@ -49,7 +58,7 @@ export class State<S> {
       this.#copies.set(operation, copy);
       operation.ended.onDone(() => {
         if (!isDeepStrictEqual(copy, before))
-          this.#run.live.root.fail(new FinalFailure(CHANGED_IN_STEP));
+          this.#run.live.scheduler.fail(new FinalFailure(CHANGED_IN_STEP));
       });
     }
     return this.#copies.get(operation) as S;
@@ -57,7 +66,7 @@ export class State<S> {
 
   set value(value: S) {
     const scope = this.#run.live.scope();
-    if (scope.owner) throw scope.fail(new FinalFailure(CHANGED_IN_STEP));
+    if (scope.owner) throw this.#run.live.fail(new FinalFailure(CHANGED_IN_STEP));
     this.#value = value;
     this.#exists = true;
   }
@@ -66,6 +75,19 @@ export class State<S> {
   clear(): void {
     this.value = this.#codec.initial();
     this.#exists = false;
+  }
+
+  /** Finds a change through a captured reference. After an `await`, it could be the handler's. */
+  #guard(operation: string, body: () => unknown): unknown {
+    const before = fingerprint(this.#value);
+    try {
+      return body();
+    } finally {
+      if (fingerprint(this.#value) !== before)
+        this.#run.live.scheduler.fail(
+          new FinalFailure(`'${operation}' changed the state, but ${CHANGED_IN_STEP}`),
+        );
+    }
   }
 
   /** @internal */

@@ -1,8 +1,8 @@
 // Detects a wait for a task whose ordering key is held by the waiting run or by its callers.
 import { createHash } from "node:crypto";
+import { currentInvocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
 import type { Init, pb } from "../protocol/index.js";
-import { current } from "./scope.js";
 
 // The other SDKs read and write the same label, which has space for 16 hashes.
 const LABEL = "caxton/held-keys";
@@ -30,9 +30,9 @@ export function findDeadlock(
 
 /** Checks a call that a handler makes without its run. */
 export function checkDirectCall(fleet: string, task: Init<pb.NewTask>): void {
-  const scope = current.getStore();
-  if (!scope || scope.closed || scope.live.lease.client.fleet !== fleet) return;
-  const deadlock = findDeadlock(scope.live.grant, task, true);
+  const live = currentInvocation();
+  if (!live || live.scope().closed || live.agent.transport.settings.fleet !== fleet) return;
+  const deadlock = findDeadlock(live.grant, task, true);
   if (deadlock) throw deadlock;
 }
 

@@ -1,13 +1,15 @@
 // How each operation that the cluster settles is started, and how its outcome is read.
-import { checkSchema, decode, type Schema } from "../codec.js";
+import { checkSchema, type Schema } from "../codec.js";
+import type { Entry } from "../engine/history.js";
+import type { Invocation } from "../engine/invocation.js";
+import { failed } from "../engine/results.js";
+import { decodeOnce } from "../engine/waits.js";
 import { ChildFailed, InvalidSignal, PayloadError, SignalTimeout } from "../errors.js";
 import type { DurableFunction } from "../function.js";
 import { checkOptions } from "../options.js";
 import { type Init, pb } from "../protocol/index.js";
 import { type Duration, millis } from "../time.js";
 import { findDeadlock } from "./held-keys.js";
-import type { Entry } from "./history.js";
-import type { LiveRun } from "./live.js";
 import { type Answer, newQuestion, type QuestionOptions, readAnswer } from "./questions.js";
 
 export interface Plan<T> {
@@ -44,7 +46,7 @@ export function approval(text: string, options: QuestionOptions): Plan<boolean> 
   };
 }
 
-export function signal<T>(key: string, options: SignalOptions<T>): Plan<T> {
+export function signal<T>(live: Invocation, key: string, options: SignalOptions<T>): Plan<T> {
   checkOptions(options, ["name", "timeout", "returns"]);
   const { name = key, timeout, returns } = options;
   checkSchema("returns", returns);
@@ -55,7 +57,7 @@ export function signal<T>(key: string, options: SignalOptions<T>): Plan<T> {
       if (entry.timedOut)
         throw new SignalTimeout(entry.key, `signal '${name}' did not arrive in time`);
       try {
-        return await decode(entry.result, returns, `signal '${name}'`);
+        return await decodeOnce(live, entry.key, entry.result, returns, `signal '${name}'`);
       } catch (error) {
         throw error instanceof PayloadError ? new InvalidSignal(entry.key, error.message) : error;
       }
@@ -64,7 +66,7 @@ export function signal<T>(key: string, options: SignalOptions<T>): Plan<T> {
 }
 
 export function child<In, T>(
-  live: LiveRun,
+  live: Invocation,
   target: DurableFunction<In, T>,
   input: In,
   { wait = false, detached = false },
@@ -77,14 +79,20 @@ export function child<In, T>(
     item: { child: { task, detached } },
     deadlock,
     outcome(entry) {
-      if (entry.state === pb.EffectState.FAILED) throw new ChildFailed(entry.key, entry.failure);
-      return decode(entry.result, target.returns, `the result of '${entry.key}'`);
+      if (entry.state === pb.EffectState.FAILED) throw failed(ChildFailed, entry);
+      return decodeOnce(
+        live,
+        entry.key,
+        entry.result,
+        target.returns,
+        `the result of '${entry.key}'`,
+      );
     },
   };
 }
 
 export function cleanup<In>(
-  live: LiveRun,
+  live: Invocation,
   target: DurableFunction<In, unknown>,
   input: In,
 ): Plan<void> {
@@ -97,7 +105,7 @@ export function cleanup<In>(
 }
 
 function newTask<In>(
-  live: LiveRun,
+  live: Invocation,
   target: DurableFunction<In, unknown>,
   input: In,
 ): Init<pb.NewTask> {
@@ -109,6 +117,6 @@ function newTask<In>(
   try {
     return { ...target.newTask(input), traceparent, tracestate };
   } catch (error) {
-    throw error instanceof PayloadError ? live.scope().fail(error) : error;
+    throw error instanceof PayloadError ? live.fail(error) : error;
   }
 }

@@ -1,23 +1,26 @@
 import { createHash, randomUUID } from "node:crypto";
 import { type Charge, chargeMessage } from "../charge.js";
 import type { Client } from "../client.js";
-import { FinalFailure } from "../errors.js";
+import type { EffectCall, StepCall } from "../engine/effect-call.js";
+import { Effect, type EffectOptions } from "../engine/effects.js";
+import type { Entry } from "../engine/history.js";
+import type { Invocation } from "../engine/invocation.js";
+import { type Item, newToken } from "../engine/journal.js";
+import { observe, startLocal, startRemote } from "../engine/operations.js";
+import type { Operation } from "../engine/scope.js";
+import { Step, value } from "../engine/steps.js";
+import type { StepOptions } from "../engine/tries.js";
+import { join, race } from "../engine/waits.js";
+import { FinalFailure, WaitCancelled } from "../errors.js";
 import type { DurableFunction } from "../function.js";
-import { handled, Latch } from "../latch.js";
+import { handled } from "../latch.js";
 import { checkInteger, checkOptions } from "../options.js";
 import { pb } from "../protocol/index.js";
 import { type Duration, millis } from "../time.js";
-import { Effect, type EffectCall, type EffectOptions } from "./effects.js";
-import type { Entry } from "./history.js";
-import { type LiveRun, newToken } from "./live.js";
-import { checkMembers, join, Local, type Pending, race, Remote } from "./pending.js";
 import { mustBeAwaited } from "./awaited.js";
+import { operationsOf, type Pending, Started } from "./pending.js";
 import * as plans from "./plans.js";
 import { type Answer, type QuestionOptions, sameTerms } from "./questions.js";
-import { Operation } from "./scope.js";
-import { record, Step } from "./steps.js";
-import type { StepCall, StepOptions } from "./tries.js";
-import { wait } from "./waits.js";
 
 /** An input that can be omitted if the function takes none. */
 type Input<In, Rest extends unknown[] = []> = undefined extends In
@@ -27,18 +30,20 @@ type Input<In, Rest extends unknown[] = []> = undefined extends In
 /**
  * The durable operations of one run. Each records its outcome under a key that is used once.
  *
- * After a wait or a crash the handler starts again from the top, and recorded operations return
- * immediately. Code outside steps and effects must depend only on the input and on their outcomes.
+ * After a long wait or a crash the handler starts again from the top, and observes the recorded
+ * outcomes in their original order. Code outside steps and effects must do no I/O.
  */
 export class Run {
   /** @internal */
-  readonly live: LiveRun;
+  readonly live: Invocation;
   /** @internal */
   readonly grant: pb.Grant;
+  readonly #client: Client;
   readonly #prefix: string;
 
   /** @internal */
-  constructor(live: LiveRun, prefix = "") {
+  constructor(live: Invocation, client: Client, prefix = "") {
+    this.#client = client;
     this.live = live;
     this.grant = live.grant;
     this.#prefix = prefix;
@@ -54,7 +59,7 @@ export class Run {
     return this.grant.attempt;
   }
 
-  /** A token that increases with each invocation, so other systems can reject stale writes. */
+  /** A token that increases with each wait and retry, so other systems can reject stale writes. */
   get fence(): number {
     return this.grant.fence;
   }
@@ -77,7 +82,7 @@ export class Run {
   }
 
   get client(): Client {
-    return this.live.lease.client;
+    return this.#client;
   }
 
   /** Aborts when the calling code's result is no longer wanted, as after a cancellation. */
@@ -87,14 +92,12 @@ export class Run {
 
   /** Returns a view whose keys begin with `name/`, for a loop iteration or a helper. */
   scope(name: string | number): Run {
-    return new Run(this.live, `${this.#prefix}${name}/`);
+    return new Run(this.live, this.#client, `${this.#prefix}${name}/`);
   }
 
-  /** Appends to the text that `Handle.follow` streams. A replay writes the text again. */
+  /** Appends to the text that `Handle.follow` streams. A replay does not repeat it. */
   say(text: string): void {
-    const scope = this.live.scope();
-    // Late text is dropped, because an error in a stream's listener would end the process.
-    if (!scope.closed && (scope.owner || !this.live.hasEnded())) scope.say(text);
+    this.live.say(text);
   }
 
   /**
@@ -106,10 +109,9 @@ export class Run {
     body: (call: StepCall) => T | PromiseLike<T>,
     options: StepOptions<T> = {},
   ): Promise<T> {
-    return this.live.enter(() => {
-      const step = new Step(body, options);
-      return this.#begin(key, pb.EntryKind.STEP).run(step.run);
-    });
+    return this.live.enter(() =>
+      observe(this.live, this.#step(key, new Step(body, options, false))),
+    );
   }
 
   startStep<T>(
@@ -117,12 +119,7 @@ export class Run {
     body: (call: StepCall) => T | PromiseLike<T>,
     options: StepOptions<T> = {},
   ): Promise<Pending<T>> {
-    return this.live.enter(() => {
-      const stop = new Latch();
-      const step = new Step(body, options, stop);
-      const operation = this.#begin(key, pb.EntryKind.STEP);
-      return Promise.resolve(new Local(operation, operation.run(step.run), stop));
-    });
+    return this.live.enter(() => this.#started(this.#step(key, new Step(body, options, true))));
   }
 
   /**
@@ -135,11 +132,7 @@ export class Run {
     body: (call: EffectCall) => T | PromiseLike<T>,
     options: EffectOptions<T> = {},
   ): Promise<T> {
-    return this.live.enter(() =>
-      this.#begin(key, pb.EntryKind.EFFECT).run((operation) =>
-        new Effect(operation, body, options).run(),
-      ),
-    );
+    return this.live.enter(() => observe(this.live, this.#effect(key, body, options)));
   }
 
   /** Starts an effect. The run does not end or suspend before it finishes. */
@@ -148,11 +141,7 @@ export class Run {
     body: (call: EffectCall) => T | PromiseLike<T>,
     options: EffectOptions<T> = {},
   ): Promise<Pending<T>> {
-    return this.live.enter(() => {
-      const operation = this.#begin(key, pb.EntryKind.EFFECT);
-      const work = operation.run(() => new Effect(operation, body, options).run());
-      return Promise.resolve(new Local(operation, work));
-    });
+    return this.live.enter(() => this.#started(this.#effect(key, body, options)));
   }
 
   /** Suspends the run for at least this long by the cluster's clock. */
@@ -174,12 +163,12 @@ export class Run {
 
   /** Returns the oldest unconsumed signal's payload. Throws `SignalTimeout` or `InvalidSignal`. */
   signal<T = unknown>(key: string, options: plans.SignalOptions<T> = {}): Promise<T> {
-    return this.#await(key, () => plans.signal(key, options));
+    return this.#await(key, () => plans.signal(this.live, key, options));
   }
 
   /** Prepares to receive a signal. If this loses a race, it consumes no signal. */
   startSignal<T = unknown>(key: string, options: plans.SignalOptions<T> = {}): Promise<Pending<T>> {
-    return this.#start(key, () => plans.signal(key, options));
+    return this.#start(key, () => plans.signal(this.live, key, options));
   }
 
   /** Waits for a person's answer. */
@@ -197,14 +186,18 @@ export class Run {
     // A promise is truthy, so a forgotten `await` would approve everything.
     return mustBeAwaited(
       this.#await(key, () => plans.approval(text, options)),
-      () =>
-        scope.close(
-          scope.fail(
-            new FinalFailure(
-              `approval '${key}' was not awaited. Write "await run.approve(...)", or use startQuestion to do other work first`,
-            ),
-          ),
-        ),
+      () => {
+        const advice =
+          'Write "await run.approve(...)", or use startQuestion to do other work first';
+        const exit = this.live.fail(
+          new FinalFailure(`approval '${key}' was not awaited. ${advice}`),
+          scope,
+        );
+        for (const operation of scope.running) {
+          operation.stopped.set();
+          operation.inner?.close(exit);
+        }
+      },
     );
   }
 
@@ -251,10 +244,18 @@ export class Run {
   /** Records and returns the member that finished first, even if it failed. */
   any<Member extends Pending>(key: string, members: readonly Member[]): Promise<Member> {
     return this.live.enter(() => {
-      checkMembers(members, 1);
-      return this.#begin(key, pb.EntryKind.ANY).run(
-        (operation) => race(operation, members) as Promise<Member>,
-      );
+      const operations = operationsOf(members, 1);
+      const operation = this.#begin(key, pb.EntryKind.ANY);
+      const candidates = [...members];
+      operation.read = ({ winner }) => {
+        const found = candidates.find((member) => member.key === winner);
+        if (found) return found;
+        throw new FinalFailure(
+          `race '${operation.key}' was won by '${winner}', which is no longer one of its members. Give the changed race a new key`,
+        );
+      };
+      race(this.live, operation, operations);
+      return observe(this.live, operation);
     });
   }
 
@@ -263,13 +264,21 @@ export class Run {
     key: string,
     members: readonly [...{ [I in keyof T]: Pending<T[I]> }],
   ): Promise<T> {
-    return this.live.enter(async () => {
-      checkMembers(members, members.length);
-      for (const member of members) if (member instanceof Local) await member.finish();
-      await this.#begin(key, pb.EntryKind.ALL).run((operation) => join(operation, members));
-      const results = [];
-      for (const member of members) results.push(await member.result());
-      return results as T;
+    const { live } = this;
+    const results = async (operations: Operation[]) => {
+      for (const member of operations) if (member.isLocal) await observe(live, member, false);
+      if (operations.length) {
+        const operation = this.#begin(key, pb.EntryKind.ALL);
+        join(live, operation, operations);
+        await observe(live, operation);
+      }
+      const values = [];
+      for (const member of operations) values.push(await observe(live, member));
+      return values as T;
+    };
+    return live.enter(() => {
+      live.check(live.scope());
+      return handled(results(operationsOf(members, members.length)));
     });
   }
 
@@ -295,52 +304,74 @@ export class Run {
   /** Records `current`, or 0 for a run that passed this point before the marker was added. */
   async version(key: string, current: number): Promise<number> {
     checkInteger("the version", current, 1);
-    const { result } = await this.#value(key, () =>
-      this.live.history.isReplaying() ? 0 : current,
+    const { result } = await this.#value(key, ({ origin, scope }) =>
+      origin.insertedAt || this.live.history.hasUnreached(scope.prefix) ? 0 : current,
     );
     return Number(result.toString());
   }
 
   /** Reports what this invocation has used of the charges that its function reserves. */
   async spent(...charges: Charge[]): Promise<void> {
-    const spending = { spent: charges.map(chargeMessage) };
-    await this.live.enter(() =>
-      new Operation(this.live.scope(), "spent").run(() => this.live.send({ spending })),
+    const { live } = this;
+    await live.enter(() => {
+      live.check(live.scope());
+      live.spent = charges.map(chargeMessage);
+      live.scheduler.exchange.queue({ spending: { spent: live.spent } }, true);
+      live.scheduler.advance();
+      return Promise.resolve();
+    });
+  }
+
+  #begin(key: string, kind: pb.EntryKind, item?: Item): Operation {
+    return this.live.begin(this.#prefix, key, kind, item);
+  }
+
+  #step(key: string, step: Step): Operation {
+    return startLocal(this.live, this.#begin(key, pb.EntryKind.STEP), step.run);
+  }
+
+  #effect(key: string, body: (call: EffectCall) => unknown, options: EffectOptions): Operation {
+    return startLocal(this.live, this.#begin(key, pb.EntryKind.EFFECT), (live, operation) =>
+      new Effect(live, operation, body, options).run(),
     );
   }
 
-  #begin(key: string, kind: pb.EntryKind): Operation {
-    return this.live.begin(this.#prefix, key, kind);
+  #value(key: string, fresh: (operation: Operation) => string | number): Promise<Entry> {
+    const { live } = this;
+    return live.enter(() => {
+      const operation = this.#begin(key, pb.EntryKind.VALUE);
+      startLocal(live, operation, () => value(live, operation, () => fresh(operation)));
+      return observe(live, operation);
+    });
   }
 
-  #value(key: string, fresh: () => string | number): Promise<Entry> {
-    return this.live.enter(() =>
-      this.#begin(key, pb.EntryKind.VALUE).run(
-        (operation) =>
-          this.live.history.settled(operation.key) ??
-          record(operation, { value: true, result: Buffer.from(String(fresh())) }),
-      ),
-    );
+  #started<T>(operation: Operation, deadlock?: Error): Promise<Pending<T>> {
+    return Promise.resolve(new Started<T>(this.live, operation, deadlock));
   }
 
   #await<T>(key: string, plan: () => plans.Plan<T>): Promise<T> {
-    return handled(this.#start(key, plan, true).then((pending) => pending.result()));
+    return this.live.enter(() => observe(this.live, this.#remote(key, plan(), false)));
   }
 
-  /** Starts an entry unless it exists. With `waits`, the same write also waits for it. */
-  #start<T>(given: string, plan: () => plans.Plan<T>, waits = false): Promise<Pending<T>> {
+  #start<T>(key: string, makePlan: () => plans.Plan<T>): Promise<Pending<T>> {
     return this.live.enter(() => {
-      const { kind, item, outcome, deadlock } = plan();
-      return this.#begin(given, kind).run(async (operation) => {
-        const { key, live } = operation;
-        const known = live.history.entries.get(key);
-        if (!known || !sameTerms(known.question.asked, item.question)) {
-          live.history.entries.delete(key);
-          await (waits ? wait(operation, { ...item, key }) : live.write({ ...item, key }));
-        }
-        return new Remote(live, key, outcome, deadlock);
-      });
+      const plan = makePlan();
+      return this.#started(this.#remote(key, plan, true), plan.deadlock);
     });
+  }
+
+  #remote(key: string, { kind, item, outcome }: plans.Plan<unknown>, promised: boolean): Operation {
+    const operation = this.#begin(key, kind, item);
+    const { name, timeoutMillis } = item.receive ?? {};
+    if (name) operation.signal = { name, timed: timeoutMillis !== undefined, turn: 0 };
+    operation.read = (entry) => {
+      if (entry.cancelled) throw new WaitCancelled(entry.key, "it was cancelled");
+      return outcome(entry);
+    };
+    const known = this.live.history.entries.get(operation.key);
+    const exists = known && sameTerms(known.question.asked, item.question);
+    startRemote(this.live, operation, exists ? undefined : item, promised);
+    return operation;
   }
 }
 

@@ -3,9 +3,11 @@ import { randomUUID } from "node:crypto";
 import type { App } from "../app.js";
 import { Client } from "../client.js";
 import { TLS_VARIABLES } from "../environment.js";
+import { DurableFunction } from "../function.js";
 import { checkOptions } from "../options.js";
 import { millis, type Duration } from "../time.js";
 import type { Worker } from "../worker.js";
+import { Check, type CheckOptions } from "./check.js";
 import { post } from "./http.js";
 import { startProcess } from "./process.js";
 
@@ -40,6 +42,7 @@ export async function testServer(test?: {
 /** One fleet (namespace) on a server in test mode. All fleets share the server's clock. */
 export class TestServer {
   readonly #cleanups: (() => unknown)[] = [];
+  readonly #served = new Set<App>();
 
   private constructor(
     readonly address: string,
@@ -114,7 +117,27 @@ export class TestServer {
     app.client = this.client();
     const worker = await app.start(options);
     this.#cleanups.push(() => worker.stop());
+    this.#served.add(app);
     return worker;
+  }
+
+  /**
+   * Runs a function once for each point at which it can be interrupted: with a replay after every
+   * entry, and with a lost response for every effect. Throws `CheckFailed` if a replay diverges or
+   * the invariant fails. The function's app is served, unless it already is.
+   */
+  async check<In, Out>(
+    target: DurableFunction<In, Out>,
+    ...[input, options = {}]: undefined extends In
+      ? [input?: In, options?: CheckOptions<Out>]
+      : [input: In, options?: CheckOptions<Out>]
+  ): Promise<void> {
+    if (!(target instanceof DurableFunction))
+      throw new TypeError("check needs the result of app.task, or of a keyed method's forKey(key)");
+    const app = target.app as App;
+    if (!this.#served.has(app)) await this.serve(app);
+    const advance = async (millis: number) => (await this.advance(millis)).getTime();
+    await new Check(app.client, () => target.submit(input as In), advance, options).run();
   }
 
   /** Skips time, firing timers in order, and returns the server's new time. */

@@ -35,22 +35,11 @@ export class Batcher<Item, Result extends { refusal: pb.Refusal }> {
     this.freeLanes--;
     setImmediate(() => {
       this.#scheduled = false;
-      void this.#send(this.#take()).then(() => {
+      void this.#send(this.#waiting.splice(0, batchSize(this.#waiting))).then(() => {
         this.freeLanes++;
         this.#schedule();
       });
     });
-  }
-
-  #take(): Entry<Item, Result>[] {
-    let count = 0;
-    let bytes = 0;
-    for (const { item } of this.#waiting) {
-      bytes += estimateBytes(item);
-      if (count === ITEMS_MAX || (count && bytes > BYTES_MAX)) break;
-      count++;
-    }
-    return this.#waiting.splice(0, count);
   }
 
   async #send(batch: Entry<Item, Result>[]): Promise<void> {
@@ -74,12 +63,23 @@ export class Batcher<Item, Result extends { refusal: pb.Refusal }> {
   }
 }
 
+/** Returns how many of the first items fit into one request. */
+export function batchSize(waiting: readonly { item: unknown }[]): number {
+  let count = 0;
+  let bytes = 0;
+  for (const { item } of waiting) {
+    bytes += estimateBytes(item);
+    if (count === ITEMS_MAX || (count && bytes > BYTES_MAX)) break;
+    count++;
+  }
+  return count;
+}
+
 /** Avoids encoding items twice. A batch that turns out to be too large is split. */
 function estimateBytes(value: unknown, depth = 0): number {
   if (typeof value === "string" || value instanceof Uint8Array) return value.length + 4;
   if (typeof value !== "object" || !value || depth > 5) return 8;
-  return Object.values(value).reduce<number>(
-    (sum, field) => sum + estimateBytes(field, depth + 1),
-    4,
-  );
+  let sum = 4;
+  for (const field of Object.values(value)) sum += estimateBytes(field, depth + 1);
+  return sum;
 }

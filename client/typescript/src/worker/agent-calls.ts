@@ -8,8 +8,9 @@ import type { Agent } from "./messages.js";
 
 /** The calls of one registration of an agent, which are retried for as long as it lasts. */
 export class AgentCalls {
+  olderCluster = false;
   readonly ended = new Latch<CaxtonError | undefined>();
-  readonly runItems = new Batcher(
+  readonly #runItems = new Batcher(
     (items: Init<pb.RunItem>[]) => this.call("AdvanceRuns", { items }),
     2,
   );
@@ -31,6 +32,10 @@ export class AgentCalls {
     readonly transport: Transport,
     readonly agent: Agent,
   ) {}
+
+  send(item: Init<pb.RunItem>): Promise<pb.RunResult> {
+    return this.retry(() => this.#runItems.add(item));
+  }
 
   call<N extends RpcName>(name: N, request: Request<N>): Promise<Response<N>> {
     return this.retry(() => this.transport.call(name, { ...this.agent, ...request }));

@@ -1,97 +1,199 @@
-import {
-  FinalFailure,
-  InvalidArgument,
-  LeaseLost,
-  QuotaExceeded,
-  RetryAfter,
-  TaskFinished,
-} from "../errors.js";
-import { asError, describe, warn } from "../failures.js";
-import { Latch } from "../latch.js";
-import type { pb } from "../protocol/index.js";
-import { LiveRun, Suspended } from "../run/live.js";
+import { Invocation } from "../engine/invocation.js";
+import { outside } from "../engine/scope.js";
+import { type Host, Pin, recheckMillis } from "../engine/suspension.js";
+import { HandlerExit, LeaseLost } from "../errors.js";
+import { describe } from "../failures.js";
+import { handled, Latch } from "../latch.js";
+import type { Init, pb } from "../protocol/index.js";
 import { Run } from "../run/run.js";
+import { complete, fail, release } from "./grant.js";
 import type { AgentLease } from "./lease.js";
+import { grantKey } from "./messages.js";
+import type { Cached } from "./run-cache.js";
+import type { QueueHandler, Slots } from "./slots.js";
 
-/** Returns the stored form of the result. */
-export type QueueHandler = (run: Run) => Promise<Buffer>;
-
-/** One grant of a task, from the start of its handler to the report of its outcome. */
-export class Attempt {
-  readonly held: pb.HeldGrant;
-  /** Set when the handler has ended, even if it was stopped earlier. */
-  readonly unwound = new Latch();
-  readonly #over = new Latch<Buffer | Error | undefined>();
-  readonly #live: LiveRun;
+/** One call of a task's handler, through its suspensions, up to the report of its outcome. */
+export class Attempt implements Host, Cached {
+  readonly live: Invocation;
+  /** A later grant of the task that arrived on the stream. */
+  nextGrant?: pb.Grant;
+  #stopped = false;
+  #wanted = false;
+  #parked = new Latch();
+  #woken = new Latch();
+  #evicted = new Latch();
 
   constructor(
     private readonly lease: AgentLease,
-    private readonly grant: pb.Grant,
-    private readonly redelivered: boolean,
+    readonly grant: pb.Grant,
+    private readonly slots: Slots,
   ) {
-    this.held = { taskId: grant.taskId, fence: grant.fence };
-    this.#live = new LiveRun(lease, grant);
+    this.live = new Invocation(lease, grant, this);
   }
 
-  async run(handler: QueueHandler, onHandled: () => void): Promise<void> {
+  /** If the outcome cannot be reported and the task is still held, a renewal redelivers it. */
+  async run(handler: QueueHandler, redelivered: boolean): Promise<void> {
+    const { lease, live, grant, slots } = this;
+    let outcomes;
     try {
-      // A redelivered grant may have ended while it was on its way.
-      if (this.redelivered) await this.lease.retry(() => this.lease.extensions.add(this.held));
-      void this.#live
-        .around(() => handler(new Run(this.#live)))
-        .then((outcome) => {
-          this.#over.set(outcome);
-          this.unwound.set();
-        });
-      await this.#over.wait();
-    } finally {
-      onHandled();
-    }
-    const outcome = this.#over.value;
-    if (outcome) await (outcome instanceof Error ? this.#fail(outcome) : this.#complete(outcome));
-  }
-
-  /** Gives up the grant. A handler that ignores this can record nothing more. */
-  stop(why: string): void {
-    if (this.#over.done) return;
-    this.#over.set(undefined);
-    this.#live.stop(why);
-  }
-
-  async #complete(result: Buffer): Promise<void> {
-    const completion = { result, ...this.held };
-    const { commit, lease } = this.#live;
-    try {
-      if (commit) await lease.call("Commit", { ...commit, completions: [completion] });
-      else await lease.retry(() => lease.completions.add(completion));
+      do {
+        try {
+          // The intake registers a whole batch of grants before any of their handlers starts.
+          await slots.take();
+          if (outcomes) await live.scheduler.resumed(outcomes);
+          else {
+            // A redelivered grant may have ended while it was on its way.
+            const { taskId, fence } = grant;
+            if (redelivered) await lease.retry(() => lease.extensions.add({ taskId, fence }));
+            void live.run(() => handler(new Run(live, lease.client)));
+          }
+          await this.#parked.wait(Infinity, live.scheduler.closed);
+        } finally {
+          slots.release();
+        }
+        if (!this.isParked) return await this.#report();
+      } while ((outcomes = await this.#waitInCache()));
     } catch (error) {
-      if (error instanceof LeaseLost || error instanceof TaskFinished) return;
-      await this.#fail(
-        error instanceof InvalidArgument
-          ? new FinalFailure(`the result was rejected: ${error.message}`)
-          : asError(error),
-      );
+      live.stop(describe(error));
+    } finally {
+      lease.drop(grantKey(grant));
     }
   }
 
-  async #fail(error: Error): Promise<void> {
-    const { lease, held } = this;
-    if (error instanceof QuotaExceeded) error = error.asRetry();
-    const retry = error instanceof RetryAfter ? error : undefined;
-    const delayMillis = retry && Math.max(1, retry.delay);
-    const lost = error instanceof LeaseLost && error === this.#live.ended.value;
-    if (lost || retry?.charged === false || error instanceof Suspended) {
-      // The cluster never takes a release with a delay for a suspension.
-      await lease.retry(() => lease.releases.add({ ...held, delayMillis: lost ? 1 : delayMillis }));
-      return;
+  get isParked(): boolean {
+    return this.#parked.done;
+  }
+
+  get cacheSize(): number | undefined {
+    return this.slots.draining ? undefined : this.slots.cache.size;
+  }
+
+  get isNotified(): boolean {
+    return this.slots.streaming;
+  }
+
+  get isRestless(): boolean {
+    return this.slots.cache.restless.has(this.grant.taskId);
+  }
+
+  get hasRoomForCall(): boolean {
+    return this.slots.cache.hasRoomForCall;
+  }
+
+  get pin(): Pin {
+    return this.live.scheduler.pin;
+  }
+
+  parked(cached: boolean): void {
+    this.#parked.set();
+    if (!cached || this.slots.draining) this.evict();
+  }
+
+  evict(): void {
+    this.slots.cache.remove(this);
+    this.#evicted.set();
+  }
+
+  wanted(): void {
+    if (this.#wanted || !this.isParked) return;
+    this.#wanted = true;
+    this.#woken.set();
+  }
+
+  /** The cluster reports that the run's wait has ended. */
+  changed(): void {
+    if (this.isParked) this.#woken.set();
+    else this.live.scheduler.notified();
+  }
+
+  refresh(): void {
+    if (this.live.journal.held.done) this.live.scheduler.notified();
+  }
+
+  /** Returns whether this attempt takes care of a later grant of its task. */
+  offer(grant: pb.Grant): boolean {
+    if (this.live.journal.held.done) return false;
+    this.nextGrant = grant;
+    this.#woken.set();
+    return true;
+  }
+
+  /** A suspension ends the grant too, and is no reason to stop. */
+  lose(why: string): void {
+    if (this.live.journal.held.done) this.stop(why);
+  }
+
+  /** Gives up the run. A handler that ignores this can start nothing more. */
+  stop(why: string): void {
+    if (this.live.root.closed) return;
+    this.#stopped = true;
+    this.live.stop(why);
+  }
+
+  /** Returns the new outcomes once the run has a grant again. */
+  async #waitInCache(): Promise<pb.RunOutcomes | undefined> {
+    const { live, slots } = this;
+    this.lease.drop(grantKey(this.grant));
+    if (!this.#evicted.done) slots.cache.add(this);
+    try {
+      while (!(await this.#evicted.wait(Infinity, this.#woken, live.scheduler.closed))) {
+        if (live.root.closed) return undefined;
+        this.#woken = new Latch();
+        const claim = this.#wanted || slots.free > 0 || this.pin !== Pin.NOTHING;
+        const { outcomes } = await this.#resume({ claim, seen: live.history.seen });
+        if (outcomes.grant.fence) return this.#adopt(outcomes);
+      }
+    } finally {
+      slots.cache.remove(this);
     }
-    const failure = {
-      ...held,
-      delayMillis,
-      message: describe(error),
-      final: (error as unknown) instanceof FinalFailure,
-    };
-    await lease.retry(() => lease.failures.add(failure));
-    warn(`an attempt of ${this.grant.queue} (run ${held.taskId}) failed:`, error);
+    // Two adjacent immediates enclose exactly the microtasks of this handler's unwinding.
+    setImmediate(() => this.#unwind());
+    await new Promise((resolve) => setImmediate(resolve));
+    live.onLate = () => this.#wakePinned();
+    return undefined;
+  }
+
+  #unwind(): void {
+    const { scheduler, history } = this.live;
+    if (scheduler.stirred) this.#wakePinned();
+    else if (this.#wanted || this.#woken.done) void this.#resume({});
+    else if (this.pin !== Pin.NOTHING && !this.slots.draining)
+      void this.#resume({ delayMillis: recheckMillis(history) });
+    scheduler.close(new HandlerExit("the run is suspended"));
+  }
+
+  /** A branch was behind something that is not recorded, where a replay would find it again. */
+  #wakePinned(): void {
+    this.live.onLate = undefined;
+    this.slots.cache.markRestless(this.grant.taskId);
+    void this.#resume({});
+  }
+
+  #resume(resume: Init<pb.ResumeRun>): Promise<pb.RunResult> {
+    return handled(outside(() => this.live.journal.send({ resume })));
+  }
+
+  #adopt(outcomes: pb.RunOutcomes): pb.RunOutcomes {
+    const { fence, attempt, leaseMillis } = outcomes.grant;
+    this.lease.hold([Object.assign(this.grant, { fence, attempt, leaseMillis })]);
+    this.#parked = new Latch();
+    this.#woken = new Latch();
+    this.#evicted = new Latch();
+    this.#wanted = false;
+    if (this.nextGrant && this.nextGrant.fence <= fence) this.nextGrant = undefined;
+    // The new grant has its own reservation, of which the handler has used nothing yet.
+    const spent = this.live.spent?.map((charge) => ({ ...charge, amount: 0 }));
+    if (spent) this.live.scheduler.exchange.queue({ spending: { spent } });
+    return outcomes;
+  }
+
+  #report(): Promise<void> | undefined {
+    const { lease, grant, live } = this;
+    const outcome = live.ended.value ?? live.outcome;
+    if (this.#stopped || !outcome) return undefined;
+    if (live.ended.value instanceof LeaseLost) return release(lease, grant);
+    return outcome instanceof Error
+      ? fail(lease, grant, outcome)
+      : complete(lease, grant, outcome, live.commit);
   }
 }

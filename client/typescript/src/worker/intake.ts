@@ -1,96 +1,102 @@
 import type { CaxtonError } from "../errors.js";
+import { warn } from "../failures.js";
 import { handled } from "../latch.js";
 import type { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { hasReason, isTransient } from "../transport/status.js";
 import type { Stream } from "../transport/stream.js";
-import { Attempt, type QueueHandler } from "./attempt.js";
+import { Attempt } from "./attempt.js";
+import { release } from "./grant.js";
 import type { AgentLease } from "./lease.js";
-import { grantKey } from "./messages.js";
+import type { RunCache } from "./run-cache.js";
+import { type Served, Slots } from "./slots.js";
 
 const UNWIND_MILLIS = 1000;
-
-export interface Served {
-  queue: string;
-  handler: QueueHandler;
-  concurrency: number;
-}
+const LEVEL_CHECK_MILLIS = 30_000;
 
 /** Keeps a grant stream open at the leader, with credit for the free slots. */
 export class Intake {
   readonly #attempts = new Map<string, Attempt>();
-  // Redelivered grants need no credit, so credit alone does not bound the handlers.
-  readonly #waiting: Attempt[] = [];
+  readonly #slots: Slots;
   // A renewal can deliver a grant before the stream does, so fences up to this one are checked.
   #redeliveredFence = 0;
   #stream?: Stream<"StreamGrants">;
-  #running = 0;
   #credit = 0;
+  #nextLevelCheck = 0;
   #crediting?: NodeJS.Immediate;
-  #draining = false;
+  // The cluster reports no changes while the stream is still opening, so some renewals ask again.
+  #refreshes = 0;
 
   constructor(
     private readonly lease: AgentLease,
     private readonly served: Served,
+    cache: RunCache,
   ) {
-    lease.onLost = (key, why) => this.#attempts.get(key)?.stop(why);
-    lease.onMissing = (grant) => {
-      this.#take([grant], true);
-    };
-    lease.ended.onDone(() => {
-      this.#stop("the worker's lease has ended");
-    });
+    this.#slots = new Slots(served.concurrency, cache, () => this.#scheduleCredit());
+    lease.onLost = (grant, why) => this.#holder(grant)?.lose(why);
+    lease.onMissing = (grant) => this.#take([grant], true);
+    lease.onRenewed = () => this.#refreshWaits();
+    lease.ended.onDone(() => this.#stop("the worker's lease has ended"));
     void this.#read();
   }
 
-  /** Takes no more tasks, and stops the handlers that have not finished after `grace`. */
-  async drain(grace: number): Promise<void> {
-    const deadline = now() + grace;
-    this.#draining = true;
+  /** Takes no more tasks, and stops the handlers that have not finished by the deadline. */
+  async drain(deadline: number): Promise<void> {
+    this.#slots.draining = true;
     this.#stream?.close();
+    for (const attempt of this.#attempts.values()) if (attempt.isParked) attempt.evict();
     while (this.#attempts.size && !this.lease.ended.done && now() < deadline)
       await this.lease.ended.wait(10);
     this.#stop("the worker is stopping");
     await Promise.all(
-      [...this.#attempts.values()].map(({ unwound }) => unwound.wait(UNWIND_MILLIS)),
+      [...this.#attempts.values()].map(({ live }) => live.unwound.wait(UNWIND_MILLIS)),
     );
   }
 
   #stop(why: string): void {
-    this.#draining = true;
+    this.#slots.draining = true;
     this.#stream?.close();
     for (const attempt of this.#attempts.values()) attempt.stop(why);
   }
 
-  get #free(): number {
-    return Math.max(0, this.served.concurrency - this.#running - this.#waiting.length);
+  #holder({ taskId, fence }: pb.HeldGrant): Attempt | undefined {
+    const attempt = this.#attempts.get(taskId);
+    return attempt?.grant.fence === fence ? attempt : undefined;
   }
 
   async #read(): Promise<void> {
-    for (let pause = 10; !this.#draining; pause = Math.min(2 * pause, 500)) {
+    for (let pause = 10; !this.#slots.draining; pause = Math.min(2 * pause, 500)) {
+      const pushChanges = now() >= this.#nextLevelCheck;
       try {
-        for await (const { grants, redelivered, cancelled } of await this.#open()) {
+        for await (const response of await this.#open(pushChanges)) {
+          this.lease.olderCluster = !pushChanges;
           pause = 10;
-          if (!redelivered) this.#credit -= grants.length;
-          this.#take(grants, redelivered);
-          for (const grant of cancelled)
-            this.#attempts.get(grantKey(grant))?.stop("the run was cancelled");
+          this.#onGrants(response);
         }
       } catch (error) {
         if (hasReason(error, "AGENT_DRAINING")) return;
-        if (!isTransient(error) && !hasReason(error, "STREAM_REPLACED", "LIMIT_REACHED"))
+        if (hasReason(error, "UNSUPPORTED") && pushChanges) {
+          if (!this.lease.olderCluster)
+            warn("replays keep their order only after 'caxton cluster raise-level'");
+          this.lease.olderCluster = true;
+          this.#nextLevelCheck = now() + LEVEL_CHECK_MILLIS;
+        } else if (!isTransient(error) && !hasReason(error, "STREAM_REPLACED", "LIMIT_REACHED"))
           this.lease.ended.set(error as CaxtonError);
+      } finally {
+        this.#setStreaming(false);
       }
       await this.lease.ended.wait(pause);
     }
   }
 
-  async #open(): Promise<Stream<"StreamGrants">> {
+  async #open(pushChanges: boolean): Promise<Stream<"StreamGrants">> {
     const { transport, agent, client } = this.lease;
     const stream = (this.#stream = await transport.stream("StreamGrants"));
-    if (this.#draining) stream.close();
-    this.#credit = this.#free;
-    const heldGrants = [...this.#attempts.values()].map(({ held }) => held);
+    if (this.#slots.draining) stream.close();
+    this.#credit = Math.max(0, this.#slots.free);
+    const heldGrants = [...this.#attempts.values()].flatMap((each) =>
+      each.isParked ? (each.nextGrant ?? []) : each.grant,
+    );
     stream.send({
       open: {
         ...agent,
@@ -99,57 +105,66 @@ export class Intake {
         credit: this.#credit,
         heldGrants,
         pushCancellations: true,
+        pushChanges,
       },
     });
+    if (!pushChanges) setTimeout(() => stream.close(), LEVEL_CHECK_MILLIS).unref();
+    this.#setStreaming(true);
     return stream;
+  }
+
+  #setStreaming(streaming: boolean): void {
+    this.#slots.streaming = streaming;
+    this.#refreshes = 3;
+    this.#refreshWaits();
+  }
+
+  #refreshWaits(): void {
+    if (this.#refreshes-- > 0) for (const attempt of this.#attempts.values()) attempt.refresh();
+  }
+
+  #onGrants({ grants, redelivered, cancelled, changed }: pb.StreamGrantsResponse): void {
+    if (!redelivered) this.#credit -= grants.length;
+    this.#take(grants, redelivered);
+    for (const grant of cancelled) this.#holder(grant)?.stop("the run was cancelled");
+    for (const run of changed) {
+      // Any worker may claim a run that has been evicted from the cache.
+      if (!this.#attempts.has(run.taskId)) void handled(this.lease.send({ ...run, resume: {} }));
+      else this.#holder(run)?.changed();
+    }
   }
 
   #take(grants: pb.Grant[], redelivered: boolean): void {
     this.lease.hold(grants);
     for (const grant of grants) {
-      const key = grantKey(grant);
-      if (this.#attempts.has(key)) continue;
+      const earlier = this.#attempts.get(grant.taskId);
+      if (earlier && grant.fence <= earlier.grant.fence) continue;
       if (redelivered) this.#redeliveredFence = Math.max(this.#redeliveredFence, grant.fence);
-      const attempt = new Attempt(this.lease, grant, grant.fence <= this.#redeliveredFence);
-      if (this.#draining) {
-        void handled(this.lease.releases.add(attempt.held));
-      } else {
-        this.#attempts.set(key, attempt);
-        this.#waiting.push(attempt);
+      if (earlier?.offer(grant)) continue;
+      earlier?.stop("the run was granted again");
+      if (this.#slots.draining) {
+        void handled(release(this.lease, grant));
+        continue;
       }
+      const attempt = new Attempt(this.lease, grant, this.#slots);
+      this.#attempts.set(grant.taskId, attempt);
+      void attempt.run(this.served.handler, grant.fence <= this.#redeliveredFence).then(() => {
+        if (this.#attempts.get(grant.taskId) === attempt) this.#attempts.delete(grant.taskId);
+        if (attempt.nextGrant) this.#take([attempt.nextGrant], true);
+      });
     }
-    this.#fillSlots();
+    this.#scheduleCredit();
   }
 
-  #fillSlots(): void {
-    for (
-      let attempt;
-      this.#running < this.served.concurrency && (attempt = this.#waiting.shift());
-    ) {
-      const key = grantKey(attempt.held);
-      // If the outcome could not be reported and the task is still held, a renewal redelivers it.
-      const forget = () => {
-        this.#attempts.delete(key);
-        this.lease.drop(key);
-      };
-      this.#running++;
-      attempt.run(this.served.handler, this.#onHandled).then(forget, forget);
-    }
-    // Handlers that end in the same iteration share one message.
-    if (!this.#crediting) this.#crediting = setImmediate(this.#giveCredit);
+  /** Handlers that end in the same iteration share one message. */
+  #scheduleCredit(): void {
+    this.#crediting ??= setImmediate(() => {
+      this.#crediting = undefined;
+      const credit = this.#slots.free - this.#credit;
+      if (credit > 0 && 3 * credit >= this.#credit) {
+        this.#credit += credit;
+        this.#stream?.send({ credit });
+      }
+    });
   }
-
-  readonly #onHandled = () => {
-    this.#running--;
-    this.#fillSlots();
-  };
-
-  readonly #giveCredit = () => {
-    this.#crediting = undefined;
-    const credit = this.#free - this.#credit;
-    if (credit > 0 && 3 * credit >= this.#credit) {
-      this.#credit += credit;
-      this.#stream?.send({ credit });
-    }
-  };
 }

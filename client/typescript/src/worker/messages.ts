@@ -20,7 +20,8 @@ export type Hold = [taskId: string, fence: number, leaseMillis: number];
 export type Update = { at: number; hold: Hold[]; drop: string[] } | "close";
 
 export type Notice =
-  | { kind: "lost"; key: string; why: string }
+  | { kind: "lost"; grant: pb.HeldGrant; why: string }
+  | { kind: "renewed" }
   | { kind: "missing"; grant: Uint8Array }
   | { kind: "ended"; reason: string; why: string };
 

@@ -4,9 +4,13 @@ import type { Worker as Thread } from "node:worker_threads";
 import type { Client } from "../client.js";
 import { warn } from "../failures.js";
 import { handled, Latch } from "../latch.js";
+import { now } from "../time.js";
 import { hasReason, isTransient } from "../transport/status.js";
-import { Intake, type Served } from "./intake.js";
+import type { Transport } from "../transport/transport.js";
+import { Intake } from "./intake.js";
 import { AgentLease } from "./lease.js";
+import type { RunCache } from "./run-cache.js";
+import type { Served } from "./slots.js";
 
 const CLOSE_MILLIS = 3000;
 
@@ -18,6 +22,8 @@ export class QueueAgent {
 
   constructor(
     private readonly client: Client,
+    private readonly transport: Transport,
+    private readonly cache: RunCache,
     private readonly served: Served,
     private readonly leaseMillis: number,
     private readonly thread: Thread,
@@ -27,9 +33,9 @@ export class QueueAgent {
   }
 
   async register(): Promise<void> {
-    const { client, leaseMillis } = this;
+    const { client, transport, leaseMillis } = this;
     const agentId = this.#id;
-    const { agent } = await client.transport.call("RegisterAgent", {
+    const { agent } = await transport.call("RegisterAgent", {
       agentId,
       leaseMillis,
       instance: `${hostname()} pid ${process.pid}`,
@@ -38,8 +44,14 @@ export class QueueAgent {
       throw new Error("the worker stopped while it was registering", {
         cause: this.stopping.value,
       });
-    this.#lease = new AgentLease(client, { agentId, epoch: agent.epoch }, leaseMillis, this.thread);
-    this.#intake = new Intake(this.#lease, this.served);
+    this.#lease = new AgentLease(
+      client,
+      transport,
+      { agentId, epoch: agent.epoch },
+      leaseMillis,
+      this.thread,
+    );
+    this.#intake = new Intake(this.#lease, this.served, this.cache);
   }
 
   /** Registers again whenever the lease is lost. Throws if the worker cannot continue. */
@@ -62,7 +74,10 @@ export class QueueAgent {
 
   async stop(grace: number): Promise<void> {
     void handled(this.#lease.call("DrainAgent", {}));
-    await this.#intake.drain(grace);
-    await Latch.of(this.#lease.deregister()).wait(CLOSE_MILLIS);
+    const deadline = now() + grace;
+    await this.#intake.drain(deadline);
+    // An outage must not extend the grace period.
+    const left = this.transport.leader.current() ? Infinity : deadline - now();
+    await Latch.of(this.#lease.deregister()).wait(Math.min(left, CLOSE_MILLIS));
   }
 }

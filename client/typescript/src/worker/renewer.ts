@@ -78,24 +78,24 @@ export class Renewer extends AgentCalls {
   #tick(): void {
     this.#readUpdates();
     const time = now();
-    for (const [key, held] of this.#held) {
+    for (const held of this.#held.values()) {
       if (time >= held.expires && !held.stopped) {
         held.stopped = true;
         this.#tell({
           kind: "lost",
-          key,
+          grant: held,
           why: "the attempt timed out, or its lease could not be extended",
         });
       }
       if (time >= held.due)
         this.#extend(held).catch((error: unknown) => {
-          this.#lose(key, asError(error).message);
+          this.#lose(held, asError(error).message);
         });
     }
   }
 
-  #lose(key: string, why: string): void {
-    if (this.#held.delete(key)) this.#tell({ kind: "lost", key, why });
+  #lose(grant: pb.HeldGrant, why: string): void {
+    if (this.#held.delete(grantKey(grant))) this.#tell({ kind: "lost", grant, why });
   }
 
   async #extend(held: Held): Promise<void> {
@@ -130,8 +130,9 @@ export class Renewer extends AgentCalls {
       const { renewed } = await renewal;
       // The cluster counts from a later moment, so it never ends the lease earlier.
       Atomics.store(expires, 0, BigInt(sent + renewed.leaseMillis));
+      this.#tell({ kind: "renewed" });
       for (const grant of renewed.lostGrants)
-        this.#lose(grantKey(grant), "the worker no longer holds the run");
+        this.#lose(grant, "the worker no longer holds the run");
       // These include the grants that a blocked main thread has not read yet.
       for (const grant of renewed.missingGrants) {
         this.#hold([grant.taskId, grant.fence, grant.leaseMillis], sent);

@@ -1,0 +1,103 @@
+import { pb } from "../protocol/index.js";
+import { RETRY } from "./keys.js";
+
+export type Entry = pb.RecordedEffect;
+
+export function isSettled(entry: Entry): boolean {
+  return entry.state === pb.EffectState.DONE || entry.state === pb.EffectState.FAILED;
+}
+
+/** The entries of a run that one invocation of its handler knows. */
+export class History {
+  readonly entries = new Map<string, Entry>();
+  readonly reached = new Set<string>();
+  /** All outcomes up to this number are known. */
+  seen = 0;
+  /** The last try of each operation that was followed by a durable pause. */
+  pausedTries?: Map<string, number>;
+  latestWallMillis = 0;
+  #ahead?: Set<number>;
+  // Outcomes from below feature level 12 have no number, and get negative ones.
+  #ranks?: Map<string, number>;
+  readonly #byScope = new Map<string, string[]>();
+  readonly #withoutTurn: Entry[] = [];
+
+  constructor(public runId: string) {}
+
+  load(entries: Entry[], outcomes: number): void {
+    this.completeThrough(outcomes);
+    for (const entry of entries) this.learn(entry);
+    for (const entry of entries)
+      if (!entry.origin.turn && !entry.key.includes(RETRY)) this.#withoutTurn.push(entry);
+    const unnumbered = entries
+      .filter((entry) => isSettled(entry) && !entry.outcome)
+      .sort((a, b) => a.endedPosition - b.endedPosition || a.index - b.index);
+    this.#ranks = new Map(unnumbered.map(({ key }, rank) => [key, rank - unnumbered.length]));
+  }
+
+  learn(entry: Entry): void {
+    const { key, origin, outcome } = entry;
+    if (!this.entries.has(key)) {
+      if (origin.turn) {
+        const prefix = key.slice(0, origin.scopeLength);
+        if (!this.#byScope.get(prefix)?.push(key)) this.#byScope.set(prefix, [key]);
+      } else {
+        const [owner = "", tries] = key.split(RETRY);
+        if (Number(tries)) (this.pausedTries ??= new Map()).set(owner, Number(tries));
+      }
+    }
+    this.entries.set(key, entry);
+    this.latestWallMillis = Math.max(
+      this.latestWallMillis,
+      entry.begunWallMillis,
+      entry.endedWallMillis,
+    );
+    if (outcome > this.seen + 1) (this.#ahead ??= new Set()).add(outcome);
+    else this.completeThrough(outcome);
+  }
+
+  completeThrough(outcome: number): void {
+    this.seen = Math.max(this.seen, outcome);
+    while (this.#ahead?.delete(this.seen + 1)) this.seen++;
+  }
+
+  known(key: string): Entry {
+    const entry = this.entries.get(key);
+    if (!entry) throw new Error(`the cluster has no entry '${key}' for run ${this.runId}`);
+    return entry;
+  }
+
+  settled(key: string): Entry | undefined {
+    const entry = this.entries.get(key);
+    return entry && isSettled(entry) ? entry : undefined;
+  }
+
+  number(entry: Entry): number {
+    return entry.outcome || (this.#ranks?.get(entry.key) ?? -1);
+  }
+
+  /** Returns the entries that earlier passes of a scope began, in the order of their turns. */
+  begunIn(prefix: string): Entry[] {
+    const entries = this.#byScope.get(prefix)?.map((key) => this.known(key));
+    return entries?.sort((a, b) => a.origin.turn - b.origin.turn) ?? [];
+  }
+
+  /** Whether the entries without a turn show that an earlier pass got further. */
+  hasUnreached(prefix: string): boolean {
+    return this.#withoutTurn.some(
+      (entry) =>
+        entry.key.startsWith(prefix) &&
+        !this.reached.has(entry.key) &&
+        !this.#isNested(entry, prefix),
+    );
+  }
+
+  #isNested({ key, begunPosition }: Entry, prefix: string): boolean {
+    while (key.lastIndexOf("/") > prefix.length) {
+      key = key.slice(0, key.lastIndexOf("/"));
+      const end = this.settled(key)?.endedPosition || Infinity;
+      if (this.reached.has(key) && begunPosition <= end) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,258 @@
+import { FinalFailure, HandlerExit, LeaseLost, RetryAfter } from "../errors.js";
+import { asError, warn } from "../failures.js";
+import { handled, Latch } from "../latch.js";
+import { type Init, pb } from "../protocol/index.js";
+import type { EffectCall } from "./effect-call.js";
+import { History } from "./history.js";
+import { type Agent, type Item, Journal } from "./journal.js";
+import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
+import { OutputWriter } from "./output.js";
+import { Scheduler } from "./scheduler.js";
+import { current, Operation, outside, Scope } from "./scope.js";
+import type { Host } from "./suspension.js";
+
+// As many as a run has entries, because each branch behind a limiter must get to release it.
+const LATE_CALLS_MAX = 10_000;
+const REPLAYS_MAX = 3;
+const REPLAYS_REMEMBERED = 10_000;
+// The runs whose replay was given up because a branch fell behind.
+const replayedAgain: string[] = [];
+
+/** Lets `TestServer.check` watch and interrupt an invocation. */
+export interface Probe {
+  began(operation: Operation, item?: Item): void;
+  effect(key: string, body: (call: EffectCall) => unknown, call: EffectCall): unknown;
+  returned(outcome: Buffer | Error): void;
+}
+
+/** The fleets that are being checked. */
+export const probes = new Map<string, (live: Invocation) => Probe>();
+
+export function currentInvocation(): Invocation | undefined {
+  return current.getStore()?.invocation as Invocation | undefined;
+}
+
+/** One call of a handler, which can outlast several grants of its task. */
+export class Invocation {
+  readonly history: History;
+  readonly journal: Journal;
+  readonly scheduler: Scheduler;
+  readonly root: Scope = new Scope(this);
+  readonly ended: Latch<Error>;
+  /** Set when the handler has ended, even if it was stopped earlier. */
+  readonly unwound = new Latch();
+  readonly output = new OutputWriter((part) =>
+    outside(() => this.holding(() => this.journal.send({ part }))).catch((error: unknown) =>
+      this.scheduler.fail(asError(error)),
+    ),
+  );
+  readonly probe?: Probe;
+  outcome?: Buffer | Error;
+  /** The fields of a Commit that completes the task. */
+  commit?: Init<pb.CommitRequest>;
+  /** The last of the effects that wait for a budget, by their charges. */
+  budgetLines?: Map<string, Latch>;
+  /** What the handler has reported of its task's charges. */
+  spent?: pb.Charge[];
+  /** The handler's rejected promises that it has not awaited yet. */
+  unhandled?: Map<unknown, unknown>;
+  /** Called when the handler advances although it has been unwound. */
+  onLate?: () => void;
+  /** Surrounds the synchronous part of each step and effect. */
+  guard?: (key: string, body: () => unknown) => unknown;
+  #lateCalls = 0;
+
+  constructor(
+    readonly agent: Agent,
+    readonly grant: pb.Grant,
+    host: Host,
+  ) {
+    this.history = new History(grant.runId);
+    this.journal = new Journal(agent, grant, this.history);
+    this.scheduler = new Scheduler(this.root, this.journal, this.history, host);
+    this.ended = this.scheduler.ended;
+    this.probe = probes.get(agent.transport.settings.fleet)?.(this);
+  }
+
+  /** Calls the handler. The scheduler closes when the run has a grant and its writes are durable. */
+  async run(handler: () => Promise<Buffer>): Promise<void> {
+    const { root, scheduler, journal, output } = this;
+    try {
+      if (this.history.runId) await this.#load();
+      this.check(root);
+      this.outcome = await current.run(root, handler);
+      if (!this.ended.done) output.finish(root);
+    } catch (error) {
+      this.outcome = asError(error);
+    }
+    this.unwound.set();
+    if (!(this.outcome instanceof HandlerExit)) this.#stir();
+    const finishing = this.finish(root);
+    if (finishing) await finishing;
+    scheduler.holds++;
+    if (!journal.held.done) await this.holding(() => journal.held.wait());
+    if (output.written) await output.written.wait();
+    if (!this.ended.done) {
+      for (const reason of this.unhandled?.values() ?? [])
+        warn(`run ${this.grant.taskId} did not await a promise that was rejected:`, reason);
+      this.probe?.returned(this.outcome);
+    }
+    scheduler.close();
+  }
+
+  async #load(): Promise<void> {
+    const [summary, entries] = await this.journal.readAll();
+    this.history.load(entries, summary.outcomes);
+    if (summary.parts && !this.journal.olderCluster)
+      this.output.load(await this.journal.readParts(summary.parts));
+  }
+
+  /** Branches that never competed with another were meant to run, although nothing awaits them. */
+  async runForgottenBranches(): Promise<void> {
+    const { root, scheduler } = this;
+    const waiters = [...root.waiters].filter(({ operation }) => !operation?.abandoned);
+    if (!waiters.length || waiters.some(({ turn }) => turn !== scheduler.activity.turn)) return;
+    const earlier = new Set(this.unhandled?.keys());
+    await this.until(root, (scheduler.drained = new Latch()));
+    for (const [promise, reason] of this.unhandled ?? []) if (!earlier.has(promise)) throw reason;
+    for (const { operation } of root.waiters)
+      if (operation && !operation.abandoned) this.#warnDropped(`wait for '${operation.key}'`);
+  }
+
+  /** Waits for running steps and effects, because a replay might not reach them. */
+  finish(scope: Scope): Promise<void> | undefined {
+    const { written } = this.scheduler.exchange;
+    scope.returned = true;
+    if (!scope.used || !(scope.waiters.size || scope.running.size || written?.done === false))
+      return undefined;
+    for (const waiter of scope.waiters) if (waiter.operation?.isLocal === false) waiter.wake();
+    this.scheduler.advance(scope);
+    const ends = [...scope.running].flatMap(({ racing, ended }) => (racing ? [] : ended));
+    return this.until(scope, ...ends, written);
+  }
+
+  /** Lets the run suspend while the scope's code waits for these. */
+  async until(scope: Scope, ...latches: (Latch | undefined)[]): Promise<void> {
+    for (const latch of latches) {
+      while (latch && !latch.done && !scope.closed) {
+        const woken = new Latch();
+        const waiter = { turn: -1, wake: () => woken.set() };
+        scope.waiters.add(waiter);
+        this.scheduler.advance();
+        await latch.wait(Infinity, woken);
+        scope.waiters.delete(waiter);
+      }
+    }
+  }
+
+  /** Prevents a suspension or ends one. */
+  async holding<T>(work: () => Promise<T>): Promise<T> {
+    this.scheduler.holds++;
+    if (!this.journal.held.done) this.scheduler.advance();
+    try {
+      return await work();
+    } finally {
+      this.scheduler.holds--;
+      this.scheduler.advance();
+    }
+  }
+
+  /** Wraps every durable call that user code makes. */
+  enter<T>(call: () => Promise<T>): Promise<T> {
+    this.#stir();
+    try {
+      return call();
+    } catch (error) {
+      // A loop that catches everything and tries again would otherwise block the process forever.
+      if (error instanceof HandlerExit && ++this.#lateCalls > LATE_CALLS_MAX)
+        return new Promise(() => undefined);
+      return handled(Promise.reject(asError(error)));
+    }
+  }
+
+  #stir(): void {
+    this.scheduler.stirred = true;
+    this.onLate?.();
+  }
+
+  say(text: string): void {
+    const scope = this.scope();
+    this.#stir();
+    // Late text is dropped, because an error in a stream's listener would end the process.
+    if (scope.returned) return;
+    if (scope.closed || (!scope.owner && this.ended.done)) scope.incomplete = true;
+    else this.output.say(scope, text);
+  }
+
+  stop(why: string): void {
+    this.scheduler.close(new LeaseLost(why, "LEASE_LOST"), new HandlerExit(why));
+  }
+
+  scope(): Scope {
+    const scope = current.getStore();
+    return scope?.invocation === this ? scope : this.root;
+  }
+
+  check(scope: Scope): void {
+    // After a pause of the process, the handler may wake before the lease thread does.
+    if (this.agent.expired) this.stop("the worker's lease has ended");
+    if (scope.closed || (this.ended.done && (scope.incomplete || !scope.owner))) throw scope.exit();
+  }
+
+  /** Ends the attempt, whatever the handler does with the returned error. */
+  fail(error: Error, scope = this.scope()): HandlerExit {
+    if (!scope.closed) {
+      this.scheduler.fail(error);
+      scope.wakeAll();
+    }
+    return scope.exit();
+  }
+
+  begin(prefix: string, given: string, kind: pb.EntryKind, item?: Item): Operation {
+    const scope = this.scope();
+    const key = scope.prefix + escape(prefix + given);
+    if (scope.returned) {
+      if (!this.ended.done && (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD))
+        this.#warnDropped(`start '${key}'`);
+      throw new HandlerExit("the handler or step that started this operation has returned");
+    }
+    this.check(scope);
+    const recorded = this.history.entries.get(key)?.kind ?? kind;
+    let problem;
+    if (typeof given !== "string" || !key || key.length > KEY_CHARACTERS_MAX)
+      problem = `must be a string of 1 to ${KEY_CHARACTERS_MAX} characters`;
+    else if (scope.queue.begun.has(key))
+      problem = "is used twice in one run. In a loop, use run.scope(i) or add a number";
+    else if (recorded !== kind)
+      problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the changed operation a new key`;
+    if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
+    if (scope.queue.overtaken?.has(key)) this.#replayAgain(scope, key);
+    const operation = new Operation(scope, key, kind);
+    this.scheduler.operations.set(key, operation);
+    this.history.reached.add(key);
+    scope.queue.add(operation);
+    this.scheduler.advance(scope);
+    this.probe?.began(operation, item);
+    return operation;
+  }
+
+  #warnDropped(action: string): void {
+    warn(
+      `run ${this.grant.taskId} did not ${action}, because the handler or step around it had already returned. ` +
+        "Await every promise whose work must be done",
+    );
+  }
+
+  #replayAgain(scope: Scope, key: string): void {
+    const problem = `the handler reached '${key}' too late to observe it in its recorded order`;
+    const count = replayedAgain.filter((id) => id === this.history.runId).length;
+    if (count < REPLAYS_MAX) {
+      if (replayedAgain.push(this.history.runId) > REPLAYS_REMEMBERED) replayedAgain.shift();
+      throw this.fail(
+        new RetryAfter(1000 * Math.random() * 4 ** count, problem, { charged: false }),
+      );
+    }
+    scope.queue.overtaken = undefined;
+    warn(`run ${this.grant.taskId} continues as if its code had changed: ${problem}`);
+  }
+}

@@ -1,0 +1,188 @@
+// Decides which outcome the code of one scope observes next.
+import { Latch } from "../latch.js";
+import type { pb } from "../protocol/index.js";
+import { now } from "../time.js";
+import type { Entry, History } from "./history.js";
+
+// How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
+const PATIENCE_MILLIS = 5000;
+const SEQUENTIAL_PATIENCE_MILLIS = 100;
+const LAG_MILLIS_MAX = 2 ** 30;
+
+/** An operation's place in the order. */
+export interface Ticket {
+  readonly key: string;
+  origin: pb.Origin;
+  /** The number of its outcome, once that is known. */
+  number?: number;
+  /** The outcome is final and has been decoded. */
+  ready: boolean;
+  /** Unset while a replay keeps the operation from acting. */
+  admitted?: Latch;
+}
+
+/** Why nothing can be delivered. The values are bits. */
+export enum Stall {
+  IDLE = 0,
+  /** An operation is still decoding its outcome, or deciding whether to try again. */
+  LOADING = 1,
+  /** The cluster has an earlier outcome that the worker has not seen. */
+  GAP = 2,
+  /** The code may yet begin a recorded operation, until `DeliveryQueue.deadline`. */
+  BEHIND = 4,
+}
+
+/**
+ * Delivers outcomes by number, each after the operations that began before it in the history.
+ * A recorded operation that the code no longer begins is skipped.
+ */
+export class DeliveryQueue<T extends Ticket> {
+  readonly open = new Set<T>();
+  readonly begun = new Set<string>();
+  deadline = 0;
+  /** The keys that were skipped although their branch may only have been slow. */
+  overtaken?: Set<string>;
+  /** The code is reacting to its start or to an outcome. */
+  reacting: boolean;
+  // Both lists have their first element at the end.
+  readonly #expected: Entry[];
+  readonly #settled: [number, T][] = [];
+  readonly #held: T[] = [];
+  #inserted?: Set<T>;
+  #replaying: boolean;
+  #patience: number;
+  #position = 0;
+  #since = now();
+
+  constructor(
+    private readonly history: History,
+    private readonly prefix: string,
+  ) {
+    const expected = history.begunIn(prefix);
+    this.#patience = isSequential(expected) ? SEQUENTIAL_PATIENCE_MILLIS : PATIENCE_MILLIS;
+    this.#expected = expected.reverse();
+    this.#replaying = (prefix ? expected.length : history.entries.size) > 0;
+    this.reacting = !prefix;
+  }
+
+  /** Estimates how many outcomes could be delivered without asking the cluster. */
+  get backlog(): number {
+    return this.#expected.length + this.#settled.length;
+  }
+
+  add(ticket: T): void {
+    this.open.add(ticket);
+    this.begun.add(ticket.key);
+    const known = this.history.entries.get(ticket.key)?.origin;
+    if (known?.insertedAt) return this.#insert(ticket, known.insertedAt);
+    ticket.origin.turn = this.#position + 1;
+    ticket.origin.scopeLength = this.prefix.length;
+    if (!this.reacting) ticket.origin.lagMillis = Math.min(1 + now() - this.#since, LAG_MILLIS_MAX);
+  }
+
+  /** The rest of a replay may still cancel an operation, so it must not act before then. */
+  hold(ticket: T): void {
+    ticket.number = undefined;
+    if (!this.#replaying || ticket.admitted) return;
+    ticket.admitted = new Latch();
+    this.#held.push(ticket);
+  }
+
+  settle(ticket: T, number: number): void {
+    if (ticket.number === number || !this.open.has(ticket)) return;
+    ticket.number = number;
+    const index = this.#settled.findIndex((other) => other[0] <= number);
+    if (index < 0) this.#settled.push([number, ticket]);
+    else this.#settled.splice(index, 0, [number, ticket]);
+  }
+
+  remove(ticket: T): void {
+    ticket.number = undefined;
+    this.open.delete(ticket);
+    this.#inserted?.delete(ticket);
+  }
+
+  /** Call this when the code is idle. With `outsideWait`, it may advance without an outcome. */
+  next(outsideWait: boolean): T | Stall {
+    let first;
+    while ((first = this.#settled.at(-1)) && first[1].number !== first[0]) this.#settled.pop();
+    const missing = this.#missing();
+    if (!first) {
+      if (missing && this.#held.length && outsideWait && this.#isBehind(missing))
+        return Stall.BEHIND;
+      this.#replaying = Boolean(missing);
+      return this.#admit(this.#replaying);
+    }
+    const [number, head] = first;
+    if (!missing || missing.origin.turn > number) return this.#take(head, true);
+    // An operation that newer code added may be what keeps a branch from the missing one.
+    const added = [...(this.#inserted ?? [])].filter((each) => number < each.origin.insertedAt);
+    if (added.length) {
+      const [earliest] = added.filter((each) => each.number).sort((a, b) => a.number! - b.number!);
+      return earliest ? this.#take(earliest, false) : this.#admit(true);
+    }
+    if (this.#inserted?.has(head)) return this.#take(head, false);
+    if (outsideWait && this.#isBehind(missing)) return Stall.BEHIND;
+    if (this.#held.length) this.#admit(true);
+    else this.#skip(head, number);
+    return this.next(outsideWait);
+  }
+
+  #missing(): Entry | undefined {
+    let entry;
+    while ((entry = this.#expected.at(-1)) && this.begun.has(entry.key)) {
+      this.#expected.pop();
+      this.deadline = 0;
+    }
+    return entry;
+  }
+
+  #isBehind(missing: Entry): boolean {
+    if (!this.#patience) return false;
+    this.deadline ||= now() + this.#patience + 1.5 * missing.origin.lagMillis;
+    if (now() < this.deadline) return true;
+    // The code has changed, and the same operation may be missing from each turn of a loop.
+    this.#patience = 0;
+    return false;
+  }
+
+  #skip(head: T, number: number): void {
+    const began = this.history.known(head.key).origin.turn;
+    for (let missing; (missing = this.#missing()) && missing.origin.turn <= number;) {
+      this.#expected.pop();
+      if (began <= missing.outcome && missing.outcome < number)
+        (this.overtaken ??= new Set()).add(missing.key);
+    }
+  }
+
+  #admit(inserted: boolean): Stall {
+    for (let ticket; (ticket = this.#held.shift());) {
+      if (inserted && this.open.has(ticket) && !this.history.entries.has(ticket.key))
+        this.#insert(ticket, this.history.seen + 1);
+      ticket.admitted?.set();
+    }
+    return Stall.IDLE;
+  }
+
+  #insert(ticket: T, insertedAt: number): void {
+    ticket.origin = { ...ticket.origin, turn: 0, insertedAt };
+    (this.#inserted ??= new Set()).add(ticket);
+  }
+
+  #take(ticket: T, inOrder: boolean): T | Stall {
+    if (ticket.number! > this.history.seen) return Stall.GAP;
+    if (!ticket.ready) return Stall.LOADING;
+    if (inOrder) this.#position = Math.max(this.#position, this.#settled.pop()![0]);
+    this.remove(ticket);
+    this.reacting = true;
+    if (!this.open.size) this.#since = now();
+    return ticket;
+  }
+}
+
+function isSequential(entries: Entry[]): boolean {
+  return entries.every(({ outcome, origin }, index) => {
+    const next = entries[index + 1]?.origin;
+    return !origin.lagMillis && (!next || (outcome > 0 && outcome < next.turn));
+  });
+}

@@ -1,0 +1,139 @@
+// Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
+// not tell a promise that it lost, so both functions are wrapped. Their results do not change.
+import { FinalFailure } from "../errors.js";
+import { current, type Operation, type Scope } from "./scope.js";
+
+/** Who would see the value of a promise. */
+class Interest {
+  /** The undecided races, or undefined if it has entered none. */
+  races?: number;
+  /** Something other than a race has subscribed to it. */
+  read = false;
+  /** It was fulfilled after losing, and has not been looked at since. */
+  missed = false;
+  changed?: () => void;
+
+  get lost(): boolean {
+    return this.races === 0 && !this.read;
+  }
+}
+
+/** The waits of one scope for one name. */
+interface Waits {
+  last?: [Operation, Interest];
+  missed?: [Operation, Interest];
+}
+
+const interests = new WeakMap<object, Interest>();
+const waits = new WeakMap<Scope, Map<string, Waits>>();
+let subscribing = false;
+
+export function watchRaces(): void {
+  for (const name of ["race", "any"] as const) {
+    const wrapped = new Proxy(
+      Reflect.get(Promise, name) as (members: unknown) => Promise<unknown>,
+      {
+        apply(plain, self, [given]: [Iterable<unknown>]) {
+          const scope = current.getStore();
+          if (!scope?.used || scope.closed || !(Symbol.iterator in Object(given)))
+            return plain.call(self, given);
+          const members = [...given];
+          subscribing = true;
+          try {
+            return follow(scope, members, plain.call(self, members));
+          } finally {
+            subscribing = false;
+          }
+        },
+      },
+    );
+    Reflect.set(Promise, name, wrapped);
+  }
+}
+
+/** Calls `changed` when a wait's promise may have lost its last reader or gained a new one. */
+export function watchSignal(
+  scope: Scope,
+  operation: Operation,
+  promise: Promise<unknown>,
+  changed: (lost: boolean) => void,
+): void {
+  const interest = track(promise);
+  interest.changed = () => changed(interest.lost);
+  const named = waitsFor(scope, operation);
+  const [last, use] = named.last ?? [];
+  // A wait that the handler has only prepared cannot have lost, so it keeps its precedence.
+  if (last && !last.delivered && !use?.read && use?.races === undefined)
+    operation.signal!.turn = last.signal!.turn;
+  named.last = [operation, interest];
+}
+
+/** Returns an error if the previous signal with this name went only to the loser of a race. */
+export function findLostSignal(scope: Scope, operation: Operation): Error | undefined {
+  const [loser, interest] = waitsFor(scope, operation).missed ?? [];
+  if (!loser || !interest?.missed) return undefined;
+  return new FinalFailure(
+    `'${loser.key}' received signal '${loser.signal!.name}' after its branch had lost a race, so nothing read it. ` +
+      "Pass run.signal(...) itself to Promise.race, or use its timeout option or run.any",
+  );
+}
+
+function waitsFor(scope: Scope, { signal }: Operation): Waits {
+  const byName = waits.get(scope) ?? new Map<string, Waits>();
+  const named = byName.get(signal!.name) ?? {};
+  waits.set(scope, byName.set(signal!.name, named));
+  return named;
+}
+
+function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promise<unknown> {
+  const entered = members
+    .filter(isPlainPromise)
+    .map((each) => interests.get(each) ?? trackBranch(scope, each));
+  const count = (change: number) => {
+    for (const interest of entered) {
+      interest.races = (interest.races ?? 0) + change;
+      interest.missed = false;
+      interest.changed?.();
+    }
+  };
+  const decided = () => count(-1);
+  count(1);
+  race.then(decided, decided);
+  return race;
+}
+
+function isPlainPromise(value: unknown): value is Promise<unknown> {
+  return value instanceof Promise && Object.getPrototypeOf(value) === Promise.prototype;
+}
+
+/** A branch may act on a signal itself. Only one that returns the payload has missed it. */
+function trackBranch(scope: Scope, branch: Promise<unknown>): Interest {
+  const interest = track(branch);
+  const fulfilled = (result: unknown) => {
+    const cause = scope.delivering;
+    if (!interest.lost || !cause?.signal || cause.value === undefined) return;
+    const parts: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
+    interest.missed = result === cause.value || parts.includes(cause.value);
+    if (interest.missed) waitsFor(scope, cause).missed = [cause, interest];
+  };
+  branch.then(fulfilled, () => undefined);
+  return interest;
+}
+
+/** `await`, `then` and all combinators read a promise's constructor when they subscribe to it. */
+function track(promise: Promise<unknown>): Interest {
+  const interest = new Interest();
+  interests.set(promise, interest);
+  Reflect.defineProperty(promise, "constructor", {
+    configurable: true,
+    get() {
+      if (!subscribing) {
+        interest.read = true;
+        interest.missed = false;
+        interest.changed?.();
+      }
+      return Promise;
+    },
+  });
+  return interest;
+}

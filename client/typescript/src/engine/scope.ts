@@ -1,0 +1,162 @@
+// The tree of operations that are in progress in one invocation of a handler.
+import { AsyncLocalStorage } from "node:async_hooks";
+import { HandlerExit } from "../errors.js";
+import { Latch } from "../latch.js";
+import { pb } from "../protocol/index.js";
+import type { Entry, History } from "./history.js";
+import { DeliveryQueue, type Ticket } from "./order.js";
+
+export const current = new AsyncLocalStorage<Scope | undefined>();
+
+/** Runs the SDK's own work, whose timers and promises must not count as a handler's. */
+export function outside<T>(work: () => T): T {
+  return current.run(undefined, work);
+}
+
+/** A promise of a scope's code that an operation will settle. */
+export interface Waiter {
+  readonly operation?: Operation;
+  /** The value of `Activity.turn` when the wait began. */
+  readonly turn: number;
+  wake(): void;
+}
+
+/** The handler itself, or one try of a step or effect, whose key prefixes nested keys. */
+export class Scope {
+  readonly prefix: string;
+  /** The scope's code has returned, so stray promises must start nothing more. */
+  returned = false;
+  closed = false;
+  /** The scope's code was interrupted, so what it returns is not its outcome. */
+  incomplete = false;
+  /** The bytes of output that its code has said. */
+  said = 0;
+  /** The plain timers that the handler has set. */
+  timers?: NodeJS.Timeout[];
+  /** The outcome to which its code is reacting. */
+  delivering?: Operation;
+  // These are created on demand, because most steps need none of them.
+  #running?: Set<Operation>;
+  #waiters?: Set<Waiter>;
+  #queue?: DeliveryQueue<Operation>;
+  #controller?: AbortController;
+  #abortReason?: Error;
+
+  constructor(
+    readonly invocation: { readonly history: History },
+    readonly owner?: Operation,
+  ) {
+    this.prefix = owner ? `${owner.key}/` : "";
+  }
+
+  /** Whether its code has begun or awaited an operation. */
+  get used(): boolean {
+    return Boolean(this.#queue ?? this.#waiters);
+  }
+
+  /** The steps, effects and values that have no outcome yet. */
+  get running(): Set<Operation> {
+    return (this.#running ??= new Set());
+  }
+
+  get waiters(): Set<Waiter> {
+    return (this.#waiters ??= new Set());
+  }
+
+  get queue(): DeliveryQueue<Operation> {
+    return (this.#queue ??= new DeliveryQueue(this.invocation.history, this.prefix));
+  }
+
+  get signal(): AbortSignal {
+    this.#controller ??= new AbortController();
+    this.#abort();
+    return this.#controller.signal;
+  }
+
+  exit(): HandlerExit {
+    this.incomplete = true;
+    return new HandlerExit(
+      "Caxton is ending this call of the handler; rethrow this if you catch it",
+    );
+  }
+
+  /** Whether its code, and all code inside it, waits for the cluster. */
+  isIdle(writesStalled: boolean): boolean {
+    if (!this.#waiters?.size) return false;
+    for (const operation of this.running) if (!operation.isIdle(writesStalled)) return false;
+    return true;
+  }
+
+  wakeAll(): void {
+    if (this.#waiters) for (const waiter of this.#waiters) waiter.wake();
+  }
+
+  /** With a reason, also aborts the scope's signal. */
+  close(reason?: Error): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.#running?.forEach((operation) => {
+      operation.stopped.set();
+      operation.inner?.close(reason ?? new HandlerExit("the result is no longer needed"));
+    });
+    this.wakeAll();
+    this.#abortReason = reason;
+    this.#abort();
+  }
+
+  #abort(): void {
+    if (!this.#abortReason || !this.#controller) return;
+    this.incomplete = true;
+    this.#controller.abort(this.#abortReason);
+  }
+}
+
+export class Operation implements Ticket {
+  origin = { turn: 0, scopeLength: 0, lagMillis: 0, insertedAt: 0 };
+  number?: number;
+  ready = false;
+  admitted?: Latch;
+  /** The try that is running. */
+  inner?: Scope;
+  /** What it waits for between tries, if that may suspend the run. */
+  waitingFor?: Latch;
+  /** The write of the last wait or child that a start method began before it. */
+  after?: Latch;
+  /** A step that entered `run.any`. The run can end or suspend without its result. */
+  racing = false;
+  /** The undecided races in which it takes part. */
+  contests = 0;
+  /** The name of the signal that it waits for, and its precedence among waits for that name. */
+  signal?: { name: string; timed: boolean; turn: number };
+  /** A wait for a signal that lost a race, so that nothing would read its outcome. */
+  abandoned = false;
+  delivered = false;
+  /** Decodes an outcome that the cluster produces. */
+  read?: (entry: Entry) => unknown;
+  /** The entry that is being decoded, or has been. */
+  loaded?: Entry;
+  value: unknown;
+  failure?: Error;
+  readonly waiters: Waiter[] = [];
+  readonly stopped = new Latch();
+  /** Set when it has an outcome, or will not get one in this invocation. */
+  readonly ended = new Latch();
+
+  constructor(
+    readonly scope: Scope,
+    readonly key: string,
+    readonly kind: pb.EntryKind,
+  ) {}
+
+  /** Whether it is an effect, a step or a value, whose outcome the worker produces. */
+  get isLocal(): boolean {
+    return this.kind <= pb.EntryKind.VALUE;
+  }
+
+  isIdle(writesStalled: boolean): boolean {
+    if (this.racing && !this.contests) return true;
+    if (this.inner) return this.inner.isIdle(writesStalled);
+    if (this.after && !this.after.done) return writesStalled;
+    return this.waitingFor?.done === false && !this.stopped.done;
+  }
+}

@@ -1,0 +1,163 @@
+import { randomUUID } from "node:crypto";
+import { checkSchema, type Schema } from "../codec.js";
+import { FinalFailure, HandlerExit, QuotaExceeded, RetryAfter, TimeoutError } from "../errors.js";
+import { describe } from "../failures.js";
+import { Latch } from "../latch.js";
+import { checkInteger } from "../options.js";
+import { type Duration, limit, millis, now } from "../time.js";
+import type { StepCall } from "./effect-call.js";
+import type { Invocation } from "./invocation.js";
+import { Dropped } from "./operations.js";
+import { backOff, pause } from "./pauses.js";
+import { current, type Operation, Scope } from "./scope.js";
+
+export const TRIES_DEFAULT = 5;
+const PAUSE_MILLIS_MAX = 60_000;
+const QUOTA_PAUSE_MILLIS_MAX = 600_000;
+
+export interface StepOptions<T = unknown> {
+  /** The default is 5. An effect has 1, unless it has `retryIf` or the service sent Retry-After. */
+  tries?: number;
+  /** The first pause between tries, which doubles up to a minute. Retry-After can extend it. */
+  backoff?: Duration;
+  /** Limits each try. */
+  timeout?: Duration;
+  /** Decides whether a failure gets another try. `isTransient` suits most HTTP and gRPC clients. */
+  retryIf?: (error: unknown) => boolean;
+  /** Decodes the recorded JSON, on the first pass as well as on replays. */
+  returns?: Schema<T>;
+}
+
+export const STEP_OPTIONS = ["tries", "backoff", "timeout", "retryIf", "returns"];
+
+export function asksForLater(error: unknown): error is RetryAfter | QuotaExceeded {
+  return error instanceof RetryAfter || error instanceof QuotaExceeded;
+}
+
+/** What steps and effects have in common: running user code, and deciding when to run it again. */
+export class Tries {
+  /** The code of the last try that timed out, which may still be running. */
+  straggler?: Latch;
+  readonly #backoff: number;
+  readonly #timeout: number;
+  #attempts = 0;
+  #rejections = 0;
+
+  constructor(
+    body: unknown,
+    private readonly options: StepOptions,
+    backoff: number,
+  ) {
+    if (typeof body !== "function")
+      throw new TypeError("expected a key and a function. Pass () => work() instead of work()");
+    const { retryIf } = options;
+    if (retryIf !== undefined && Object.prototype.toString.call(retryIf) !== "[object Function]")
+      throw new TypeError("retryIf must be a function of the error that is not async");
+    checkSchema("returns", options.returns);
+    checkInteger("tries", options.tries ?? 1, 1);
+    this.#backoff = millis(options.backoff ?? backoff);
+    this.#timeout = limit(options.timeout);
+  }
+
+  pause(failures: number, retryAfter = 0): number {
+    const doubled = this.#backoff * 2 ** Math.min(failures - 1, 30);
+    return Math.max(this.#backoff, Math.min(PAUSE_MILLIS_MAX, doubled), retryAfter);
+  }
+
+  isFinal(error: unknown): boolean {
+    const { retryIf } = this.options;
+    return error instanceof FinalFailure || (retryIf !== undefined && !retryIf(error));
+  }
+
+  /** Ends the attempt, or acts as if it had if that would interrupt other steps or effects. */
+  async postpone(live: Invocation, operation: Operation, error: Error): Promise<void> {
+    if (error instanceof QuotaExceeded) {
+      const delay = error.asRetry().delay * 2 ** Math.min(this.#rejections++, 30);
+      return pause(live, operation, Math.min(QUOTA_PAUSE_MILLIS_MAX, delay), error.message);
+    }
+    if (live.root.running.size === 1 && !operation.scope.owner && !this.#attempts) throw error;
+    const retry = error instanceof RetryAfter ? error : undefined;
+    const delay = retry?.delay ?? Math.min(PAUSE_MILLIS_MAX, 200 * 2 ** this.#attempts);
+    if (retry?.charged !== false) {
+      if (live.grant.attempt + this.#attempts >= (await live.journal.attemptsMax()))
+        throw this.#attempts ? new FinalFailure(describe(error)) : error;
+      this.#attempts++;
+    }
+    await backOff(live, operation, `x${randomUUID().slice(0, 8)}`, Math.max(1, delay));
+  }
+
+  /**
+   * Runs one try. A "detached" one is left behind when the operation is stopped. Throws HandlerExit
+   * if the attempt ended inside the try, even if the code caught that.
+   */
+  async once(
+    live: Invocation,
+    operation: Operation,
+    body: (call: StepCall) => unknown,
+    mode?: "detached" | "look-up",
+  ): Promise<unknown> {
+    if (operation.stopped.done) throw new Dropped();
+    const scope = (operation.inner = new Scope(live, operation));
+    let interruption;
+    try {
+      const work = inside(live, scope, body);
+      if (mode === "detached" || this.#timeout < Infinity) {
+        const job = Latch.of(work);
+        interruption = await this.#inTime(live, scope, job, operation.stopped);
+        if (interruption && !mode) this.straggler = job;
+        if (interruption) throw interruption;
+      }
+      const value = await work;
+      if (!scope.incomplete) return value;
+    } catch (error) {
+      if (!scope.incomplete && !operation.stopped.done) throw error;
+    } finally {
+      operation.inner = undefined;
+      if (mode !== "look-up" && !scope.incomplete && !scope.closed) live.output.finish(scope);
+      if (scope.used && !scope.closed)
+        for (const each of scope.queue.open) live.scheduler.unread(each);
+      scope.close(interruption);
+    }
+    throw operation.stopped.done ? new Dropped() : operation.scope.exit();
+  }
+
+  async #inTime(
+    { journal }: Invocation,
+    scope: Scope,
+    job: Latch,
+    stop: Latch,
+  ): Promise<Error | undefined> {
+    for (let left = this.#timeout; !(await job.wait(left, stop));) {
+      if (stop.done) return new Dropped("the step was cancelled");
+      // The time for which the run was suspended inside this try does not count.
+      if (scope.used && scope.waiters.size && (await job.wait(Infinity, stop, journal.held))) break;
+      left = journal.resumedAt + this.#timeout - now();
+      if (left <= 0 || !scope.used) return new TimeoutError(`no result within ${this.#timeout} ms`);
+    }
+    return undefined;
+  }
+}
+
+async function inside(
+  live: Invocation,
+  scope: Scope,
+  body: (call: StepCall) => unknown,
+): Promise<unknown> {
+  const call = () =>
+    body({
+      get signal() {
+        return scope.signal;
+      },
+    });
+  try {
+    return await (live.guard
+      ? current.run(scope, live.guard, scope.owner!.key, call)
+      : current.run(scope, call));
+  } catch (error) {
+    if (error instanceof HandlerExit) scope.incomplete = true;
+    throw error;
+  } finally {
+    const finishing = live.finish(scope);
+    if (finishing) await finishing;
+  }
+}

@@ -1,0 +1,20 @@
+import { decode, encode, type Schema } from "../codec.js";
+import { outside } from "../engine/scope.js";
+import { decodeOnce } from "../engine/waits.js";
+import type { Run } from "./run.js";
+
+/** Decodes a run's input, calls the handler and encodes its result. */
+export async function invoke<In>(
+  { live, queue }: Run,
+  schema: Schema<In> | undefined,
+  handler: (input: In) => unknown,
+): Promise<Buffer> {
+  const { payload } = live.grant;
+  const what = `the input of '${queue}'`;
+  const input = schema
+    ? await outside(() => decodeOnce(live, "caxton-input", payload, schema, what))
+    : (decode(payload, undefined, what) as In);
+  const result = encode(await handler(input), `the result of '${queue}'`, false);
+  if (live.root.waiters.size) await live.runForgottenBranches();
+  return result;
+}

@@ -1,0 +1,116 @@
+import type { EffectCall } from "../engine/effect-call.js";
+import type { Invocation, Probe } from "../engine/invocation.js";
+import type { Operation } from "../engine/scope.js";
+import { EffectUnknown, FinalFailure, RetryAfter } from "../errors.js";
+import { describe } from "../failures.js";
+import { Latch } from "../latch.js";
+import { pb } from "../protocol/index.js";
+import { Passes } from "./passes.js";
+
+// A fair random branch survives this many replays once in a million checks.
+const FINAL_REPLAYS = 20;
+
+export const INTERRUPTIONS = ["end", "entry", "response"] as const;
+export type Interruption = (typeof INTERRUPTIONS)[number];
+
+/** Watches one run of a check, with its children, and interrupts it at one point. */
+export class Trial {
+  /** The points that the run has passed. They are chosen by number, because keys can be random. */
+  readonly points: Record<Interruption, string[]> = { end: [], entry: [], response: [] };
+  /** The latest invocation of each task. */
+  readonly tasks = new Map<string, { live: Invocation; passes: Passes }>();
+  readonly diverged = new Latch<Error>();
+  description = "without an interruption";
+  /** The effect whose response was lost. */
+  lost?: {
+    taskId: string;
+    key: string;
+    result: unknown;
+    readKey: boolean;
+    repeated: boolean;
+    settled?: boolean;
+  };
+  #interruptions = 0;
+
+  constructor(
+    private readonly kind?: Interruption,
+    private readonly index = 0,
+  ) {}
+
+  readonly probe = (live: Invocation): Probe => {
+    const { taskId, queue } = live.grant;
+    const passes = this.tasks.get(taskId)?.passes ?? new Passes();
+    const report = (difference?: string) => {
+      if (!difference) return;
+      const error = new FinalFailure(
+        `a replay of '${queue}' ${difference}. Record random values, times and I/O in steps, ` +
+          "and change the handler's variables and state only outside steps and effects",
+      );
+      this.diverged.set(error);
+      live.scheduler.fail(error);
+    };
+    passes.start();
+    this.tasks.set(taskId, { live, passes });
+    live.scheduler.beforeDelivery = (operation) => {
+      const { key, scope } = operation;
+      if (!isInEffect(operation) && this.#reach("entry", live, `a replay after '${key}'`))
+        live.fail(retry(), scope);
+    };
+    return {
+      began: (operation, item) => operation.scope.owner ?? report(passes.began(operation, item)),
+      effect: (key, body, call) => this.#effect(live, key, body, call),
+      returned: (outcome) => {
+        if (outcome instanceof Error && !((outcome as unknown) instanceof FinalFailure)) return;
+        const state = live.commit?.documents?.[0]?.value;
+        const result =
+          outcome instanceof Error
+            ? `threw ${describe(outcome)}`
+            : `returned ${String(outcome) || "nothing"}`;
+        report(passes.returned(state ? `${result} and stored ${String(state)}` : result));
+        const last = [...live.root.queue.begun].at(-1);
+        // A handler without operations has nothing to replay, and may do its I/O directly.
+        if (last && this.#reach("end", live, `a replay after the last entry '${last}'`))
+          live.scheduler.fail(retry());
+      },
+    };
+  };
+
+  async #effect(
+    live: Invocation,
+    key: string,
+    body: (call: EffectCall) => unknown,
+    call: EffectCall,
+  ): Promise<unknown> {
+    const { taskId } = live.grant;
+    const { idempotencyKey } = call;
+    let readKey = false;
+    const get = () => {
+      readKey = true;
+      return idempotencyKey;
+    };
+    if (this.lost?.taskId === taskId && this.lost.key === key) this.lost.repeated = true;
+    const result = await body(Object.defineProperty(call, "idempotencyKey", { get }));
+    if (!this.#reach("response", live, `a lost response of effect '${key}'`)) return result;
+    this.lost = { taskId, key, result, readKey, repeated: false };
+    throw Object.assign(retry(), { cause: new EffectUnknown() });
+  }
+
+  /** Returns whether to interrupt the run here. */
+  #reach(kind: Interruption, { grant }: Invocation, name: string): boolean {
+    const points = this.points[kind];
+    const point = `${grant.taskId} ${name}`;
+    if (!points.includes(point)) points.push(point);
+    if (kind !== this.kind || points[this.index] !== point) return false;
+    this.description = `with ${name} in '${grant.queue}'`;
+    return this.#interruptions++ < (kind === "end" ? FINAL_REPLAYS : 1);
+  }
+}
+
+function retry(): RetryAfter {
+  return new RetryAfter(0, "interrupted by a check", { charged: false });
+}
+
+/** An interruption there would leave the effect without a true result to answer a question with. */
+function isInEffect({ scope: { owner } }: Operation): boolean {
+  return owner !== undefined && (owner.kind === pb.EntryKind.EFFECT || isInEffect(owner));
+}

@@ -1,0 +1,57 @@
+import { Pin } from "../engine/suspension.js";
+
+export const CACHED_RUNS_DEFAULT = 1000;
+const IDLE_MILLIS = 60_000;
+const RESTLESS_MAX = 10_000;
+
+export interface Cached {
+  readonly pin: Pin;
+  /** Must remove the run from the cache. */
+  evict(): void;
+}
+
+/** Bounds the suspended handlers of a worker. Each pin has its own limit, and prevents expiry. */
+export class RunCache {
+  /** The tasks whose handlers advanced after they were unwound, and would do so again. */
+  readonly restless = new Set<string>();
+  readonly #byPin = [Pin.NOTHING, Pin.BRANCH, Pin.CALL].map(
+    () => new Map<Cached, NodeJS.Timeout>(),
+  );
+  // Only these calls may be evicted, so that a burst of short waits repeats nothing.
+  readonly #oldCalls = new Set<Cached>();
+  readonly #pinnedMax: number;
+
+  constructor(readonly size: number) {
+    this.#pinnedMax = Math.max(size, CACHED_RUNS_DEFAULT);
+  }
+
+  get hasRoomForCall(): boolean {
+    return this.#byPin[Pin.CALL]!.size - this.#oldCalls.size < this.#pinnedMax;
+  }
+
+  add(run: Cached): void {
+    const { pin } = run;
+    const age = () => {
+      if (pin === Pin.CALL) this.#oldCalls.add(run);
+      else if (run.pin === Pin.NOTHING) run.evict();
+    };
+    const runs = this.#byPin[pin]!.set(run, setInterval(age, IDLE_MILLIS).unref());
+    for (const oldest of pin === Pin.CALL ? this.#oldCalls : runs.keys()) {
+      if (runs.size <= (pin === Pin.NOTHING ? this.size : this.#pinnedMax)) break;
+      oldest.evict();
+    }
+  }
+
+  remove(run: Cached): void {
+    this.#oldCalls.delete(run);
+    for (const runs of this.#byPin) {
+      clearInterval(runs.get(run));
+      runs.delete(run);
+    }
+  }
+
+  markRestless(taskId: string): void {
+    if (this.restless.add(taskId).size > RESTLESS_MAX)
+      this.restless.delete(this.restless.keys().next().value!);
+  }
+}

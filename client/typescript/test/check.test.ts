@@ -1,0 +1,73 @@
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { App, KeyedAgent } from "caxton-sdk";
+import { testServer } from "caxton-sdk/testing";
+
+const app = new App();
+const payments = new Set<string>();
+const pay = (key: string = randomUUID()) => payments.add(key).size;
+const setup = () => payments.clear();
+
+const keyless = app.task("keyless", (run) => run.effect("pay", () => pay()));
+const parent = app.task("parent", (run) => run.call("child", keyless));
+const random = app.task("random", (run) => run.step(Math.random() < 0.5 ? "a" : "b", () => 1));
+const echo = app.task("echo", (_, text: string) => text);
+const randomInput = app.task("random-input", (run) => run.call("child", echo, randomUUID()));
+const stuck = app.task("stuck", (run) => run.signal("never"));
+
+const notes = new KeyedAgent(app, "notes", [] as string[]);
+const add = notes.method("add", async (run, state) => state.value.push(await run.uuid("id")));
+const addInStep = notes.method("add-in-step", (run, { value }, late: boolean) =>
+  run.step("add", async () => value.push(late ? await Promise.resolve("a") : "a")),
+);
+
+test("a check names the interruption and the operation", async (t) => {
+  const server = await testServer(t);
+  const invariant = () => assert.equal(payments.size, 1);
+  await assert.rejects(server.check(keyless), /'pay' was called twice.*idempotencyKey/);
+  await assert.rejects(
+    server.check(parent, undefined, { setup, invariant }),
+    /lost response of effect 'pay' in 'keyless'.*invariant failed/,
+  );
+  await assert.rejects(server.check(random), /began step '.', where an earlier pass began step/);
+  await assert.rejects(server.check(randomInput), /began child 'child' of echo with the input/);
+  await assert.rejects(server.check(addInStep.forKey("a"), true), /'add'.*stored \["a"\]/);
+  await assert.rejects(addInStep.call("b", false), /'add' changed the state/);
+  await assert.rejects(server.check(stuck, undefined, { timeout: "1s" }), /did not finish/);
+});
+
+let failures = 0;
+const order = app.task("order", { attempts: 1 }, async (run) => {
+  await run.step("flaky", () => assert(failures++), { backoff: "4s" });
+  await run.sleep("cool-off", "3d");
+  const approved = await run.approve("ok", "Pay?", { timeout: "1h" });
+  const receipt = await run.effect("pay", () => String(pay()).repeat(20_000), { holdFor: "ops" });
+  return [approved, receipt.length, await run.call("note", add.forKey("k"))];
+});
+
+test("a check skips time, answers for a lost response and restores keyed state", async (t) => {
+  const server = await testServer(t);
+  await server.serve(app);
+  await add.call("k");
+  await server.check(order, undefined, {
+    setup: () => [setup(), (failures = 0)],
+    drive: async (handle) => handle.answer(await handle.question("ok"), true),
+    invariant: (result) => assert.deepEqual([...result, payments.size], [true, 20_000, 2, 1]),
+  });
+});
+
+const agent = app.task("agent", async (run) => {
+  for (let i = 0; i < 10; i++) {
+    await run.scope(i).step("model", () => Math.random());
+    await run.scope(i).effect("tool", (call) => pay(call.idempotencyKey));
+  }
+});
+
+test("a correct agent with 20 operations passes", async (t) => {
+  let runs = 0;
+  await (
+    await testServer(t)
+  ).check(agent, undefined, { setup, invariant: () => ++runs && payments.size === 10 });
+  assert.equal(runs, 32);
+});
