@@ -85,7 +85,7 @@ for (const size of [0, 1000])
         replay(run);
         return seen;
       });
-      assert.deepEqual(result, [null, 0, 1, 2]);
+      assert.deepEqual(result, [undefined, 0, 1, 2]);
     },
 
     async "a signal that arrives just after the winner is given back"({ call, signal }) {
@@ -160,9 +160,8 @@ for (const size of [0, 1000])
       let starts = 0;
       await call((run) =>
         Promise.all([
-          run.step(
-            "slow",
-            () => ++starts && Promise.all(paid.map(({ opened }) => opened)).then(String),
+          run.step("slow", () =>
+            Promise.all([Promise.resolve(++starts), ...paid.map(({ opened }) => opened)]),
           ),
           ...paid.map(({ open }, i) =>
             run.effect(

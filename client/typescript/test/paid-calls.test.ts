@@ -136,7 +136,7 @@ cases(0, {
     await aborted.opened;
   },
 
-  async "a write inside an effect waits for the quota"({ server, submit }) {
+  async "long: a write inside an effect waits for the quota"({ server, submit }) {
     await server.http("quotas/set", { stored_bytes: 500_000 });
     const send = failing();
     const handle = await submit((run) =>

@@ -42,6 +42,10 @@ export function cases(
   test(`with ${cachedRuns} cached runs`, async (t) => {
     const fixture = await serving(t, cachedRuns);
     for (const [name, body] of Object.entries(bodies))
-      await t.test(name, { timeout: 60_000 }, () => body(fixture));
+      await t.test(
+        name,
+        { timeout: 60_000, skip: name.startsWith("long:") && !process.env.CAXTON_LONG_TESTS },
+        () => body(fixture),
+      );
   });
 }

@@ -35,3 +35,18 @@ test("a missing command and a wrong address are explained", async (t) => {
   await assert.rejects(TestServer.start("./missing-caxton"), /CAXTON_COMMAND/);
   await assert.rejects(TestServer.attach((await testServer(t)).address), /console's URL/);
 });
+
+const payments = new Map<string, number>();
+const refund = app.task("refund", async (run, cents: number) => {
+  if (await run.approve("ok", "Refund?"))
+    await run.effect("pay", (call) => void payments.set(call.idempotencyKey, cents));
+});
+
+test("a refund is paid once", async (t) => {
+  const server = await testServer(t);
+  await server.check(refund, 900, {
+    setup: () => payments.clear(),
+    drive: async (handle) => handle.answer(await handle.question("ok"), true),
+    invariant: () => assert.deepEqual([...payments.values()], [900]),
+  });
+});

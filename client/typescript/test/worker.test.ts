@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
 import { test } from "node:test";
 import { App } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
@@ -66,6 +68,16 @@ test("SIGTERM lets a running handler finish, and the process exits", async (t) =
   t.after(() => child.kill("SIGKILL"));
   const result = new App(server.client()).remote("f").call(null);
   assert.deepEqual(await Promise.all([result, once(child, "exit")]), ["drained", [0, null]]);
+});
+
+test("a worker without its package's files names the remedy", async (t) => {
+  const folder = mkdtempSync(resolve("build/bundle-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  cpSync("dist", folder, { recursive: true, filter: (path) => !/lease-thread|\.ts$/.test(path) });
+  const bundled = (await import(`${folder}/index.js`)) as typeof import("caxton-sdk");
+  const app = new bundled.App(new bundled.Client({ addresses: (await testServer(t)).address }));
+  app.task("f", () => {});
+  await assert.rejects(app.start(), /Mark caxton-sdk as external/);
 });
 
 test("tenants take turns, and the worker keeps their limit", async (t) => {

@@ -42,7 +42,9 @@ export interface Host {
 }
 
 export function hasRunningCode(root: Scope): boolean {
-  return [...root.running].some((operation) => operation.inner ?? operation.racing);
+  return [...root.running].some(
+    (operation) => operation.inner || operation.racing || !operation.isIdle(true),
+  );
 }
 
 /** When to replay an unwound handler that could have advanced. It doubles without progress. */

@@ -158,7 +158,8 @@ export class Intake {
 
   /** Handlers that end in the same iteration share one message. */
   #scheduleCredit(): void {
-    this.#crediting ??= setImmediate(() => {
+    if (this.#crediting) return;
+    this.#crediting = setImmediate(() => {
       this.#crediting = undefined;
       const credit = this.#slots.free - this.#credit;
       if (credit > 0 && 3 * credit >= this.#credit) {

@@ -89,9 +89,10 @@ export class AgentLease extends AgentCalls {
   /** Releases the agent's tasks without using an attempt. */
   async deregister(): Promise<void> {
     this.ended.set(undefined);
-    // Another worker would repeat a call whose task is released before its result arrives.
-    while (this.reports) await sleep(20);
     try {
+      // Another worker would repeat a call whose task is released before its result arrives.
+      await this.transport.leader.find(now() + this.transport.settings.timeout);
+      while (this.reports) await sleep(20);
       await this.transport.call("DeregisterAgent", this.agent);
     } catch (error) {
       if (isTransient(error)) throw error;
