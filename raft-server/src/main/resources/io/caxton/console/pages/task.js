@@ -4,6 +4,7 @@ import {facts, h, link} from '../dom.js';
 import {clock, duration, labels, state, text, time, wall} from '../format.js';
 import {heading, story, why} from '../parts.js';
 import {runAction} from '../run/actions.js';
+import {tracebackBlock} from '../run/failure.js';
 import {readRun} from '../run/history.js';
 import {runSummary} from '../run/summary.js';
 import {timeline} from '../run/timeline.js';
@@ -71,6 +72,7 @@ function view({info, remarks, able_agents, attempts_left, task, run}, query) {
     heading([task.id, ' ', state('TASK_STATE', task.state)], run && runAction(run), actions(task, fleet)),
     run && task.state.endsWith('COMPLETED') ? null
       : why([...remarks].sort((a, b) => Number(b === first) - Number(a === first)).map(remark => told(fleet, remark))),
+    tracebackBlock(task.failures.at(-1)?.traceback),
     ...(run ? [runSummary(run), timeline(run, query)] : []),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'History'), life(info, task, fleet)),

@@ -4,6 +4,7 @@ import {facts, h, link} from '../dom.js';
 import {count, plural, time} from '../format.js';
 import {payloadBlock, payloadExcerpt} from '../payload.js';
 import {answerSummary, isOpen, questionDetails} from '../question.js';
+import {failureRecord, tracebackBlock} from './failure.js';
 import {kindOf, readWholeEntry, statusOf} from './history.js';
 
 /** @import {Charge, Entry, Run} from '../types.js' */
@@ -50,7 +51,7 @@ function context(run, entry) {
 
 /** @param {Run} run @param {Entry} entry */
 export function entrySummary(run, entry) {
-  const failed = statusOf(entry) === 'failed';
+  const failed = ['failed', 'unknown'].includes(statusOf(entry)) && entry.failure;
   const notes = [
     entry.tries > 1 && plural(entry.tries, 'try', 'tries'),
     entry.unknowns > 0 && plural(entry.unknowns, 'unknown outcome'),
@@ -68,6 +69,8 @@ export function entrySummary(run, entry) {
 export function entryLink(run, shortened) {
   return dialogLink(shortened.key || shortened.name, async () => {
     const entry = await readWholeEntry(run, shortened);
+    const failure = failureRecord(entry);
+    const title = statusOf(entry) === 'unknown' ? 'Kept result' : 'Result';
     return {
       content: [
         facts([
@@ -83,9 +86,12 @@ export function entryLink(run, shortened) {
           ['Reserved', chargesText(entry.reserved)],
           ['Cost', chargesText(entry.spent)],
           ['Last failure', entry.failure],
+          ['Failure type', failure?.type ?? ''],
+          ['Failure status', failure?.status ?? ''],
         ]),
         entry.question?.asked ? questionDetails(entry.question) : null,
-        entry.result ? payloadBlock(entry.truncated ? 'Beginning of the result' : 'Result', entry.result) : null,
+        tracebackBlock(failure?.traceback),
+        entry.result && !failure ? payloadBlock(entry.truncated ? 'Beginning of the result' : title, entry.result) : null,
       ],
     };
   });

@@ -80,6 +80,7 @@ record EntryText(boolean whole) {
   }
 
   String details(RecordedEffect entry) {
+    FailureRecord failure = FailureRecord.of(entry);
     return joined(
         subject(entry),
         entry.getTries() > 1 ? entry.getTries() + " tries" : "",
@@ -87,11 +88,15 @@ record EntryText(boolean whole) {
         entry.getSettled(),
         labeled("reserved", charges(entry.getReservedList())),
         labeled("cost", charges(entry.getSpentList())),
+        shortened(entry.getFailure()).contains(failure.type()) ? "" : shortened(failure.type()),
+        labeled("status", shortened(failure.status())),
         entry.getTimedOut() || entry.getCancelled() ? "" : shortened(entry.getFailure()),
-        labeled("result", result(entry)));
+        labeled("result", result(entry)),
+        labeled("kept result", keptResult(entry, failure)));
   }
 
   Sheet sheet(RecordedEffect entry) {
+    FailureRecord failure = FailureRecord.of(entry);
     return new Sheet()
         .line("key", entry.getKey())
         .line("kind", kind(entry))
@@ -107,7 +112,19 @@ record EntryText(boolean whole) {
         .line("reserved", charges(entry.getReservedList()))
         .line("cost", charges(entry.getSpentList()))
         .line("failure", entry.getFailure())
-        .line("result", result(entry));
+        .line("failure type", failure.type())
+        .line("failure status", failure.status())
+        .line("result", result(entry))
+        .line("kept result", keptResult(entry, failure))
+        .block("Traceback", failure.traceback());
+  }
+
+  /** What a call returned that the handler could not use. */
+  private String keptResult(RecordedEffect entry, FailureRecord failure) {
+    return entry.getState() == EffectState.EFFECT_STATE_UNKNOWN
+            && failure.equals(FailureRecord.NONE)
+        ? value(entry.getResult())
+        : "";
   }
 
   private String result(RecordedEffect entry) {

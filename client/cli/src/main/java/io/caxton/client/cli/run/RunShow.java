@@ -8,6 +8,7 @@ import io.caxton.client.console.ProtoJson;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetRunResponse;
 import io.caxton.v1.RecordedEffect;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -28,6 +29,8 @@ import picocli.CommandLine.Option;
       "  caxton run show order-17 --key model/3"
     })
 final class RunShow extends ClientCommand {
+  private static final int FAILURES_READ_MAX = 100;
+
   @Mixin private RunSelector selector;
 
   @Option(
@@ -44,7 +47,8 @@ final class RunShow extends ClientCommand {
     boolean whole = full || key != null || connection.json();
     GetRunRequest.Builder request =
         GetRunRequest.newBuilder().setResultBytesMax(whole ? 0 : EntryText.BYTES_NEEDED);
-    GetRunResponse history = key == null ? selector.read(client, request) : readKey(client);
+    GetRunResponse history =
+        key == null ? withFailures(client, selector.read(client, request)) : readKey(client);
     RunTimeline timeline = new RunTimeline(history, new EntryText(whole));
     print(
         () -> {
@@ -57,6 +61,27 @@ final class RunShow extends ClientCommand {
         },
         key == null ? timeline::text : timeline::entrySheets);
     return ExitCode.OK;
+  }
+
+  /** Reads the latest failures again, because a shortened record cannot be parsed. */
+  private GetRunResponse withFailures(CaxtonClient client, GetRunResponse history) {
+    GetRunResponse.Builder completed = history.toBuilder();
+    Map<String, RecordedEffect.Builder> shortened = new HashMap<>();
+    completed.getEntriesBuilderList().reversed().stream()
+        .filter(entry -> entry.getTruncated() && FailureRecord.mayBeIn(entry.build()))
+        .limit(FAILURES_READ_MAX)
+        .forEach(entry -> shortened.put(entry.getKey(), entry));
+    if (!shortened.isEmpty()) {
+      GetRunRequest.Builder request =
+          GetRunRequest.newBuilder()
+              .addAllKeys(shortened.keySet())
+              .setResultBytesMax(FailureRecord.BYTES_MAX);
+      selector
+          .read(client, request)
+          .getEntriesList()
+          .forEach(entry -> shortened.get(entry.getKey()).clear().mergeFrom(entry));
+    }
+    return completed.build();
   }
 
   private GetRunResponse readKey(CaxtonClient client) {

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 
 /** Renders a run's summary, followed by its entries and failed attempts in order of time. */
 record RunTimeline(GetRunResponse history, EntryText format) {
+  private static final int TRACEBACKS_MAX = 3;
+
   private record Row(long sortMillis, List<String> cells) {}
 
   private Task task() {
@@ -53,7 +55,21 @@ record RunTimeline(GetRunResponse history, EntryText format) {
   String text() {
     Table table = new Table(">START", ">DURATION", "KIND", "KEY", "STATE", "DETAILS");
     rows().forEach(row -> table.row(row.cells().toArray()));
-    return summary() + "\n" + (table.isEmpty() ? "no recorded history" : table);
+    return summary() + "\n" + (table.isEmpty() ? "no recorded history" : table) + tracebacks();
+  }
+
+  private Sheet tracebacks() {
+    List<RecordedEffect> failed =
+        history.getEntriesList().stream()
+            .filter(entry -> !FailureRecord.of(entry).traceback().isEmpty())
+            .toList();
+    Sheet sheet = new Sheet();
+    failed.stream()
+        .skip(format.whole() ? 0 : Math.max(0, failed.size() - TRACEBACKS_MAX))
+        .forEach(
+            entry ->
+                sheet.block("Traceback of " + entry.getKey(), FailureRecord.of(entry).traceback()));
+    return sheet.traceback(task());
   }
 
   private Sheet summary() {

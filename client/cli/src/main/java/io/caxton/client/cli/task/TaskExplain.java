@@ -55,8 +55,14 @@ final class TaskExplain extends ClientCommand {
                         + " (requests from agents for a task from this queue)"
                     : ""));
     out.append('\n');
-    explained.getRemarksList().forEach(r -> out.append("- ").append(r.getText()).append('\n'));
-    return out.toString();
+    explained
+        .getRemarksList()
+        .forEach(
+            r ->
+                out.append("- ")
+                    .append(r.getText().replaceAll("[\\p{Cc}&&[^\\n\\t]]", "?"))
+                    .append('\n'));
+    return out.append(new Sheet().traceback(task)).toString();
   }
 
   private static String able(ExplainTaskResponse explained) {

@@ -74,6 +74,6 @@ public final class TaskText {
           "late result " + parked.getFence(),
           "by " + parked.getAgentId() + ": " + Names.bytes(parked.getResult()));
     }
-    return sheet;
+    return sheet.traceback(task);
   }
 }

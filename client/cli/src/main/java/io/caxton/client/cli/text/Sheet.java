@@ -2,12 +2,14 @@ package io.caxton.client.cli.text;
 
 import io.caxton.client.console.Text;
 import io.caxton.v1.RetryPolicy;
+import io.caxton.v1.Task;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** One thing's fields, a line each; empty texts and numbers that are 0 are left out. */
 public final class Sheet {
   private final Map<String, String> lines = new LinkedHashMap<>();
+  private final StringBuilder blocks = new StringBuilder();
 
   public Sheet line(String name, Object value) {
     String text = String.valueOf(value);
@@ -15,6 +17,29 @@ public final class Sheet {
     if (!text.isEmpty() && !nothing) {
       lines.put(name, Text.oneLine(text));
     }
+    return this;
+  }
+
+  /** Adds a text with several lines, such as a traceback, indented below the fields. */
+  public Sheet block(String title, String text) {
+    if (!text.isEmpty()) {
+      blocks.append('\n').append(Text.oneLine(title)).append(":\n");
+      text.lines()
+          .forEach(
+              line ->
+                  blocks
+                      .append("  ")
+                      .append(Text.oneLine(line.replace("\t", "    ")))
+                      .append('\n'));
+    }
+    return this;
+  }
+
+  /** Adds the traceback of the failure that ended the task, if its agent sent one. */
+  public Sheet traceback(Task task) {
+    task.getFailuresList()
+        .forEach(
+            failed -> block("Traceback of attempt " + failed.getAttempt(), failed.getTraceback()));
     return this;
   }
 
@@ -42,6 +67,6 @@ public final class Sheet {
                 .append(" ".repeat(width - name.length() + 2))
                 .append(value)
                 .append('\n'));
-    return out.toString();
+    return out.append(blocks).toString();
   }
 }
