@@ -281,7 +281,7 @@ groups:
           manual: docs/how-to/retries-and-timeouts.md
 
       - alert: CaxtonTasksForgotten
-        expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused|never_fits_budget"}) > 0
+        expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused|never_fits_budget|storage_quota"}) > 0
         for: 2m
         labels: {severity: page}
         annotations:

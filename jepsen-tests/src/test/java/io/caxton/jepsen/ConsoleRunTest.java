@@ -26,6 +26,22 @@ class ConsoleRunTest extends ConsoleTestBase {
   record Page(long id, String text) {}
 
   @Test
+  void shouldShowTracebacksAndKeptResultsAsText() throws Exception {
+    start(1);
+    FailedRun.record(client, home.addresses().client());
+    go("task?id=t", "shop.py, line 7\nKeyError: 'price'", "unusable");
+    press("main", "quote");
+    awaitText("dialog", "HttpError");
+    awaitText("dialog", "429");
+    awaitText("dialog pre", "<img src=x>\n\tat quote");
+    press("dialog", "Go back");
+    press("main", "pay");
+    awaitText("dialog", "Kept result");
+    awaitText("dialog pre", "receipt-88");
+    assertThat(browser.faults()).isEmpty();
+  }
+
+  @Test
   void shouldFollowTheDemoThroughACrashAnApprovalAndAFork() throws Exception {
     start(1);
     clusters.closing(new Shop(home.addresses().client())).start();

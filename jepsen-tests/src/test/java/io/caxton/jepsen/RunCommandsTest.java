@@ -20,6 +20,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +68,33 @@ class RunCommandsTest {
             () -> client.tasks().get(id).join(),
             task ->
                 task.getState() == TaskState.TASK_STATE_PENDING && !task.getWaitsFor().isEmpty());
+  }
+
+  @Test
+  void shouldShowTracebacksAndKeptResultsAsPlainText() {
+    FailedRun.record(client, NODE.address());
+    for (String command : List.of("run show t", "task get t", "task explain t", "dead get t")) {
+      assertThat(caxton(command))
+          .contains("Traceback of attempt 1:\n  shop.py, line 7\n  KeyError: 'price'");
+    }
+    assertThat(caxton("run show t"))
+        .contains(
+            "HttpError; status 429; busy",
+            "unusable; kept result receipt-88",
+            "Traceback of quote:\n  <img src=x>\n      at quote\\u001b");
+    assertThat(caxton("run show t --key quote"))
+        .containsSubsequence("HttpError", "429", "Traceback:");
+  }
+
+  @Test
+  void shouldNotListTheAgentsOfOtherQueuesAsEligible() {
+    start((run, input) -> run.signal("wait", "go", String.class));
+    awaitSuspension("t");
+    caxton("task submit x --id other --queue unserved");
+    assertThat(caxton("task explain other"))
+        .containsPattern("eligible agents +none")
+        .contains("serve only other queues");
+    assertThat(NODE.json("task", "explain", "t").getAsJsonArray("able_agents")).hasSize(1);
   }
 
   @Test

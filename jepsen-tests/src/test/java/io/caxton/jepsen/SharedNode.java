@@ -34,6 +34,10 @@ final class SharedNode implements BeforeAllCallback, AfterEachCallback, AfterAll
     return "test-" + finishedTests;
   }
 
+  String address() {
+    return node.address();
+  }
+
   /** Returns a new client, which is closed after the test. */
   CaxtonClient client() {
     clients.add(

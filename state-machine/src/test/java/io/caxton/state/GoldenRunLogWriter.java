@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.testing.TestReplica;
 import io.caxton.state.testing.history.RunTraffic;
 import io.caxton.v1.Call;
 import io.caxton.v1.Command;
@@ -98,12 +99,6 @@ final class GoldenRunLogWriter {
               .setFirstOpen(sequence)
               .build());
     }
-    FieldDescriptor field =
-        Command.getDescriptor().getFields().stream()
-            .filter(each -> each.getType() == FieldDescriptor.Type.MESSAGE)
-            .filter(each -> each.getMessageType().equals(request.getDescriptorForType()))
-            .findFirst()
-            .orElseThrow();
-    return GoldenLogWriter.marked(Command.newBuilder().setField(field, request.build()).build());
+    return GoldenLogWriter.marked(TestReplica.command(request));
   }
 }

@@ -21,6 +21,7 @@ import io.caxton.state.queue.TaskReads;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.task.read.TaskExplanation;
 import io.caxton.state.view.State;
+import io.caxton.v1.Agent;
 import io.caxton.v1.AwaitTaskRequest;
 import io.caxton.v1.AwaitTaskResponse;
 import io.caxton.v1.ChangeTasksRequest;
@@ -58,6 +59,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Tasks and queues over gRPC. */
@@ -173,7 +175,9 @@ final class TasksService extends TasksGrpc.TasksImplBase {
               leads
                   ? OptionalInt.of(claims.waitingFor(request.getFleet(), task))
                   : OptionalInt.empty();
-          return TaskExplanation.of(state, request.getFleet(), task, waiting).toBuilder()
+          Predicate<Agent> elsewhere =
+              agent -> streams.servesOnlyOtherQueues(request.getFleet(), agent, task.getQueue());
+          return TaskExplanation.of(state, request.getFleet(), task, waiting, elsewhere).toBuilder()
               .setInfo(info)
               .build();
         });

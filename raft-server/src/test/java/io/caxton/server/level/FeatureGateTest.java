@@ -15,11 +15,14 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnknownFieldSet;
+import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Levels;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.SubmitTasksRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FeatureGateTest {
@@ -29,6 +32,22 @@ class FeatureGateTest {
           .build();
 
   private final FeatureGate gate = new FeatureGate();
+
+  @Test
+  void shouldFindNestedAndEmptyFieldsOfSuspensions() throws Exception {
+    for (String text :
+        List.of(
+            "late: true",
+            "items {awaits {}}",
+            "items {resume {}}",
+            "items {origin {}}",
+            "items {unread: false}",
+            "items {part {spans {}}}")) {
+      AdvanceRunsRequest request = TextFormat.parse(text, AdvanceRunsRequest.class);
+      assertThat(new FeatureGate().find(request, 11)).as(text).isPresent();
+      assertThat(new FeatureGate().find(request, 12)).as(text).isEmpty();
+    }
+  }
 
   @Test
   void shouldLetThroughWhatIsKnown() {

@@ -26,6 +26,11 @@ public final class RowKeys {
     return IndexKey.of(OWNED).text(owner).partition();
   }
 
+  /** Matches {@link #ownedBy} for every owner that begins with this text. */
+  public static IndexKey ownerStartsWith(String text) {
+    return IndexKey.of(OWNED).textPrefix(text);
+  }
+
   /** The prefix of the budgets, sagas or open conflicts, sorted by id. */
   public static IndexKey byId() {
     return ownedBy("");

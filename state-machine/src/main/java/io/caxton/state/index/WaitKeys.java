@@ -4,10 +4,31 @@ import io.caxton.state.table.IndexKey;
 import io.caxton.v1.StoredSuspension;
 import io.caxton.v1.StoredWait;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The row ids and secondary indexes of waits and suspensions, which share a table. */
 public final class WaitKeys {
+  /** Begins the name of a wait for a budget. */
+  public static final String BUDGET = "budget ";
+
+  /** Begins the name of a wait that only the agent knows. Its reason and a parenthesis follow. */
+  public static final String RETRY = "retry (";
+
   private WaitKeys() {}
+
+  /** Whether this wait is one that blocks an item, and that ends without an awaited entry. */
+  public static boolean blocks(String what) {
+    return what.startsWith(BUDGET) || what.startsWith("question ") || what.startsWith("group ");
+  }
+
+  /** The subject's waits, read lazily from a function that returns null for an unknown id. */
+  public static Stream<StoredWait> waitsOf(String subject, Function<String, StoredWait> rows) {
+    return Stream.iterate(0, slot -> slot + 1)
+        .map(slot -> rows.apply(waitId(subject, slot)))
+        .takeWhile(Objects::nonNull);
+  }
 
   public static String id(StoredWait row) {
     return row.hasSuspension()
@@ -34,8 +55,8 @@ public final class WaitKeys {
     if (terms.getOffered()) {
       keys.add(offered(agent).number(row.getOrder()).build());
     }
-    if (terms.getProvisionalWallMillis() != 0) {
-      keys.add(provisional(agent).number(row.getOrder()).build());
+    if (terms.getCached() || terms.getProvisionalWallMillis() != 0) {
+      keys.add(dependingOn(agent).number(row.getOrder()).build());
     }
     return keys;
   }
@@ -49,8 +70,8 @@ public final class WaitKeys {
     return IndexKey.of('f').text(instance).partition();
   }
 
-  /** The prefix of the runs that the end of this {@link #instance} may wake. */
-  public static IndexKey provisional(String instance) {
+  /** The prefix of the cached and provisional suspensions of this {@link #instance}. */
+  public static IndexKey dependingOn(String instance) {
     return IndexKey.of('p').text(instance).partition();
   }
 }

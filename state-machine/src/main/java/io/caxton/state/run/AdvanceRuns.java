@@ -115,9 +115,12 @@ final class AdvanceRuns {
             && task.getFence() == item.getFence()
             && task.getAgentId().equals(agent.getId())
             && task.getAgentEpoch() == agent.getEpoch();
-    return unclaimed
-        ? advance(fleet, runs.ofTask(fleet, task), agent, item)
-        : ofTask(fleet, agent, item);
+    if (!unclaimed) {
+      return ofTask(fleet, agent, item);
+    }
+    // A suspended run may be waiting inside the operation that this result ends.
+    waits.wakeSubject(fleet, task.getId());
+    return advance(fleet, runs.ofTask(fleet, fleet.tasks().get(task.getId())), agent, item);
   }
 
   /** Those that follow the last one answered, of the same holder: their run is stored once. */

@@ -3,12 +3,14 @@ package io.caxton.state.run;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.HistoryKeys;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.task.Grants;
 import io.caxton.state.task.RunGrants;
+import io.caxton.state.wait.Suspensions;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AwaitOutcomes;
@@ -29,18 +31,22 @@ import java.util.Optional;
 record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants) {
   void await(Fleet fleet, Agent agent, RunItem item, RunResult.Builder result, int replyBytes) {
     AwaitOutcomes awaits = item.getAwaits();
-    StoredRun.Builder run = runs.rows.get(fleet, result.getRunId()).toBuilder();
+    StoredRun.Builder run =
+        replica.work().read(runs.rows.get(fleet, result.getRunId())).toBuilder();
     Optional<String> missing =
         awaits.getKeysList().stream()
             .filter(key -> !runs.effects.exists(fleet, run.getId(), key))
             .findFirst();
     if (missing.isPresent()) {
       result.setRefusal(Refusals.notFound("run entry", fleet.name(), missing.get()));
+      // The earlier wait stays, and the item's action may have ended it.
+      runs.wakeups.resumeAfterwards(fleet, run.getId());
       return;
     }
     String subject = run.getSubject();
     boolean blocked = awaits.getBlocked() && waits.isBlocked(fleet, subject);
-    if (!blocked && waits.isWaiting(fleet, subject)) {
+    boolean dropsWaits = !blocked && waits.isWaiting(fleet, subject);
+    if (dropsWaits) {
       waits.clear(fleet, subject);
     }
     run.clearAwaited().clearAwaitedToken().setAwaitsMore(awaits.getMore());
@@ -58,7 +64,7 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
         && !settled
         && !outcomes.getUnblocked()
         && run.getOutcomes() == awaits.getSeen()) {
-      if (!blocked) {
+      if (!blocked || !awaits.getSuspend().getReason().isEmpty()) {
         waits.add(fleet, subject, describe(fleet, run.getId(), awaits), 0);
       }
       waits.suspensions().begin(fleet, subject, agent, item.getFence(), awaits.getSuspend());
@@ -66,6 +72,9 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
         grants.release(fleet, fleet.tasks().get(subject));
       }
       outcomes.setSuspended(true);
+    } else if (dropsWaits) {
+      // The agent may have sent this item before it learned that another one was blocked.
+      outcomes.setUnblocked(true);
     }
     result.setOutcomes(outcomes);
   }
@@ -73,7 +82,7 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
   private String describe(Fleet fleet, String runId, AwaitOutcomes awaits) {
     // The prefix keeps a client's text from naming a budget, question or group.
     return awaits.getKeysCount() == 0 || !awaits.getSuspend().getReason().isEmpty()
-        ? "retry (" + awaits.getSuspend().getReason() + ')'
+        ? WaitKeys.RETRY + awaits.getSuspend().getReason() + ')'
         : Entries.waitsFor(runs.effects.find(fleet, runId, awaits.getKeys(0)));
   }
 
@@ -86,10 +95,11 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
             .filter(
                 terms ->
                     terms.getFence() == item.getFence()
-                        && isOf(agent, terms.getAgentId(), terms.getEpoch()));
+                        && Suspensions.isOf(terms, agent.getId(), agent.getEpoch()));
     Task task = replica.work().read(fleet.tasks().get(id));
     if (own.isEmpty()
-        || (TaskPhase.isGranted(task) && !isOf(agent, task.getAgentId(), task.getAgentEpoch()))) {
+        || (TaskPhase.isGranted(task)
+            && !Suspensions.isOf(own.get(), task.getAgentId(), task.getAgentEpoch()))) {
       return Entries.rejected(
           Refusals.of(ErrorReason.LEASE_LOST, "the run has ended or has continued elsewhere"));
     }
@@ -106,15 +116,15 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
     Task now = fleet.tasks().get(id);
     if (TaskPhase.isGranted(now)) {
       result.setOutcomes(
-          outcomes(fleet, runs.rows.get(fleet, now.getRunId()), resume.getSeen(), replyBytes)
+          outcomes(
+                  fleet,
+                  replica.work().read(runs.rows.get(fleet, now.getRunId())),
+                  resume.getSeen(),
+                  replyBytes)
               .setUnblocked(true)
               .setGrant(Grants.remaining(now, replica.progress().tick())));
     }
     return result;
-  }
-
-  private static boolean isOf(Agent agent, String agentId, long epoch) {
-    return agent.getId().equals(agentId) && agent.getEpoch() == epoch;
   }
 
   private RunOutcomes.Builder outcomes(

@@ -289,7 +289,7 @@ final class EffectStore {
   /**
    * Until a sweep gets to an intent of an ended attempt, reads and new tries treat it as unknown.
    */
-  private void abandonIntents(Fleet fleet, String runId, long endPosition) {
+  void abandonIntents(Fleet fleet, String runId, long endPosition) {
     Iterator<RecordedEffect> intents =
         rows.scan(fleet, HistoryKeys.intents(runId))
             .filter(effect -> effect.getBegunPosition() <= endPosition)

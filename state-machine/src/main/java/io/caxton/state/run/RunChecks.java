@@ -67,7 +67,8 @@ final class RunChecks {
     if (!item.hasMessage()) {
       CommonChecks.taskId(checks, path, item.getTaskId());
     } else if (ofTasksOnly || !item.getTaskId().isEmpty()) {
-      checks.fail(path, "message", "given", "it cannot be combined with task_id, part or spending");
+      checks.fail(
+          path, "message", "given", "it cannot be combined with task_id, part, spending or resume");
     } else {
       CommonChecks.conversationId(
           checks, path.in("message"), item.getMessage().getConversationId());

@@ -10,6 +10,7 @@ import io.caxton.state.order.TaskPhase;
 import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.table.TableView;
+import io.caxton.state.wait.Suspensions;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.InboxMessage;
@@ -103,12 +104,14 @@ public final class RunReads {
             .rows(FleetTable.WAITS)
             .getOrDefault(WaitKeys.suspensionId(subject), StoredWait.getDefaultInstance())
             .getSuspension();
-    if (suspension.getCached()
-        && suspension.getAgentId().equals(effect.getAgentId())
-        && suspension.getEpoch() == effect.getEpoch()) {
-      return true;
-    }
     Task task = fleet.rows(FleetTable.TASKS).get(subject);
-    return task != null && TaskPhase.isGranted(task) && task.getFence() == effect.getFence();
+    boolean cached =
+        suspension.getCached()
+            && Suspensions.isOf(suspension, effect.getAgentId(), effect.getEpoch());
+    if (task == null || !TaskPhase.isGranted(task)) {
+      return cached;
+    }
+    return task.getFence() == effect.getFence()
+        || (cached && Suspensions.isOf(suspension, task.getAgentId(), task.getAgentEpoch()));
   }
 }

@@ -6,6 +6,7 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
@@ -71,6 +72,7 @@ public final class RunStore implements TaskFollower {
     retention = new RunRetention(replica, rows, groups, signals);
     children = new RunChildren(tasks, submits, questions, effects);
     wakeups = new RunWakeups(replica, waits, rows, effects, signals);
+    waits.suspensions().onEffectsAbandoned(this::abandonCachedEffects);
     replica
         .backlog()
         .on(
@@ -207,7 +209,7 @@ public final class RunStore implements TaskFollower {
   @Override
   public void grantEnded(Fleet fleet, Task task) {
     if (task.getWaitsFor().isEmpty()
-        || task.getWaitsFor().startsWith("budget ")
+        || task.getWaitsFor().startsWith(WaitKeys.BUDGET)
         || waits
             .suspensions()
             .find(fleet, task.getId())
@@ -217,7 +219,15 @@ public final class RunStore implements TaskFollower {
     }
   }
 
-  /** The same for a message: it may be dead, or wait for an agent that never comes back. */
+  /** The intents of a current grant stay in progress. */
+  private void abandonCachedEffects(Fleet fleet, String taskId) {
+    Task task = tasks.read(fleet, taskId);
+    String runId = task.getRunId();
+    long end = TaskPhase.isGranted(task) ? task.getFence() : replica.progress().position();
+    replica.afterwards(() -> effects.abandonIntents(fleet, runId, end));
+  }
+
+  /** Abandons a message's intents: it may be dead, or wait for an agent that never comes back. */
   public void deliveryEnded(Fleet fleet, InboxMessage message) {
     if (replica.progress().featureLevel() >= FeatureLevel.APART) {
       attemptEnded(fleet, message.getRunId());
@@ -284,6 +294,7 @@ public final class RunStore implements TaskFollower {
   private void end(Fleet fleet, StoredRun.Builder run) {
     if (Waits.isMessage(run.getSubject()) && !fleet.inbox().contains(run.getSubject())) {
       waits.forget(fleet, run.getSubject());
+      waits.suspensions().remove(fleet, run.getSubject());
     }
     effects.abandonIntents(fleet, run.getId());
     withdrawWaits(fleet, run.clearAwaited(), "");

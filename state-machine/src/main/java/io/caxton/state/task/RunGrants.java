@@ -34,7 +34,9 @@ public final class RunGrants {
     Progress now = replica.progress();
     QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
     AgentTasks running = FleetTasks.of(fleet).at(agent.getId());
+    // Two grants in one command would have the same fence.
     if (TaskPhase.isReady(task)
+        && task.getFence() != now.position()
         && agent.getState() != AgentState.AGENT_STATE_DRAINING
         && !now.holdsBack(agent.getCriticality())
         && !running.isAtPayloadLimit(now.featureLevel())

@@ -16,6 +16,7 @@ import io.caxton.v1.StoredWait;
 import io.caxton.v1.Suspend;
 import io.caxton.v1.Task;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * Remembers which agent still has the handler of a suspended run. A woken run is offered to that
@@ -25,9 +26,13 @@ import java.util.Optional;
 public final class Suspensions implements TaskFollower {
   private static final long OFFER_MILLIS = 2_000;
 
+  /** How often a run with more waits than the table keeps is woken to check them. */
+  private static final long OVERFLOW_MILLIS = 60_000;
+
   private final Replica replica;
   private final IndexedRows<StoredWait> rows;
   private final Waits waits;
+  private BiConsumer<Fleet, String> abandonEffects = (fleet, taskId) -> {};
 
   Suspensions(Replica replica, IndexedRows<StoredWait> rows, Waits waits) {
     this.replica = replica;
@@ -37,7 +42,14 @@ public final class Suspensions implements TaskFollower {
         .backlog()
         .on(
             StoredJob.Kind.KIND_WAKE_PROVISIONAL_RUNS,
-            (fleet, instance, cursor) -> wakeProvisional(fleet, instance));
+            (fleet, instance, cursor) -> endInstance(fleet, instance));
+  }
+
+  /**
+   * The listener gets the id of a task whose cached effects must no longer count as in progress.
+   */
+  public void onEffectsAbandoned(BiConsumer<Fleet, String> listener) {
+    abandonEffects = listener;
   }
 
   public Optional<StoredSuspension> find(Fleet fleet, String subject) {
@@ -49,8 +61,17 @@ public final class Suspensions implements TaskFollower {
   }
 
   public void begin(Fleet fleet, String subject, Agent agent, long fence, Suspend terms) {
+    if (find(fleet, subject)
+        .filter(last -> last.getCached() && !isOf(last, agent.getId(), agent.getEpoch()))
+        .isPresent()) {
+      abandonEffects.accept(fleet, subject);
+    }
     row(fleet, subject).ifPresent(row -> end(fleet, row, agent.getId()));
-    if (terms.getCached() || terms.getProvisionalMillis() != 0 || terms.getWakeMillis() != 0) {
+    long wakeMillis = terms.getWakeMillis();
+    if ((wakeMillis == 0 || wakeMillis > OVERFLOW_MILLIS) && waits.hasOverflowed(fleet, subject)) {
+      wakeMillis = OVERFLOW_MILLIS;
+    }
+    if (terms.getCached() || terms.getProvisionalMillis() != 0 || wakeMillis != 0) {
       put(
           fleet,
           subject,
@@ -60,8 +81,24 @@ public final class Suspensions implements TaskFollower {
               .setFence(fence)
               .setCached(terms.getCached())
               .setProvisionalWallMillis(after(terms.getProvisionalMillis()))
-              .setDueWallMillis(after(terms.getWakeMillis())));
+              .setDueWallMillis(after(wakeMillis)));
     }
+  }
+
+  public static boolean isOf(StoredSuspension terms, String agentId, long epoch) {
+    return terms.getAgentId().equals(agentId) && terms.getEpoch() == epoch;
+  }
+
+  /** The task's own charge may be waiting for what its cached effects have reserved. */
+  void lacksBudget(Fleet fleet, String taskId) {
+    if (find(fleet, taskId).filter(StoredSuspension::getCached).isPresent()) {
+      abandonEffects.accept(fleet, taskId);
+    }
+  }
+
+  /** Deletes the suspension of a task or message that has ended. */
+  public void remove(Fleet fleet, String subject) {
+    row(fleet, subject).ifPresent(row -> end(fleet, row, ""));
   }
 
   /** Returns whether the woken subject stays suspended until its agent resumes it. */
@@ -103,7 +140,14 @@ public final class Suspensions implements TaskFollower {
     put(
         fleet,
         taskId,
-        terms.toBuilder().clearCached().setDueWallMillis(Math.min(due, after(delayMillis))));
+        uncache(fleet, taskId, terms).setDueWallMillis(Math.min(due, after(delayMillis))));
+  }
+
+  private StoredSuspension.Builder uncache(Fleet fleet, String taskId, StoredSuspension terms) {
+    if (terms.getCached()) {
+      abandonEffects.accept(fleet, taskId);
+    }
+    return terms.toBuilder().clearCached();
   }
 
   public boolean sweepFirst() {
@@ -138,29 +182,30 @@ public final class Suspensions implements TaskFollower {
   @Override
   public void taskEnded(Fleet fleet, Task task) {
     if (!task.getRunId().isEmpty()) {
-      row(fleet, task.getId()).ifPresent(row -> end(fleet, row, ""));
+      remove(fleet, task.getId());
     }
   }
 
   @Override
   public void agentEnded(Fleet fleet, Agent agent) {
     String instance = WaitKeys.instance(agent.getId(), agent.getEpoch());
-    if (rows.first(fleet, WaitKeys.provisional(instance)) != null) {
+    if (rows.first(fleet, WaitKeys.dependingOn(instance)) != null) {
       replica.backlog().add(fleet, StoredJob.Kind.KIND_WAKE_PROVISIONAL_RUNS, instance, "");
     }
   }
 
-  private void wakeProvisional(Fleet fleet, String instance) {
+  private void endInstance(Fleet fleet, String instance) {
     while (!replica.work().isExhausted()) {
-      StoredWait row = rows.first(fleet, WaitKeys.provisional(instance));
+      StoredWait row = rows.first(fleet, WaitKeys.dependingOn(instance));
       if (row == null) {
         return;
       }
-      StoredSuspension terms = row.getSuspension();
-      if (terms.getProvisionalWallMillis() >= replica.progress().wallMillis()) {
-        wake(fleet, row.getSubject(), terms.toBuilder().clearCached().build());
+      StoredSuspension.Builder terms = uncache(fleet, row.getSubject(), row.getSuspension());
+      if (terms.getOffered()
+          || terms.getProvisionalWallMillis() >= replica.progress().wallMillis()) {
+        wake(fleet, row.getSubject(), terms.build());
       } else {
-        put(fleet, row.getSubject(), terms.toBuilder().clearProvisionalWallMillis());
+        put(fleet, row.getSubject(), terms.clearProvisionalWallMillis());
       }
     }
     replica.backlog().add(fleet, StoredJob.Kind.KIND_WAKE_PROVISIONAL_RUNS, instance, "");

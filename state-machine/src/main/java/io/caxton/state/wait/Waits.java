@@ -18,6 +18,7 @@ import io.caxton.state.result.Effect;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -32,7 +33,7 @@ public final class Waits implements TaskFollower {
   private static final String AWAKE = "";
 
   /** Bounds the work of waking one subject. Further waits replace the one in this slot. */
-  private static final int SLOT_MAX = 1_000;
+  private static final int SLOT_MAX = 100;
 
   private final Replica replica;
   private final TaskStore tasks;
@@ -61,33 +62,50 @@ public final class Waits implements TaskFollower {
    * one counts.
    */
   public void add(Fleet fleet, String subject, String what, long amount) {
-    String shown = what;
+    if (!replica.progress().hasSafeguards() || !isHeld(fleet, subject)) {
+      forget(fleet, subject);
+      put(fleet, subject, 0, what, amount);
+      mark(fleet, subject, what);
+      suspensions.lacksBudget(fleet, subject);
+      return;
+    }
+    List<StoredWait> known = all(fleet, subject);
     if (!isAwake(fleet, subject)) {
-      if (!replica.progress().hasSafeguards() || !isHeld(fleet, subject)) {
-        forget(fleet, subject);
-      }
-      int slot = 0;
-      StoredWait row = rows.get(fleet, subject);
-      while (row != null && !row.getWhat().equals(what) && slot < SLOT_MAX) {
-        // The mark decides whether a suspension gives up its reservations.
-        shown = row.getWhat().startsWith("budget ") ? row.getWhat() : shown;
-        row = replica.work().read(rows.get(fleet, WaitKeys.waitId(subject, ++slot)));
-      }
-      if (row == null || !row.getWhat().equals(what) || amount < row.getAmount()) {
+      Optional<StoredWait> same =
+          known.stream().filter(row -> row.getWhat().equals(what)).findFirst();
+      if (same.isEmpty() || amount < same.get().getAmount()) {
+        int slot = same.map(StoredWait::getSlot).orElse(Math.min(known.size(), SLOT_MAX));
         put(fleet, subject, slot, what, amount);
       }
     }
-    mark(fleet, subject, shown);
+    mark(fleet, subject, budgetOr(known, what));
   }
 
   /** For a wait that ends with {@link #wakeSubject}. Another branch keeps its place at a budget. */
   public void addAwaited(Fleet fleet, String subject, String what) {
-    StoredWait row = rows.get(fleet, subject);
-    if (replica.progress().hasSafeguards() && row != null) {
-      mark(fleet, subject, row.getWhat().startsWith("budget ") ? row.getWhat() : what);
+    if (replica.progress().hasSafeguards() && isWaiting(fleet, subject)) {
+      mark(fleet, subject, budgetOr(all(fleet, subject), what));
     } else {
       add(fleet, subject, what, 0);
     }
+  }
+
+  private List<StoredWait> all(Fleet fleet, String subject) {
+    return WaitKeys.waitsOf(subject, id -> replica.work().read(rows.get(fleet, id))).toList();
+  }
+
+  /** A budget in the mark makes a suspension give up its reservations. */
+  private static String budgetOr(List<StoredWait> known, String what) {
+    return known.stream()
+        .map(StoredWait::getWhat)
+        .filter(name -> name.startsWith(WaitKeys.BUDGET))
+        .findFirst()
+        .orElse(what);
+  }
+
+  /** Whether one of its waits may have been replaced, so that its end would wake nothing. */
+  boolean hasOverflowed(Fleet fleet, String subject) {
+    return rows.get(fleet, WaitKeys.waitId(subject, SLOT_MAX)) != null;
   }
 
   private void put(Fleet fleet, String subject, int slot, String what, long amount) {
@@ -108,9 +126,9 @@ public final class Waits implements TaskFollower {
     return row != null && row.getWhat().equals(AWAKE);
   }
 
-  /** Whether it is marked as waiting and has not been woken since. */
+  /** Whether it waits for a budget, question or group, and has not been woken since. */
   public boolean isBlocked(Fleet fleet, String subject) {
-    return isWaiting(fleet, subject) && !isAwake(fleet, subject);
+    return all(fleet, subject).stream().map(StoredWait::getWhat).anyMatch(WaitKeys::blocks);
   }
 
   /** Ends all waits of the subject. If it was suspended, any agent can now take it. */

@@ -9,6 +9,9 @@ import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AnswerQuestionRequest;
+import io.caxton.v1.AwaitOutcomes;
+import io.caxton.v1.BeginEffect;
+import io.caxton.v1.Charge;
 import io.caxton.v1.Command;
 import io.caxton.v1.DeadSelection;
 import io.caxton.v1.FailTasksRequest;
@@ -16,18 +19,22 @@ import io.caxton.v1.Failure;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.Grant;
 import io.caxton.v1.JoinEntries;
+import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.ReceiveSignal;
 import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RedriveTasksRequest;
 import io.caxton.v1.RunItem;
+import io.caxton.v1.RunOutcomes;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.Signal;
 import io.caxton.v1.SignalResult;
 import io.caxton.v1.SignalTasksRequest;
 import io.caxton.v1.StartChild;
 import io.caxton.v1.StartSleep;
+import io.caxton.v1.Suspend;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -81,7 +88,38 @@ abstract class RunFixture {
     return item(key).setJoin(JoinEntries.newBuilder().setAll(all).addAllKeys(List.of(members)));
   }
 
+  static RunItem.Builder begin(String key, Charge... charges) {
+    return item(key)
+        .setBegin(BeginEffect.newBuilder().setNumber(1).addAllCharges(List.of(charges)));
+  }
+
+  static RunItem.Builder ask(String key) {
+    return item(key).setAsk(NewQuestion.newBuilder().setText("?"));
+  }
+
+  static Charge tokens(String budget, long amount) {
+    return Charge.newBuilder().setKey(budget).setUnit("tokens").setAmount(amount).build();
+  }
+
+  void putBudget(Charge limit) {
+    replica.apply(TestReplica.command(PutBudgetRequest.newBuilder().setLimit(limit)));
+  }
+
+  static AwaitOutcomes.Builder keys(String... keys) {
+    return AwaitOutcomes.newBuilder().addAllKeys(List.of(keys));
+  }
+
+  RunOutcomes await(AwaitOutcomes.Builder awaits) {
+    RunResult result = send(item("").setAwaits(awaits));
+    assertThat(result.getRefusal().getMessage()).isEmpty();
+    return result.getOutcomes();
+  }
+
   RunResult send(RunItem.Builder item) {
+    return send(item, false);
+  }
+
+  RunResult send(RunItem.Builder item, boolean late) {
     return replica
         .reply(
             Command.newBuilder()
@@ -89,6 +127,7 @@ abstract class RunFixture {
                     AdvanceRunsRequest.newBuilder()
                         .setAgentId(agent.getId())
                         .setEpoch(agent.getEpoch())
+                        .setLate(late)
                         .addItems(item.setTaskId(grant.getTaskId()).setFence(grant.getFence()))))
         .getAdvanceRuns()
         .getResults(0);
@@ -97,6 +136,10 @@ abstract class RunFixture {
   void suspend(RunItem.Builder item) {
     assertThat(send(item.setWait(true)).getWaitsFor()).isNotEmpty();
     replica.apply(TestReplica.release(agent, grant));
+  }
+
+  void suspend(AwaitOutcomes.Builder awaits, Suspend.Builder terms) {
+    assertThat(await(awaits.setSuspend(terms)).getSuspended()).isTrue();
   }
 
   SignalResult signal(String id, String payload) {

@@ -2,22 +2,33 @@ package io.caxton.state.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
+import io.caxton.state.Inside;
+import io.caxton.state.Invariants;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
+import io.caxton.state.task.read.TaskExplanation;
 import io.caxton.state.testing.Seeds;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.testing.history.RandomHistory;
+import io.caxton.state.testing.history.RunTraffic;
+import io.caxton.state.view.State;
 import io.caxton.v1.Budget;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.Reply;
+import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredRun;
-import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
+import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,13 +62,60 @@ public class RunInvariantsTest {
     assertThat(ran).isTrue();
   }
 
-  /** The fleet must have no deferred work. */
+  /** Even seeds have a work limit so low that most evaluations are left to sweeps. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void shouldHoldForRunsThatSuspendAndResume(long seed) {
+    TestReplica replica = new TestReplica();
+    replica.raiseLevel();
+    Random random = new Random(seed);
+    boolean limited = seed % 2 == 0;
+    Set<String> seen = new HashSet<>();
+    for (int i = 0; i < Seeds.rounds(500, 1_500); i++) {
+      int millis = random.nextInt(400);
+      replica.tick += millis;
+      replica.wallMillis += millis;
+      if (limited) {
+        Inside.replica(replica.machine).work().lowerTo(1 + random.nextLong(8 << 10));
+      }
+      for (Message.Builder request : new RunTraffic(random, replica.machine.freeze()).next()) {
+        Reply reply = replica.reply(TestReplica.command(request).toBuilder());
+        for (RunResult result : reply.getAdvanceRuns().getResultsList()) {
+          result.getOutcomes().getAllFields().keySet().forEach(field -> seen.add(field.getName()));
+        }
+      }
+      if (limited) {
+        if (i % 4 != 0) {
+          continue;
+        }
+        Inside.replica(replica.machine).work().lowerTo(8 << 10);
+        for (int sweeps = 0; replica.sweep() > 0; sweeps++) {
+          assertThat(sweeps).as("sweeps without an end").isLessThan(2_000);
+        }
+      }
+      State state = replica.machine.freeze();
+      check(state.fleet(""));
+      if (i % 20 == 0) {
+        Invariants.check(replica.machine);
+        state
+            .tasks("")
+            .values()
+            .forEach(task -> TaskExplanation.of(state, "", task, OptionalInt.empty()));
+      }
+    }
+    assertThat(seen).contains("entries", "unblocked", "suspended", "grant");
+  }
+
+  /** The fleet must have no work that was deferred at the work limit. */
   public static void check(FleetView fleet) {
     List<Task> tasks =
         fleet.rows(FleetTable.TASKS).values().stream()
             .filter(task -> !TaskPhase.isFinished(task))
             .toList();
     reservationsAddUp(fleet, tasks);
+    if (fleet.rows(FleetTable.JOBS).isEmpty()) {
+      new SuspensionInvariants(fleet).check(tasks);
+    }
     tasks.forEach(task -> isLookedAfter(fleet, task));
     fleet.rows(FleetTable.EFFECTS).values().forEach(entry -> canBeSettled(fleet, entry));
   }
@@ -100,16 +158,6 @@ public class RunInvariantsTest {
   }
 
   private static void isLookedAfter(FleetView fleet, Task task) {
-    StoredWait wait = fleet.rows(FleetTable.WAITS).get(task.getId());
-    if (wait != null && wait.getWhat().isEmpty()) {
-      assertThat(task).as("a task that is kept awake").matches(TaskPhase::isGranted);
-      return;
-    }
-    assertThat(wait == null ? "" : wait.getWhat()).isEqualTo(task.getWaitsFor());
-    if (task.getWaitsFor().startsWith("question ")) {
-      assertThat(fleet.rows(FleetTable.QUESTIONS).get(task.getWaitsFor().split(" ")[1]))
-          .matches(QuestionStore::isOpen);
-    }
     if (!task.getGroupId().isEmpty()) {
       assertThat(fleet.rows(FleetTable.GROUPS).get(task.getGroupId())).matches(GroupStore::isOpen);
     }

@@ -2,6 +2,8 @@ package io.caxton.state.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.caxton.state.Batches;
 import io.caxton.state.Commands;
 import io.caxton.state.StateMachine;
@@ -67,6 +69,16 @@ public final class TestReplica {
         });
     results.addAll(given);
     return given;
+  }
+
+  public static Command command(Message.Builder request) {
+    FieldDescriptor field =
+        Command.getDescriptor().getFields().stream()
+            .filter(each -> each.getType() == FieldDescriptor.Type.MESSAGE)
+            .filter(each -> each.getMessageType().equals(request.getDescriptorForType()))
+            .findFirst()
+            .orElseThrow();
+    return Command.newBuilder().setField(field, request.build()).build();
   }
 
   public Result apply(Command command) {

@@ -83,6 +83,7 @@ final class LargeState {
     PARKED,
     SLEEPING,
     SIGNAL_WAITS,
+    CACHED,
     BUFFERED_SIGNALS,
     CHILDREN,
     QUESTIONS,
@@ -168,6 +169,20 @@ final class LargeState {
               task,
               item.setReceive(
                   ReceiveSignal.newBuilder().setName(NAME).setTimeoutMillis(DUE_MILLIS)));
+      case CACHED -> {
+        Grant grant = run(task);
+        for (int i = 0; i < 100; i++) {
+          advance(grant, item.setKey(id(i)).setBegin(BeginEffect.newBuilder().setNumber(1)));
+        }
+        item.setKey(NAME).setReceive(ReceiveSignal.newBuilder().setName(NAME));
+        item.getAwaitsBuilder()
+            .addKeys(NAME)
+            .getSuspendBuilder()
+            .setCached(true)
+            .setProvisionalMillis(9L * LEASE_MILLIS)
+            .setWakeMillis(DUE_MILLIS);
+        advance(grant, item);
+      }
       case QUESTIONS ->
           suspend(
               task,

@@ -8,10 +8,15 @@ import com.google.protobuf.Message;
 import io.caxton.state.Commands;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.state.testing.history.RandomHistory;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.AwaitOutcomes;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.Command;
 import io.caxton.v1.ConfirmDigest;
 import io.caxton.v1.Record;
+import io.caxton.v1.ResumeRun;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.Suspend;
 import io.caxton.v1.TakeDigest;
 import io.caxton.v1.Task;
 import io.caxton.v1.ZoneOffsets;
@@ -72,6 +77,25 @@ final class LargestRequests {
         };
     keep.accept(Command.newBuilder().setConfirmDigest(ConfirmDigest.getDefaultInstance()).build());
     keep.accept(Command.newBuilder().setTakeDigest(TakeDigest.getDefaultInstance()).build());
+    // A random history rarely has a cached run at the right moment.
+    for (RunItem.Builder item :
+        List.of(
+            RunItem.newBuilder().setResume(ResumeRun.newBuilder().setClaim(true)),
+            RunItem.newBuilder().setResume(ResumeRun.newBuilder().setDelayMillis(1)),
+            RunItem.newBuilder()
+                .setAwaits(
+                    AwaitOutcomes.newBuilder()
+                        .setSuspend(Suspend.newBuilder().setCached(true).setWakeMillis(1))))) {
+      Command command =
+          TestReplica.command(
+              AdvanceRunsRequest.newBuilder()
+                  .setCall(TestReplica.call(1, 1, 1))
+                  .setAgentId(LargeState.AGENT)
+                  .setEpoch(1)
+                  .addItems(item.setTaskId(LargeState.id(0))));
+      assertThat(Commands.check(command)).isEmpty();
+      keep.accept(command);
+    }
     TestReplica replica = new TestReplica(RandomHistory.LIMITS);
     replica.tick = 0;
     replica.raiseLevel();
@@ -102,10 +126,12 @@ final class LargestRequests {
         .forEach(
             (field, value) -> {
               Object first = value instanceof List<?> list ? list.getFirst() : value;
-              if (Set.of("change", "action", "final", "wait").contains(field.getName())) {
+              if (Set.of("change", "action", "final", "wait", "late", "claim")
+                  .contains(field.getName())) {
                 shape.append(field.getName()).append(first);
               } else if (field.getRealContainingOneof() != null
-                  || Set.of("filter", "completions", "acks", "tasks").contains(field.getName())) {
+                  || Set.of("filter", "completions", "acks", "tasks", "awaits", "suspend")
+                      .contains(field.getName())) {
                 shape.append(field.getName());
               }
               if (first instanceof Message inner && !field.getName().equals("updates")) {

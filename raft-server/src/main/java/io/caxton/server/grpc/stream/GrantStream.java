@@ -77,6 +77,11 @@ public final class GrantStream extends PushRequests<StreamGrantsRequest> {
     }
 
     @Override
+    public List<String> queues() {
+      return keys.stream().map(WaitingLines.Key::name).toList();
+    }
+
+    @Override
     public List<WaitingLines.Key> places() {
       return claims.places(claim);
     }

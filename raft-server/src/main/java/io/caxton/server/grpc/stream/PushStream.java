@@ -59,6 +59,11 @@ public final class PushStream<R> {
 
     CompletableFuture<Delivery<R>> take(int max);
 
+    /** The queues whose tasks it takes, if it is a stream of grants. */
+    default List<String> queues() {
+      return List.of();
+    }
+
     /** The response that reports cancelled grants, if this stream reports them. */
     default Optional<R> cancellations(List<HeldGrant> grants) {
       return Optional.empty();
@@ -152,6 +157,10 @@ public final class PushStream<R> {
       cancelled.add(grant);
     }
     sendCancellations();
+  }
+
+  synchronized List<String> queues() {
+    return source.queues();
   }
 
   synchronized void changed(HeldGrant run) {

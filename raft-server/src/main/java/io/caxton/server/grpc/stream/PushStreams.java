@@ -1,6 +1,7 @@
 package io.caxton.server.grpc.stream;
 
 import io.caxton.state.result.Effect;
+import io.caxton.v1.Agent;
 import io.caxton.v1.HeldGrant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,6 +44,15 @@ public final class PushStreams {
     HeldGrant held = HeldGrant.newBuilder().setTaskId(run.taskId()).setFence(run.fence()).build();
     of(new PushStream.Agent(run.fleet(), run.agentId(), run.epoch()))
         .forEach(stream -> stream.changed(held));
+  }
+
+  /** False for an agent without a stream of grants on this node, which may claim from any queue. */
+  public boolean servesOnlyOtherQueues(String fleet, Agent agent, String queue) {
+    List<String> queues =
+        of(new PushStream.Agent(fleet, agent.getId(), agent.getEpoch())).stream()
+            .flatMap(stream -> stream.queues().stream())
+            .toList();
+    return !queues.isEmpty() && !queues.contains(queue);
   }
 
   private synchronized List<PushStream<?>> of(PushStream.Agent agent) {

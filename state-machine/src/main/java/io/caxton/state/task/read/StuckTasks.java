@@ -1,7 +1,10 @@
 package io.caxton.state.task.read;
 
+import com.google.protobuf.Message;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.index.RowKeys;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskDeadline;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
@@ -10,6 +13,8 @@ import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Queue;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -17,8 +22,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The invariant of tasks, looked at in a view: every unfinished one has a live lease, a timer, or
@@ -67,11 +74,16 @@ public final class StuckTasks {
      * Its charge can never fit its budget, or the budget does not exist. No fault of the cluster.
      */
     NEVER_FITS_BUDGET,
+    /** Its run waits for space within its fleet's quota. No fault of the cluster. */
+    STORAGE_QUOTA,
     /** The queue counts more or fewer unfinished tasks than there are. */
     MISCOUNTED;
 
     boolean isFault() {
-      return this != QUEUE_PAUSED && this != HELD && this != NEVER_FITS_BUDGET;
+      return this != QUEUE_PAUSED
+          && this != HELD
+          && this != NEVER_FITS_BUDGET
+          && this != STORAGE_QUOTA;
     }
 
     /** As in metrics. */
@@ -139,16 +151,39 @@ public final class StuckTasks {
     }
     TaskDeadline.ALL.forEach(kind -> overdue(tasks, kind));
     unfitCharges(tasks);
+    suspendedRuns(tasks);
     recount(tasks);
+  }
+
+  private void suspendedRuns(TableView<Task> tasks) {
+    TableView<StoredWait> waits = state.fleet(fleet).table(FleetTable.WAITS);
+    Stream.concat(
+            overdueRows(waits, RowKeys.DUE, state.wallMillis()).map(StoredWait::getSubject),
+            overdueRows(state.fleet(fleet).table(FleetTable.RUNS), RowKeys.DUE, state.wallMillis())
+                .filter(run -> run.getAwaitedCount() > 0)
+                .map(StoredRun::getSubject))
+        .map(tasks::get)
+        .filter(task -> task != null && !TaskPhase.isGranted(task))
+        .forEach(task -> waiting(task, Cause.OVERDUE));
+    // The reason quotes the cluster's own error. Workers can relieve the other quotas.
+    waits
+        .scan(RowKeys.ownerStartsWith(WaitKeys.RETRY).build())
+        .limit(READ_MAX)
+        .filter(wait -> wait.getWhat().contains("stored_bytes quota"))
+        .map(wait -> tasks.get(wait.getSubject()))
+        .filter(Objects::nonNull)
+        .forEach(task -> waiting(task, Cause.STORAGE_QUOTA));
+  }
+
+  private static <V extends Message> Stream<V> overdueRows(TableView<V> rows, char tag, long now) {
+    byte[] index = IndexKey.of(tag).partition().build();
+    return rows.scan(index, index, IndexKey.timer(tag, Math.max(0, now - OVERDUE_MILLIS), 0), false)
+        .limit(READ_MAX);
   }
 
   private void overdue(TableView<Task> tasks, TaskDeadline kind) {
     long now = kind.isWallClock() ? state.wallMillis() : state.tick();
-    byte[] index = IndexKey.of(kind.tag()).partition().build();
-    tasks
-        .scan(index, index, IndexKey.timer(kind.tag(), Math.max(0, now - OVERDUE_MILLIS), 0), false)
-        .limit(READ_MAX)
-        .forEach(task -> waiting(task, Cause.OVERDUE));
+    overdueRows(tasks, kind.tag(), now).forEach(task -> waiting(task, Cause.OVERDUE));
   }
 
   /**

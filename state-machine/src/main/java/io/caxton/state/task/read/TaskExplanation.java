@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /** Why a task is where it is, who could take it, and when something happens next. */
 public final class TaskExplanation {
@@ -33,11 +34,19 @@ public final class TaskExplanation {
    */
   public static ExplainTaskResponse of(
       State state, String fleet, Task task, OptionalInt waitingClaims) {
+    return of(state, fleet, task, waitingClaims, agent -> false);
+  }
+
+  /** Leaves out the agents that are known to serve only other queues. */
+  public static ExplainTaskResponse of(
+      State state, String fleet, Task task, OptionalInt waitingClaims, Predicate<Agent> elsewhere) {
     Queue queue = state.queue(fleet, task.getQueue()).orElse(Queue.getDefaultInstance());
     ExplainTaskResponse.Builder answer =
         ExplainTaskResponse.newBuilder().setTask(Feed.strip(task)).setQueue(queue);
     boolean ended = TaskPhase.isFinished(task);
-    List<String> able = ended ? List.of() : able(state, fleet, task.getCapability());
+    List<String> capable = ended ? List.of() : able(state, fleet, task.getCapability());
+    List<String> able =
+        capable.stream().filter(id -> !elsewhere.test(state.agents(fleet).get(id))).toList();
     int attemptsLeft = ended ? 0 : attemptsLeft(task, queue);
     answer
         .addAllAbleAgents(able.subList(0, Math.min(able.size(), AGENTS_MAX)))
@@ -46,7 +55,8 @@ public final class TaskExplanation {
     waitingClaims.ifPresent(answer::setWaitingClaims);
     TaskRemarks remarks = new TaskRemarks(state, fleet, task, queue);
     boolean allFull = allFull(state, fleet, able, task.getCapability());
-    answer.addAllRemarks(remarks.all(able.size(), allFull, attemptsLeft, waitingClaims));
+    answer.addAllRemarks(
+        remarks.all(capable.size(), able.size(), allFull, attemptsLeft, waitingClaims));
     if (!ended) {
       next(answer, state, task);
       answer.setNextWallMillis(

@@ -36,7 +36,11 @@ final class TaskRemarks {
   }
 
   List<TaskRemark> all(
-      int ableAgents, boolean allFull, int attemptsLeft, OptionalInt waitingClaims) {
+      int capableAgents,
+      int ableAgents,
+      boolean allFull,
+      int attemptsLeft,
+      OptionalInt waitingClaims) {
     if (TaskPhase.isFinished(task)) {
       say(Kind.KIND_ENDED, "The task is %s, which is a final state.", name(task.getState()));
       lastFailure();
@@ -53,7 +57,7 @@ final class TaskRemarks {
       unfitCharge();
     } else {
       pending();
-      takers(ableAgents, allFull, waitingClaims);
+      takers(capableAgents, ableAgents, allFull, waitingClaims);
     }
     if (TaskPhase.isCompensating(task)) {
       compensation(attemptsLeft);
@@ -245,8 +249,9 @@ final class TaskRemarks {
     }
   }
 
-  private void takers(int ableAgents, boolean allFull, OptionalInt waitingClaims) {
-    if (ableAgents == 0) {
+  private void takers(
+      int capableAgents, int ableAgents, boolean allFull, OptionalInt waitingClaims) {
+    if (capableAgents == 0) {
       say(
           Kind.KIND_NO_AGENT,
           task.getCapability().isEmpty()
@@ -254,6 +259,12 @@ final class TaskRemarks {
               : "No agent with capability \""
                   + task.getCapability()
                   + "\" is running in this fleet.");
+    } else if (ableAgents == 0) {
+      say(
+          Kind.KIND_NO_CLAIM,
+          "No agent is asking for tasks from this queue, because the agents serve only other"
+              + " queues. Start one for queue \"%s\".",
+          task.getQueue());
     } else if (allFull) {
       say(
           Kind.KIND_AGENTS_FULL,

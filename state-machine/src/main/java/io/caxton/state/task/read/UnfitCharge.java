@@ -7,9 +7,7 @@ import io.caxton.v1.Budget;
 import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.Charge;
 import io.caxton.v1.Task;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A charge that cannot be reserved until an operator changes its budget.
@@ -18,8 +16,6 @@ import java.util.stream.Stream;
  * @param budget null if it does not exist
  */
 record UnfitCharge(String budgetId, long amount, Budget budget) {
-  private static final String BUDGET = "budget ";
-
   /** Looks at a waiting task's own charges, and at the charge of the effect that suspended it. */
   static Optional<UnfitCharge> of(FleetView fleet, Task task) {
     for (Charge charge : task.getChargesList()) {
@@ -29,15 +25,15 @@ record UnfitCharge(String budgetId, long amount, Budget budget) {
         return unfit;
       }
     }
-    if (!task.getWaitsFor().startsWith(BUDGET)) {
+    if (!task.getWaitsFor().startsWith(WaitKeys.BUDGET)) {
       return Optional.empty();
     }
-    return Stream.iterate(0, slot -> slot + 1)
-        .map(slot -> fleet.rows(FleetTable.WAITS).get(WaitKeys.waitId(task.getId(), slot)))
-        .takeWhile(Objects::nonNull)
-        .filter(wait -> wait.getWhat().startsWith(BUDGET))
+    return WaitKeys.waitsOf(task.getId(), fleet.rows(FleetTable.WAITS)::get)
+        .filter(wait -> wait.getWhat().startsWith(WaitKeys.BUDGET))
         .flatMap(
-            wait -> of(fleet, wait.getWhat().substring(BUDGET.length()), wait.getAmount()).stream())
+            wait ->
+                of(fleet, wait.getWhat().substring(WaitKeys.BUDGET.length()), wait.getAmount())
+                    .stream())
         .findFirst();
   }
 

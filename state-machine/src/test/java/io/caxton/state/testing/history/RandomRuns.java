@@ -175,10 +175,26 @@ final class RandomRuns {
   }
 
   private AdvanceRunsRequest.Builder advance() {
+    RandomAwaits awaits = new RandomAwaits(random, history.state());
+    if (awaits.areSupported() && random.nextInt(4) == 0) {
+      return awaits.withoutGrant().orElseGet(() -> advance(awaits));
+    }
+    return advance(awaits);
+  }
+
+  private AdvanceRunsRequest.Builder advance(RandomAwaits awaits) {
     Agent agent = history.agent();
     AdvanceRunsRequest.Builder request =
         AdvanceRunsRequest.newBuilder().setAgentId(agent.getId()).setEpoch(agent.getEpoch());
     for (Task task : history.someOf(agent)) {
+      if (awaits.areSupported() && random.nextInt(3) == 0) {
+        String runId = task.getRunId();
+        request
+            .addItemsBuilder()
+            .setTaskId(task.getId())
+            .setFence(task.getFence())
+            .setAwaits(awaits.awaits(runId, 0, awaits.waitingKeys(runId), true));
+      }
       for (int i = 0; i < 3; i++) {
         request.addItems(action(8).setTaskId(task.getId()).setFence(task.getFence()));
       }
@@ -189,12 +205,15 @@ final class RandomRuns {
     }
     InboxMessage message =
         one(FleetTable.INBOX).orElse(InboxMessage.newBuilder().setConversationId("none").build());
+    RunItem.Builder item =
+        awaits.areSupported() && random.nextInt(3) == 0
+            ? RunItem.newBuilder().setAwaits(awaits.awaits(message.getRunId(), 0, List.of(), false))
+            : action(6);
     return request.addItems(
-        action(6)
-            .setMessage(
-                MessageId.newBuilder()
-                    .setConversationId(message.getConversationId())
-                    .setSeq(message.getSeq())));
+        item.setMessage(
+            MessageId.newBuilder()
+                .setConversationId(message.getConversationId())
+                .setSeq(message.getSeq())));
   }
 
   private RunItem.Builder action(int kinds) {

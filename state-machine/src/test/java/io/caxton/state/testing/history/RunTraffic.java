@@ -9,6 +9,7 @@ import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.CancelTasksRequest;
+import io.caxton.v1.Charge;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.CompleteTasksRequest;
@@ -24,6 +25,8 @@ import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.NoOp;
+import io.caxton.v1.Origin;
+import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.PutQueueRequest;
 import io.caxton.v1.Question;
 import io.caxton.v1.Queue;
@@ -33,6 +36,7 @@ import io.caxton.v1.RedriveTasksRequest;
 import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.Release;
 import io.caxton.v1.ReleaseTasksRequest;
+import io.caxton.v1.ResumeRun;
 import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.SettleEffectRequest;
@@ -44,6 +48,7 @@ import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.Sweep;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -74,13 +79,79 @@ public record RunTraffic(Random random, State state) {
                       .setRetry(RetryPolicy.newBuilder().setAttemptsMax(3))));
     }
     Optional<Task> running = task(task -> task.getState() == TaskState.TASK_STATE_RUNNING);
+    RandomAwaits awaits = new RandomAwaits(random, state);
+    if (awaits.areSupported() && random.nextInt(3) == 0) {
+      return List.of(
+          running.isPresent() && random.nextInt(3) > 0
+              ? suspend(running.get(), awaits)
+              : interrupt(awaits));
+    }
     if (running.isPresent() && random.nextBoolean()) {
       return List.of(advance(running.get()), end(running.get()));
     }
     return List.of(
         fromClient(),
         Sweep.newBuilder().setItemsMax(1 + random.nextInt(8)),
-        ClaimTasksRequest.newBuilder().setAgentId(WORKER).setEpoch(1).addQueues(QUEUE));
+        ClaimTasksRequest.newBuilder().setAgentId(WORKER).setEpoch(epoch()).addQueues(QUEUE));
+  }
+
+  private long epoch() {
+    return state.agent("", WORKER).orElseThrow().getEpoch();
+  }
+
+  private Message.Builder interrupt(RandomAwaits awaits) {
+    int kind = random.nextInt(20);
+    if (kind == 0) {
+      return RegisterAgentRequest.newBuilder().setAgentId(WORKER).setLeaseMillis(3_600_000);
+    }
+    Optional<AdvanceRunsRequest.Builder> request = awaits.withoutGrant();
+    return kind > 2 && request.isPresent()
+        ? request.get()
+        : PutBudgetRequest.newBuilder().setLimit(charge(8)).setPeriodMillis(5_000);
+  }
+
+  private Charge.Builder charge(int below) {
+    return Charge.newBuilder()
+        .setKey("b" + random.nextInt(2))
+        .setUnit("u")
+        .setAmount(random.nextInt(below));
+  }
+
+  /** These requests alternate on one run with those of {@link #advance}, as during an upgrade. */
+  private Message.Builder suspend(Task task, RandomAwaits awaits) {
+    List<RunItem.Builder> items = new ArrayList<>();
+    List<String> keys = new ArrayList<>(awaits.waitingKeys(task.getRunId()));
+    for (int i = random.nextInt(5); i > 0; i--) {
+      String kind = one(WAITS).orElseThrow();
+      String key = kind + random.nextInt(4);
+      switch (random.nextInt(7)) {
+        case 0, 1 ->
+            items.add(
+                item("paid-" + key)
+                    .setBegin(BeginEffect.newBuilder().setNumber(1).addCharges(charge(4))));
+        case 2 -> items.add(item("ask-" + kind).setAsk(question()));
+        case 3 -> items.add(item(random.nextBoolean() ? "signal" : "signal0").setUnread(true));
+        default -> {
+          items.add(start(kind).setKey(key).setOrigin(Origin.newBuilder().setTurn(i)));
+          keys.add(key);
+        }
+      }
+    }
+    boolean cancels = random.nextInt(8) == 0;
+    if (random.nextInt(12) == 0) {
+      keys.add("effect");
+    }
+    RunItem.Builder last = cancels ? item(one(keys).orElse("none")).setCancel(true) : item("");
+    items.add(last.setAwaits(awaits.awaits(task.getRunId(), cancels ? 1 : 0, keys, true)));
+    if (random.nextInt(10) == 0) {
+      items.add(item("").setResume(ResumeRun.newBuilder().setClaim(true)));
+    }
+    AdvanceRunsRequest.Builder request =
+        AdvanceRunsRequest.newBuilder().setAgentId(WORKER).setEpoch(epoch());
+    items.forEach(
+        item ->
+            request.addItems(item.setTaskId(task.getId()).setFence(task.getFence()).setToken(1)));
+    return request;
   }
 
   private boolean hasWaits() {
@@ -127,7 +198,7 @@ public record RunTraffic(Random random, State state) {
 
   private Message.Builder advance(Task task) {
     AdvanceRunsRequest.Builder request =
-        AdvanceRunsRequest.newBuilder().setAgentId(WORKER).setEpoch(1);
+        AdvanceRunsRequest.newBuilder().setAgentId(WORKER).setEpoch(epoch());
     if (hasWaits()) {
       request.addItems(
           item("step")
@@ -202,7 +273,7 @@ public record RunTraffic(Random random, State state) {
       case 0, 1 ->
           CompleteTasksRequest.newBuilder()
               .setAgentId(WORKER)
-              .setEpoch(1)
+              .setEpoch(epoch())
               .addCompletions(
                   Completion.newBuilder()
                       .setTaskId(task.getId())
@@ -211,14 +282,14 @@ public record RunTraffic(Random random, State state) {
       case 2, 3 ->
           FailTasksRequest.newBuilder()
               .setAgentId(WORKER)
-              .setEpoch(1)
+              .setEpoch(epoch())
               .addFailures(Failure.newBuilder().setTaskId(task.getId()).setFence(task.getFence()));
       // The invocation continues, so a wait can settle before the run is suspended.
       case 4 -> NoOp.newBuilder();
       default ->
           ReleaseTasksRequest.newBuilder()
               .setAgentId(WORKER)
-              .setEpoch(1)
+              .setEpoch(epoch())
               .addReleases(Release.newBuilder().setTaskId(task.getId()).setFence(task.getFence()));
     };
   }
@@ -227,8 +298,19 @@ public record RunTraffic(Random random, State state) {
     return RunItem.newBuilder().setKey(key);
   }
 
-  private static NewTask.Builder newTask() {
-    return NewTask.newBuilder().setQueue(QUEUE).setPayload(BODY);
+  private NewTask.Builder newTask() {
+    NewTask.Builder task = NewTask.newBuilder().setQueue(QUEUE).setPayload(BODY);
+    if (state.header().getFeatureLevel() < FeatureLevel.SAFEGUARDS) {
+      return task;
+    }
+    return switch (random.nextInt(8)) {
+      case 0 -> task.addCharges(charge(3));
+      case 1 -> task.setFairnessKey("f" + random.nextInt(2));
+      case 2 -> task.setOrderingKey("o" + random.nextInt(4));
+      case 3 -> task.setDeadlineAfterMillis(9_000);
+      case 4 -> task.setPriority(1);
+      default -> task;
+    };
   }
 
   private static NewQuestion.Builder question() {

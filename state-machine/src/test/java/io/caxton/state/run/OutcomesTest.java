@@ -1,0 +1,109 @@
+package io.caxton.state.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.testing.TestReplica;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EndEffect;
+import io.caxton.v1.Origin;
+import io.caxton.v1.Part;
+import io.caxton.v1.PartSpan;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RunOutcomes;
+import io.caxton.v1.Suspend;
+import org.junit.jupiter.api.Test;
+
+class OutcomesTest extends RunFixture {
+  @Test
+  void shouldReturnUnseenOutcomesInOrderInsteadOfSuspending() {
+    send(sleep("slow", 200).setOrigin(Origin.newBuilder().setTurn(1)));
+    send(sleep("fast", 100));
+    assertThat(send(step("s", "")).getEffect().getOutcome()).isOne();
+    replica.pass(300);
+    RunOutcomes outcomes =
+        await(keys("slow", "fast").setSeen(1).setSuspend(Suspend.getDefaultInstance()));
+    assertThat(outcomes.getSuspended()).isFalse();
+    assertThat(outcomes.getEntriesList())
+        .extracting(RecordedEffect::getKey)
+        .containsExactly("fast", "slow");
+    assertThat(outcomes.getThrough()).isEqualTo(3);
+    assertThat(entry("slow").getOrigin().getTurn()).isOne();
+  }
+
+  @Test
+  void shouldConsumeOneSignalPerWaitAndReturnAnUnreadOneToItsPlace() {
+    String large = "x".repeat(100_000);
+    send(receive("a"));
+    send(receive("b"));
+    signal("first", large);
+    signal("", "second");
+    assertThat(await(keys("a", "b")).getEntriesList())
+        .singleElement()
+        .matches(RecordedEffect::getTruncated);
+    send(item("a").setUnread(true));
+    assertThat(await(keys("b").setSeen(1)).getLast()).isEqualTo(2);
+    assertThat(result("b")).isEqualTo(large);
+    assertThat(entry("a").getOutcome()).isZero();
+    assertThat(signal("first", large).getDuplicate()).isTrue();
+  }
+
+  @Test
+  void shouldWakeForAChildThatIsNotListed() {
+    send(child("c", false));
+    send(receive("a"));
+    suspend(keys("a").setMore(true), Suspend.newBuilder());
+    replica.completeOne(agent, grantChild());
+    assertThat(resumes()).isTrue();
+  }
+
+  @Test
+  void shouldReturnManyOutcomesInPages() {
+    for (int i = 0; i < 400; i++) {
+      signal("", "x".repeat(800));
+      send(receive("s" + i).setPoll(true));
+    }
+    RunOutcomes first = await(keys());
+    assertThat(first.getSerializedSize()).isLessThan(260 << 10);
+    assertThat(
+            first.getEntriesCount() + await(keys().setSeen(first.getThrough())).getEntriesCount())
+        .isEqualTo(400);
+  }
+
+  @Test
+  void shouldReportABlockedItemThatAConcurrentWaitDropped() {
+    send(begin("pay", tokens("b", 1)));
+    assertThat(await(keys()).getUnblocked()).isTrue();
+  }
+
+  @Test
+  void shouldKeepTheResultOfAnUnknownEffectWithoutNumberingIt() {
+    send(begin("pay"));
+    send(
+        item("pay")
+            .setEnd(
+                EndEffect.newBuilder()
+                    .setNumber(1)
+                    .setState(EffectState.EFFECT_STATE_UNKNOWN)
+                    .setFailure("unusable")
+                    .setResult(ByteString.copyFromUtf8("kept"))));
+    assertThat(result("pay")).isEqualTo("kept");
+    assertThat(entry("pay").getOutcome()).isZero();
+  }
+
+  @Test
+  void shouldKeepOutputWithSpansWhenTheLastAttemptWritesNone() {
+    send(
+        item("")
+            .setPart(
+                Part.newBuilder()
+                    .setSeq(1)
+                    .setBody(ByteString.copyFromUtf8("ab"))
+                    .addSpans(PartSpan.newBuilder().setBytes(2))));
+    replica.apply(TestReplica.release(agent, grant));
+    replica.completeOne(agent, replica.grant(agent));
+    assertThat(fleet().rows(FleetTable.RUNS).get(replica.task("t").getRunId()).getTextBytes())
+        .isEqualTo(2);
+  }
+}
