@@ -70,6 +70,28 @@ async def test_a_full_cache_interrupts_no_call(app, monkeypatch):
     assert sorted(sent) == list(range(20))
 
 
+@pytest.mark.parametrize("cancel", [False, True])
+async def test_an_effect_inside_a_losing_step_finishes(app, cancel):
+    begun, decided = asyncio.Event(), asyncio.Event()
+
+    async def pay(call):
+        begun.set()
+        await decided.wait()
+        await asyncio.sleep(0.05)
+
+    @app.task
+    async def race(run: Run):
+        loser = await run.start_step("loser", run.effect, "pay", pay, returns=None)
+        await run.any("first", loser, await run.start_step("winner", begun.wait))
+        decided.set()
+        if cancel:
+            await loser.cancel()
+
+    async with app.worker():
+        await (handle := await race.submit()).result(20)
+    assert [each.state for each in await handle.history() if each.key == "loser/pay"] == ["done"]
+
+
 def test_one_attempt_allows_no_repeat_beside_a_sibling(app):
     pay, calls = failing(TimeoutError())
 

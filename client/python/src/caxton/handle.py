@@ -11,6 +11,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from caxton._engine.keys import kind_name
+from caxton._engine.pauses import within_quota
 from caxton._log import log
 from caxton._protocol import Message, enum_name, pb
 from caxton._runtime import blocking, blocking_iter, sleep, start_io
@@ -227,7 +228,9 @@ class Handle(Generic[Out]):
 
     async def _send(self, name: str, field: str, item: Callable[[str], Message]) -> Message:
         try:
-            return await self._client._transport.item(name, field, item(self.id))
+            return await within_quota(
+                lambda: self._client._transport.item(name, field, item(self.id))
+            )
         except TaskFinished:
             if (latest := (await self._latest()).id) == self.id:
                 raise

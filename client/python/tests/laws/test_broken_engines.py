@@ -15,7 +15,7 @@ FAULTS = [
     ("3", "suspension.py", "if paused or _has_running_code(root):", "if paused:"),
     ("4", "effects.py", "in_doubt=settled == _REPEATED", "in_doubt=False"),
     ("5", "effects.py", '/{self._key}", number', '/{self._key}/{number}", number'),
-    ("6", "exchange.py", "*filter(is_open, self._lazy), *eager", "*filter(is_open, self._lazy)"),
+    ("6", "exchange.py", "if outcomes.unblocked:", "if False:"),
     ("7", "invocation.py", "if summary.parts and", "if False and"),
 ]
 

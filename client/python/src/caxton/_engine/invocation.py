@@ -110,9 +110,13 @@ class Invocation:
     async def finish(self, scope: Scope) -> None:
         """Waits for running steps and effects, because a replay might not reach them."""
         scope.returned = True
-        for operation in list(scope.running):
-            if not operation.racing:
-                await self.until(scope, operation.ended)
+        with self.lock:
+            running = list(scope.running)
+            for operation in running:
+                if operation.racing:
+                    operation.abandon()
+        for operation in running:
+            await self.until(scope, operation.ended)
         if scope.activity.watched and (written := self.scheduler.exchange.written):
             await self.until(scope, written)
 

@@ -126,14 +126,6 @@ async def observe(
 
 def _abandon(live: Invocation, operation: Operation) -> None:
     with live.lock:
-        operation.abandoned = True
+        operation.abandon()
         if operation.kind == pb.ENTRY_KIND_SIGNAL and operation.delivered:
             live.scheduler.exchange.queue(pb.RunItem(key=operation.key, unread=True))
-        # An effect that may have acted continues until its outcome is known.
-        if operation.kind != pb.ENTRY_KIND_EFFECT or not _is_in_progress(live, operation):
-            operation.stopped.set(None)
-
-
-def _is_in_progress(live: Invocation, operation: Operation) -> bool:
-    entry = live.history.entries.get(operation.key)
-    return entry is not None and entry.state != pb.EFFECT_STATE_FAILED

@@ -181,7 +181,7 @@ class Scheduler:
     def _terms(self) -> tuple[Message | None, Pin]:
         root, stall = self.root, self.exchange.stall
         pauses = [*self.pauses, stall] if stall else self.pauses
-        finished = root.returned and not stall and all(each.racing for each in root.running)
+        finished = root.returned and not stall and not root.running
         if finished or not (pauses or self.exchange.is_waiting()) or not root.is_idle(bool(stall)):
             return None, Pin.NOTHING
         size = None if self._journal.older_cluster else self._host.cache_size()

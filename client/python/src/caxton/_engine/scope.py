@@ -14,6 +14,7 @@ from caxton._engine.activity import Activity
 from caxton._engine.history import History
 from caxton._engine.keys import KeySpace
 from caxton._engine.order import DeliveryQueue, Ticket
+from caxton._protocol import pb
 from caxton._runtime import Promise, is_blocking
 from caxton.errors import HandlerExit
 
@@ -106,6 +107,18 @@ class Operation(Ticket):
         self.stopped: Promise[None] = Promise()
         # Set when it has an outcome, or will not get one in this invocation.
         self.ended: Promise[Any] = Promise()
+
+    def abandon(self) -> None:
+        """An effect that may have acted continues until its outcome is known."""
+        self.abandoned, self.racing = True, False
+        entry = self.scope.history.entries.get(self.key)
+        if self.kind != pb.ENTRY_KIND_EFFECT or not entry or entry.state == pb.EFFECT_STATE_FAILED:
+            self.stop()
+
+    def stop(self) -> None:
+        self.stopped.set(None)
+        for nested in list(self.inner.running) if self.inner else ():
+            nested.abandon()
 
     def is_idle(self, writes_stalled: bool) -> bool:
         if self.racing and not self.contests:

@@ -69,7 +69,7 @@ class Step:
         except Unusable as unusable:
             record.failure, record.result = describe(unusable.error, UNUSABLE), unusable.kept
         except Dropped:
-            if not self._started or operation.scope.closed:
+            if not self._started or operation.abandoned or operation.scope.closed:
                 raise
             record.failure = _CANCELLED
         finally:

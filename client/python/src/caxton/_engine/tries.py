@@ -115,6 +115,8 @@ class Tries:
         left, journal, scope = self._limit, live.journal, operation.inner
         while not await job.wait_or(operation.stopped, seconds=left):
             if self._limit is None or operation.stopped.done:
+                if scope:
+                    await live.finish(scope)
                 raise Dropped
             # The time for which the run was suspended inside this try does not count.
             if scope and scope.waiters and not journal.held.done:
@@ -154,9 +156,10 @@ def _accepts(function: Callable[..., Any], args: tuple[Any, ...]) -> bool:
 async def _inside(
     live: Invocation, scope: Scope, function: Callable[..., Any], args: tuple[Any, ...]
 ) -> Any:
+    finished = False
     if scope.owner and not is_blocking() and (task := asyncio.current_task()):
         scope.owner.stopped.on_done(
-            lambda: post(task.get_loop(), lambda: scope.returned or task.cancel())
+            lambda: post(task.get_loop(), lambda: finished or task.cancel())
         )
     with live.inside(scope):
         try:
@@ -165,4 +168,5 @@ async def _inside(
             scope.incomplete = True
             raise
         finally:
+            finished = True
             await live.finish(scope)

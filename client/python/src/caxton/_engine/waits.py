@@ -60,10 +60,16 @@ async def join(live: Invocation, operation: Operation, members: Sequence[Operati
 
 
 async def decode_once(
-    live: Invocation, key: str, data: bytes, type: Any, what: str, strict: bool = False
+    live: Invocation,
+    key: str,
+    data: bytes,
+    type: Any,
+    what: str,
+    strict: bool = False,
+    sent: bool = False,
 ) -> Any:
     """Decodes a value, and records the defaults that its type generates, such as a new id."""
-    value = _codec.decode(data, type, what, strict)
+    value = _codec.decode(data, type, what, strict, sent=sent or strict)
     if (complete := _codec.with_generated_defaults(data, type, value)) is None:
         return value
     # A fork can have another input.

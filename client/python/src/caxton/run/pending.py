@@ -67,7 +67,7 @@ class Pending(Generic[T]):
             raise live.fail(FinalFailure(f"effect '{self.key}' {problem}"))
         with live.lock:
             if not self._read:
-                operation.stopped.set(None)
+                operation.stop()
             elif not live.history.settled(self.key):
                 live.scheduler.exchange.queue(pb.RunItem(key=self.key, cancel=True))
         self._deadlock = None

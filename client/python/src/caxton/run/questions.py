@@ -58,7 +58,7 @@ def new_question(text: str, choices: Sequence[str], options: QuestionOptions) ->
         choices=choices,
         to=options.get("to"),
         approvers=approvers,
-        permits="" if permits is None else _codec.encode(permits, what="permits").decode(),
+        permits="" if permits is None else _codec.encode_bare(permits, what="permits").decode(),
         # The cluster reads 0 as no deadline, and its shortest deadline is a second.
         within_millis=0 if timeout is None else max(1000, millis(timeout)),
         default_answer=options.get("default"),

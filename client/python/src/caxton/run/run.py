@@ -372,7 +372,7 @@ class Run(RunContext):
                 raise SignalTimeout(entry.key, f"signal '{entry.name}' did not arrive in time")
             try:
                 return await waits.decode_once(
-                    self._live, entry.key, data, returns, f"signal '{entry.name}'"
+                    self._live, entry.key, data, returns, f"signal '{entry.name}'", sent=True
                 )
             except PayloadError as error:
                 raise InvalidSignal(entry.key, str(error)) from None
