@@ -50,7 +50,9 @@ async def test_each_person_found_is_paid_once(app, worker, detour):
         assert await pay_all.call() == paid == ["bob", "ann"]
 
 
-async def test_sets_of_tasks_and_coroutines_have_one_order(app):
+@pytest.mark.parametrize("factory", [None, lambda loop, work, **more: asyncio.Task(work, **more)])
+async def test_sets_of_tasks_and_coroutines_have_one_order(app, factory):
+    asyncio.get_running_loop().set_task_factory(factory)
     passes, ballast = [], []
 
     @app.task(backoff=0)
@@ -183,6 +185,23 @@ async def test_a_plain_timeout_holds_in_a_replay_and_consumes_no_signal(app, wor
     async with worker:
         assert await impatient.call(timeout=30) == [["x", "s", "e"], 7]
     assert len(starts) == len(set(starts))
+
+
+async def test_a_timeout_that_begins_no_operation_holds_in_a_replay(app):
+    gate, passes = Gate(), []
+
+    @app.task
+    async def patient(run: Run):
+        task = asyncio.create_task(run.step("slow", gate.find, "ann"))
+        _, late = await asyncio.wait([task], timeout=0.2)
+        gate.open.set()
+        await task
+        passes.append(bool(late))
+        await run.sleep("replay", 0.02)
+
+    async with app.worker(cached_runs=0):
+        await patient.call()
+    assert passes == [True, True]
 
 
 async def test_parallel_branches_of_a_new_run_get_the_current_version(app, worker):

@@ -92,6 +92,32 @@ async def test_an_effect_inside_a_losing_step_finishes(app, cancel):
     assert [each.state for each in await handle.history() if each.key == "loser/pay"] == ["done"]
 
 
+def test_postponed_steps_keep_their_delay_and_count_through_replays(app, caxton_server):
+    body, calls = failing(*[caxton.RetryAfter(3600)] * 9)
+
+    @app.task(attempts=2)
+    async def later(run: Run):
+        await asyncio.gather(run.step("a", body), run.step("b", body), run.sleep("wake", 60))
+
+    with app.worker(cached_runs=0), pytest.raises(RunFailed):
+        until_suspended(caxton_server, handle := later.submit_sync())
+        caxton_server.advance(3000)
+        assert len(calls) == 2
+        caxton_server.advance(1000)
+        handle.result_sync(20)
+    assert len(calls) <= 4
+
+
+async def test_a_stopping_worker_lets_a_waiting_effect_finish(app, caxton_server):
+    @app.task
+    async def poll(run: Run):
+        await run.effect("job", lambda call: run.sleep("poll", 2), timeout=1, hold_for="ops")
+
+    async with app.worker():
+        await asyncio.to_thread(until_suspended, caxton_server, handle := await poll.submit())
+    assert await handle.done()
+
+
 def test_one_attempt_allows_no_repeat_beside_a_sibling(app):
     pay, calls = failing(TimeoutError())
 

@@ -1,8 +1,4 @@
-"""Tells when the code of a scope has finished reacting to an outcome.
-
-asyncio cannot report that a set of tasks is idle. The loop's scheduling methods are therefore
-wrapped, and attribute each callback to a scope by its context.
-"""
+"""Tells when the code of a scope has finished reacting to an outcome."""
 
 from __future__ import annotations
 
@@ -11,11 +7,11 @@ import math
 import threading
 import time
 from collections.abc import Callable
-from contextvars import Context, ContextVar
+from contextvars import Context
 from typing import Any
 
 from caxton._engine.blocked import thread_waits, waits_only_for
-from caxton._engine.task_order import NumberedTask, start_coroutines_in_order
+from caxton._engine.loop_hooks import watch
 from caxton._runtime import Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
@@ -26,14 +22,13 @@ _THREAD_CHECK_SECONDS = 0.003
 _ITERATIONS_MAX = 2_000
 _TIMERS_PRUNED_AT = 256
 
-current_activity: ContextVar[Activity | None] = ContextVar("caxton_activity", default=None)
-
 
 class Activity:
     def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
         self.task_count = 0
+        self.on_detour: Callable[[], Callable[[], None] | None] = lambda: None
         self.tasks: set[asyncio.Task[Any]] = set()
         # The threads and tasks that work for this code, and that can outlive its timeout.
         self.jobs: list[Promise[Any]] = []
@@ -55,7 +50,7 @@ class Activity:
             self._active_until[thread] = time.monotonic() + _THREAD_SECONDS
             return
         if not hasattr(loop := asyncio.get_running_loop(), "_caxton_call_soon"):
-            _watch(loop)
+            watch(loop)
         if self._active_until:
             self._active_until.pop(threading.get_ident(), None)
         self.stir(loop, asyncio.current_task(loop))
@@ -82,11 +77,13 @@ class Activity:
 
     def active_for(self) -> float:
         """Returns 0 if the code is idle, and infinity if it will report that itself."""
-        if self._waking and not all(each.get_loop().is_closed() for each in list(self._waking)):
-            return math.inf
+        # The private loop of a blocking handler can stop before it has reported anything.
+        busy = _THREAD_CHECK_SECONDS if self._threads else math.inf
+        if self._waking and any(each.get_loop().is_running() for each in list(self._waking)):
+            return busy
         for loop in list(self._probes):
             if loop.is_running():
-                return math.inf
+                return busy
         for thread, until in list(self._active_until.items()):
             left = until - time.monotonic()
             if left > _THREAD_SECONDS - _THREAD_CHECK_SECONDS or (
@@ -153,49 +150,3 @@ class Activity:
 def _retrieve_exit(task: asyncio.Task[Any]) -> None:
     if not task.cancelled() and not isinstance(getattr(task, "_exception", None), Exception):
         task.exception()
-
-
-def _watch(loop: Any) -> None:
-    plain_call_soon = loop._caxton_call_soon = loop.call_soon
-
-    def call_soon(callback: Any, *args: Any, context: Context | None = None) -> Any:
-        handle = plain_call_soon(callback, *args, context=context)
-        activity = current_activity.get() if context is None else context.get(current_activity)
-        if activity is not None and activity.watched:
-            activity.stir(loop, getattr(callback, "__self__", None))
-        return handle
-
-    def timed(plain: Callable[..., Any]) -> Callable[..., Any]:
-        def schedule(*args: Any, **options: Any) -> Any:
-            timer = plain(*args, **options)
-            if (activity := current_activity.get()) and activity.watched:
-                activity.add_timer(loop, timer)
-            return timer
-
-        return schedule
-
-    def run_in_executor(executor: Any, function: Callable[..., Any], *args: Any) -> Any:
-        if executor is not None or not (activity := current_activity.get()):
-            return plain_run_in_executor(executor, function, *args)
-
-        def run() -> Any:
-            activity.jobs.append(job := Promise[None]())
-            try:
-                return function(*args)
-            finally:
-                activity.jobs.remove(job)
-                job.set(None)
-
-        return plain_run_in_executor(None, run)
-
-    def create_task(work: Any, **options: Any) -> Any:
-        if not (activity := current_activity.get()) or loop.get_task_factory():
-            return plain_create_task(work, **options)
-        activity.task_count += 1
-        return NumberedTask(activity.task_count, work, loop=loop, **options)
-
-    start_coroutines_in_order(current_activity.get)
-    plain_create_task, loop.create_task = loop.create_task, create_task
-    plain_run_in_executor = loop.run_in_executor
-    loop.call_soon, loop.run_in_executor = call_soon, run_in_executor
-    loop.call_at, loop.call_later = timed(loop.call_at), timed(loop.call_later)

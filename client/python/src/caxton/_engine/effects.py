@@ -63,7 +63,7 @@ class Effect:
             if entry and entry.state == _FAILED:
                 await self._after_failure(entry)
             else:
-                await pauses.admit(live, self.operation)
+                await self.body.admit(live, self.operation)
                 unknown = entry and entry.state == _UNKNOWN
                 await (self._after_unknown(entry) if unknown else self._attempt(1))
             entry = live.history.entries[self._key]
@@ -105,7 +105,7 @@ class Effect:
             raise failed(EffectFailed, entry)
         if self.operation.abandoned:
             raise Dropped
-        await pauses.admit(self.live, self.operation)
+        await self.body.admit(self.live, self.operation)
         if counted:
             seconds = self.body.pause(counted, self._retry_after)
             await pauses.back_off(self.live, self.operation, entry.tries, seconds)

@@ -18,6 +18,7 @@ _BYTES_MAX = 1 << 20
 # The cluster settles children and questions whether or not they are listed.
 _EAGER_KINDS = (pb.ENTRY_KIND_CHILD, pb.ENTRY_KIND_QUESTION)
 _EAGER_LISTED_MAX = 32
+_SLEEPS_LISTED_MAX = 256
 
 
 class Exchange:
@@ -84,7 +85,11 @@ class Exchange:
             if (size := size + item.ByteSize()) > _BYTES_MAX and items:
                 break
             items.append(item)
-        if not items or (awaits and len(self._queued) == 1 and not items[0].HasField("spending")):
+        if not items or (
+            awaits
+            and len(self._queued) == 1
+            and items[0].WhichOneof("action") not in ("spending", "step")
+        ):
             items = items or [pb.RunItem()]
             self._add_wait(items[0], awaits, suspend)
         self.in_flight = True
@@ -103,11 +108,21 @@ class Exchange:
 
         limit = None if self._journal.older_cluster else _EAGER_LISTED_MAX
         eager = list(itertools.islice(filter(is_open, self._eager), limit))
-        wait.keys.extend([*filter(is_open, self._lazy), *eager])
+        wait.keys.extend([*self._earliest(list(filter(is_open, self._lazy))), *eager])
         wait.more = len(eager) == _EAGER_LISTED_MAX
         if suspend and (wait.keys or wait.blocked or suspend.wake_millis):
             wait.suspend.CopyFrom(suspend)
             self._journal.held = Promise()
+
+    def _earliest(self, keys: list[str]) -> list[str]:
+        """Omits the sleeps that cannot end first."""
+        if len(keys) <= _SLEEPS_LISTED_MAX:
+            return keys
+        entries = filter(None, map(self._history.entries.get, keys))
+        sleeps = [each for each in entries if each.kind == pb.ENTRY_KIND_SLEEP]
+        sleeps.sort(key=lambda each: each.due_wall_millis)
+        later = {each.key for each in sleeps[_SLEEPS_LISTED_MAX:]}
+        return [key for key in keys if key not in later]
 
     async def send(self, items: list[Message]) -> bool:
         """Returns whether the run is now suspended."""

@@ -19,6 +19,8 @@ class History:
         self.seen = 0
         # The last try of each operation that was followed by a durable pause.
         self.paused_tries: dict[str, int] = {}
+        # The name of each operation's last pause that took the place of a new attempt.
+        self.postponed: dict[str, str] = {}
         self.latest_wall_millis = 0
         self._ahead: set[int] = set()
         self._by_scope: dict[str, list[str]] = {}
@@ -33,7 +35,9 @@ class History:
             owner, retry, number = entry.key.rpartition(RETRY)
             if retry and number.isdigit():
                 self.paused_tries[owner] = int(number)
-            elif not retry and not entry.origin.turn:
+            elif retry:
+                self.postponed[owner] = number
+            elif not entry.origin.turn:
                 self._without_turn.append(entry)
         unnumbered = [entry for entry in entries if is_settled(entry) and not entry.outcome]
         unnumbered.sort(key=lambda entry: (entry.ended_position, entry.index))

@@ -10,12 +10,13 @@ import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextvars import ContextVar, Token
+from functools import partial
 from typing import Any, TypeVar
 
-from caxton._engine.activity import current_activity
 from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
+from caxton._engine.loop_hooks import current_activity
 from caxton._engine.output import OutputWriter
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
@@ -82,6 +83,7 @@ class Invocation:
     async def complete(self, handler: Callable[[], Awaitable[T]]) -> T:
         """Calls the handler's code, and returns with a grant when all its writes are durable."""
         self.root.activity.enter()
+        self.root.activity.on_detour = self._detour
         try:
             self.check()
             result = await handler()
@@ -99,6 +101,16 @@ class Invocation:
             await self.journal.held.wait()
             if self.output.written:
                 await self.output.written.wait_or(self.scheduler.closed)
+
+    def _detour(self) -> Callable[[], None] | None:
+        """Lets a replay see the end of a plain timer or job before the same outcomes."""
+
+        def ended(key: str) -> None:
+            with self.lock:
+                self.root.queue.end_detour(key)
+
+        key = None if self.framework_keys else self.root.queue.name_detour()
+        return partial(ended, key) if key else None
 
     async def _run_forgotten_tasks(self) -> None:
         """Tasks that never competed with another branch were meant to run, although unawaited."""

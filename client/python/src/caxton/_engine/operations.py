@@ -4,8 +4,8 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from caxton._engine.activity import current_activity
 from caxton._engine.invocation import Invocation
+from caxton._engine.loop_hooks import current_activity
 from caxton._engine.scheduler import LOCAL_KINDS
 from caxton._engine.scope import Operation, Waiter
 from caxton._protocol import Message, pb
@@ -110,21 +110,25 @@ async def observe(
             await meanwhile()
         await live.suspend_caller(scope, waiter)
     except asyncio.CancelledError:
-        if sole and not live.ended.done:
-            _abandon(live, operation)
+        if sole:
+            abandon(live, operation)
         raise
     finally:
         with live.lock:
             operation.waiters.remove(waiter)
             if remote:
                 exchange.watch(operation.key, operation.kind, -1)
+                scope.note_wait()
     if not operation.delivered:
         raise HandlerExit("the handler or step has returned") if scope.returned else scope.exit()
     if live.observer:
         live.observer.observed(operation)
 
 
-def _abandon(live: Invocation, operation: Operation) -> None:
+def abandon(live: Invocation, operation: Operation) -> None:
+    """The operation's only caller was cancelled, other than by the end of the attempt."""
+    if live.ended.done:
+        return
     with live.lock:
         operation.abandon()
         if operation.kind == pb.ENTRY_KIND_SIGNAL and operation.delivered:

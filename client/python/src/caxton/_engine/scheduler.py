@@ -141,6 +141,9 @@ class Scheduler:
                 return operation
             self._idle_since, operation.delivered = 0, True
             self.operations.pop(operation.key, None)
+            if queue.marker:
+                self.exchange.queue(queue.marker)
+                queue.marker = None
             if operation.abandoned and operation.kind == pb.ENTRY_KIND_SIGNAL:
                 self.exchange.queue(pb.RunItem(key=operation.key, unread=True))
             for waiter in operation.waiters:
@@ -198,7 +201,7 @@ class Scheduler:
         return suspension.terms(root, size, pin, pauses), pin
 
     async def _send(self, items: list[Message], pin: Pin) -> None:
-        cached, suspended = items[0].awaits.suspend.cached, False
+        cached = items[0].awaits.suspend.cached
         try:
             suspended = await self.exchange.send(items)
         except Exception as error:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import math
 import threading
+import time
 from collections.abc import Callable
 from contextvars import ContextVar
 from functools import cached_property
@@ -31,6 +32,8 @@ class Scope(KeySpace):
     closed = False
     # The attempt ended inside this scope, so what its code returns is not its outcome.
     incomplete = False
+    # When a wait for the cluster last ended inside it.
+    waited_until = 0.0
 
     def __init__(
         self, history: History, on_quiet: Callable[[Scope], None], owner: Operation | None = None
@@ -67,6 +70,11 @@ class Scope(KeySpace):
             and all(operation.is_idle(writes_stalled) for operation in self.running)
             and not self.activity.active_for()
         )
+
+    def note_wait(self) -> None:
+        self.waited_until = time.monotonic()
+        if self.owner:
+            self.owner.scope.note_wait()
 
     def wake_all(self) -> None:
         for waiter in list(self.waiters):

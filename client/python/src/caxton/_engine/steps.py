@@ -54,7 +54,7 @@ class Step:
     async def _produce(self, record: Message, result: ResultType, earlier: Message | None) -> Any:
         operation, begun = self._operation, time.monotonic()
         try:
-            await pauses.admit(self._live, operation)
+            await self._body.admit(self._live, operation)
             _codec.check_type(result.type, result.what)
             if earlier and earlier.failure.startswith(UNUSABLE):
                 try:

@@ -70,9 +70,11 @@ def recheck_millis(history: History) -> int:
 
 def linger_seconds(root: Scope, awaited: list[Message]) -> float:
     """How long a pinned handler that cannot be cached stays idle before it is unwound."""
-    soon = 1000 * (time.time() + _TIMER_SECONDS)
+    soon = root.history.latest_wall_millis + 1000 * _TIMER_SECONDS
     due_soon = any(0 < entry.due_wall_millis < soon for entry in awaited)
-    timed = root.activity.has_timers() or (due_soon and _has_running_code(root))
+    inner = [operation.inner for operation in root.running if operation.inner]
+    working = any(each.activity.may_advance({w.future for w in each.waiters}) for each in inner)
+    timed = working or root.activity.has_timers() or (due_soon and _has_running_code(root))
     return _TIMER_SECONDS if timed else _LOCK_SECONDS
 
 

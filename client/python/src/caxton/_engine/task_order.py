@@ -5,7 +5,7 @@ normally depends on memory addresses.
 """
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 
@@ -19,13 +19,27 @@ class NumberedTask(asyncio.Task[Any]):
         return self._hash
 
 
-def start_coroutines_in_order(in_handler: Callable[[], object]) -> None:
-    """Shadows the `set` through which `as_completed` passes its coroutines before starting them."""
+class _FactoryTasks(set[Any]):
+    """Orders the tasks of a task factory, whose hashes cannot be chosen."""
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(sorted(super().__iter__(), key=lambda task: getattr(task, "_caxton_number", 0)))
+
+    def pop(self) -> Any:
+        self.remove(first := next(iter(self), None))
+        return first
+
+
+def order_sets(in_handler: Callable[[], object]) -> None:
+    """Shadows the `set` that `wait` and `as_completed` use."""
 
     def ordered(items: Iterable[Any] = ()) -> Any:
         if not in_handler():
             return set(items)
         distinct = dict.fromkeys(items)
-        return set(distinct) if all(map(asyncio.isfuture, distinct)) else distinct.keys()
+        if not all(map(asyncio.isfuture, distinct)):
+            return distinct.keys()
+        loop = asyncio._get_running_loop()
+        return _FactoryTasks(distinct) if loop and loop.get_task_factory() else set(distinct)
 
     vars(asyncio.tasks)["set"] = ordered

@@ -2,7 +2,7 @@
 
 import asyncio
 import inspect
-import secrets
+import sys
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -18,6 +18,7 @@ from caxton._time import Duration, limit, seconds
 from caxton.errors import FinalFailure, HandlerExit, QuotaExceeded, RetryAfter
 
 TRIES_DEFAULT = 5
+_CONTEXTS_MAX = 100
 _PAUSE_SECONDS_MAX = 60
 _QUOTA_PAUSE_SECONDS_MAX = 600
 
@@ -43,7 +44,7 @@ class Tries:
         if test is not None and (not callable(test) or isinstance(test, type) or is_async(test)):
             raise TypeError(f"retry_if is {test!r}, but must be a plain function of the exception")
         self._limit = limit(self.timeout)
-        self._attempts = self._rejections = 0
+        self._attempts = self._postponed = self._rejections = 0
         # The code of tries that timed out, which may still be running.
         self.stragglers: list[Promise[Any]] = []
 
@@ -69,7 +70,15 @@ class Tries:
                 raise FinalFailure(describe(error)) if self._attempts else error
             self._attempts += 1
         delay = error.delay if isinstance(error, RetryAfter) else delay
-        await pauses.back_off(live, operation, f"x{secrets.token_hex(4)}", delay)
+        self._postponed += 1
+        await pauses.back_off(live, operation, f"{self._postponed}.{self._attempts}", delay)
+
+    async def admit(self, live: Invocation, operation: Operation) -> None:
+        """Also finishes what `postpone` began in an earlier invocation."""
+        await pauses.admit(live, operation)
+        if name := live.history.postponed.pop(operation.key, None):
+            self._postponed, self._attempts = map(int, name.split("."))
+            await pauses.back_off(live, operation, name, 0)
 
     async def once(
         self,
@@ -118,10 +127,13 @@ class Tries:
                 if scope:
                     await live.finish(scope)
                 raise Dropped
-            # The time for which the run was suspended inside this try does not count.
-            if scope and scope.waiters and not journal.held.done:
-                await job.wait_or(operation.stopped, journal.held)
-            left = journal.held_since + self._limit - time.monotonic()
+            # The time for which this try waits for the cluster does not count.
+            with live.lock:
+                if scope and scope.is_idle(True):
+                    left = max(self._limit, 1)
+                    continue
+            resumed = max(journal.held_since, scope.waited_until if scope else 0)
+            left = resumed + self._limit - time.monotonic()
             if left <= 0 or not (scope and scope.activity.watched):
                 for straggler in (job, *(scope.activity.jobs if scope else ())):
                     self.stragglers.append(straggler)
@@ -144,6 +156,15 @@ def asks_for_later(error: Exception) -> RetryAfter | QuotaExceeded | None:
     return first if isinstance(first, RetryAfter | QuotaExceeded) else None
 
 
+def _detach(error: BaseException, handled: BaseException | None) -> None:
+    """An exception that the handler was handling says nothing about this call."""
+    for _ in range(_CONTEXTS_MAX):
+        if error.__context__ is None or error.__context__ is handled:
+            error.__context__ = None
+            return
+        error = error.__context__
+
+
 def _accepts(function: Callable[..., Any], args: tuple[Any, ...]) -> bool:
     try:
         inspect.signature(function, follow_wrapped=False).bind(*args)
@@ -161,11 +182,15 @@ async def _inside(
         scope.owner.stopped.on_done(
             lambda: post(task.get_loop(), lambda: finished or task.cancel())
         )
+    handled = sys.exc_info()[1]
     with live.inside(scope):
         try:
             return await invoke(function, *args, on_job=scope.activity.jobs.append)
         except HandlerExit:
             scope.incomplete = True
+            raise
+        except Exception as error:
+            _detach(error, handled)
             raise
         finally:
             finished = True

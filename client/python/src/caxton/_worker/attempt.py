@@ -1,6 +1,7 @@
 """One call of a task's handler, through its suspensions, up to the report of its outcome."""
 
 import asyncio
+from contextlib import nullcontext
 
 from caxton import _trace
 from caxton._engine.invocation import Invocation
@@ -33,7 +34,7 @@ class Attempt(Host):
         self._held = HeldGrant(lease, grant)
         subject = pb.RunItem(task_id=grant.task_id, fence=grant.fence)
         self._live = Invocation(lease, subject, grant, self)
-        self._stopped = self._wanted = False
+        self._stopped = self._adopting = self._wanted = False
         self._pin = Pin.NOTHING
         self._evicted: Promise[None] = Promise()
         self._paused: Promise[None] = Promise()
@@ -50,9 +51,11 @@ class Attempt(Host):
                         await self._held.extend() if redelivered else self.grant.lease_millis / 1000
                     )
                     self._held.keep(seconds, self.lose)
-                    async with self._slots.running:
-                        if outcomes:
+                    # A call in progress must not time out while it waits for a slot.
+                    async with nullcontext() if self._pin is Pin.CALL else self._slots.running:
+                        if outcomes and not self._stopped:
                             await scheduler.resumed(outcomes)
+                            self._adopting = False
                         elif not self._stopped:
                             self._start(served, loop)
                         await self._paused.wait_or(scheduler.closed)
@@ -101,13 +104,19 @@ class Attempt(Host):
         else:
             self._live.scheduler.notified()
 
+    def recall(self) -> bool:
+        """Takes the grant back for a call in progress, so that it has the grace period too."""
+        if self._pin is Pin.CALL:
+            self.wanted()
+        return self.is_parked and self._pin is Pin.CALL
+
     def refresh(self) -> None:
         if self._live.journal.held.done:
             self._live.scheduler.notified()
 
     def offer(self, grant: Message) -> bool:
         """Returns whether this attempt takes care of a later grant of its task."""
-        if self._live.journal.held.done:
+        if self._adopting or self._live.journal.held.done:
             return False
         self.next_grant = grant
         self._woken.set(None)
@@ -115,7 +124,7 @@ class Attempt(Host):
 
     def lose(self, why: str) -> bool:
         """A suspension ends the grant too, and is no reason to stop."""
-        if self._live.journal.held.done:
+        if self._adopting or self._live.journal.held.done:
             self._stop_handler(why)
         return self._stopped
 
@@ -154,7 +163,7 @@ class Attempt(Host):
         live, cache = self._live, self._slots.cache
         assert cache
         self._held.drop()
-        cache.add(self._evict, self._pin)
+        cache.add(self._evict, self._pin, live.root.activity.has_timers())
         pinned = self._pin is not Pin.NOTHING
         try:
             while not self._slots.draining:
@@ -162,7 +171,7 @@ class Attempt(Host):
                 if live.scheduler.closed.done or self._evicted.done:
                     break
                 self._woken = Promise()
-                claim = pinned or self._wanted or self._slots.free > 0
+                claim = self._pin is Pin.CALL or self._slots.free > 0
                 outcomes = await self._resume(claim=claim, seen=live.history.seen)
                 if outcomes.HasField("grant"):
                     self._adopt(outcomes.grant)
@@ -189,6 +198,7 @@ class Attempt(Host):
         self._held = HeldGrant(self._lease, self.grant)
         self._paused, self._woken, self._evicted = Promise(), Promise(), Promise()
         self.is_parked = self._wanted = False
+        self._adopting = True
         self._slots.free -= 1
         if self.next_grant and self.next_grant.fence <= grant.fence:
             self.next_grant = None

@@ -50,6 +50,15 @@ class Intake:
         self._reader = start_io(self._read())
         lease.ended.on_done(lambda: post(io_loop(), self._stop, "the worker's lease has ended"))
 
+    async def recall(self) -> None:
+        """Precedes the announcement of a drain, after which the cluster grants nothing."""
+        self._slots.draining = True
+        deadline = time.monotonic() + _UNWIND_SECONDS
+        while (
+            sum(each.recall() for each in self._attempts.values()) and time.monotonic() < deadline
+        ):
+            await asyncio.sleep(0.01)
+
     async def drain(self, grace: float) -> None:
         """Takes no more tasks, and stops the handlers that have not finished after `grace`."""
         await on_io(self._drain(time.monotonic() + grace))

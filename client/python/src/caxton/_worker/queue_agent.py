@@ -38,6 +38,7 @@ class QueueAgent:
     async def stop(self) -> None:
         self._supervisor.cancel()
         await self._supervisor.wait()
+        await self._intake.recall()
         announcement = start_io(self._lease.call("DrainAgent", pb.DrainAgentRequest()))
         await self._intake.drain(self._worker.grace)
         announcement.cancel()

@@ -1,10 +1,11 @@
 """Operations that a run has started."""
 
+import asyncio
 from collections.abc import Awaitable, Callable, Generator, Sequence
 from typing import Any, Generic, TypeVar
 
 from caxton._engine.invocation import Invocation
-from caxton._engine.operations import observe
+from caxton._engine.operations import abandon, observe
 from caxton._engine.scope import Operation
 from caxton._protocol import Message, pb
 from caxton._runtime import run_sync
@@ -53,6 +54,10 @@ class Pending(Generic[T]):
             raise live.fail(operation.data)
         try:
             return await self._read(entry, operation.data)
+        except asyncio.CancelledError:
+            if sole:
+                abandon(live, operation)
+            raise
         except OperationFailed:
             raise
         except Exception as error:
