@@ -10,7 +10,7 @@ from collections.abc import Callable
 from contextvars import Context
 from typing import Any
 
-from caxton._engine.blocked import thread_waits, waits_only_for
+from caxton._engine.blocked import ThreadWatch, waits_only_for
 from caxton._engine.loop_hooks import watch
 from caxton._runtime import Promise, is_blocking, post
 
@@ -55,9 +55,22 @@ class Activity:
             self._active_until.pop(threading.get_ident(), None)
         self.stir(loop, asyncio.current_task(loop))
 
+    def unblock(self) -> None:
+        """Notes that the calling thread has got its outcome."""
+
+        def waits() -> None:
+            # A thread that this one has just woken needs a moment to begin its operation.
+            self._active_until[thread] = time.monotonic() + _THREAD_CHECK_SECONDS
+
+        self.enter()
+        if len(self._threads) > 1:
+            thread = threading.get_ident()
+            ThreadWatch(time.monotonic() + _THREAD_SECONDS, waits)
+
     def block(self) -> None:
         """Notes that the calling thread is inside an operation."""
         self._threads.add(thread := threading.get_ident())
+        ThreadWatch.stop()
         self._blocked.add(thread)
         self._active_until.pop(thread, None)
         self._probes.pop(asyncio._get_running_loop(), None)
@@ -85,10 +98,7 @@ class Activity:
             if loop.is_running():
                 return busy
         for thread, until in list(self._active_until.items()):
-            left = until - time.monotonic()
-            if left > _THREAD_SECONDS - _THREAD_CHECK_SECONDS or (
-                left > 0 and not thread_waits(thread)
-            ):
+            if until > time.monotonic():
                 return _THREAD_CHECK_SECONDS
             self._active_until.pop(thread, None)
         return 0

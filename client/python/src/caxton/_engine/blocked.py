@@ -5,20 +5,43 @@ run in its worker for longer.
 """
 
 import sys
+import time
+from collections.abc import Callable
+from types import FrameType
 from typing import Any
 
 _THREAD_WAITS = {
-    ("threading", "wait"),
-    ("threading", "join"),
-    ("threading", "_wait_for_tstate_lock"),
-    ("concurrent.futures.thread", "_worker"),
-    ("caxton._runtime.threads", "_serve"),
+    ("threading", "wait", "acquire"),
+    ("threading", "join", "join"),
+    ("threading", "_wait_for_tstate_lock", "acquire"),
+    ("threading", "_delete", "get_ident"),
+    ("concurrent.futures.thread", "_worker", "get"),
+    ("caxton._runtime.threads", "_serve", "get"),
 }
 
 
-def thread_waits(thread: int) -> bool:
-    frame = sys._current_frames().get(thread)
-    return not frame or (frame.f_globals.get("__name__"), frame.f_code.co_name) in _THREAD_WAITS
+class ThreadWatch:
+    """A profile function that reports when the calling thread next waits or ends.
+
+    Reading other threads' frames instead can deadlock Python 3.11.
+    """
+
+    def __init__(self, until: float, on_wait: Callable[[], None]) -> None:
+        self._until, self._on_wait = until, on_wait
+        if isinstance(sys.getprofile(), ThreadWatch | None):
+            sys.setprofile(self)
+
+    def __call__(self, frame: FrameType, event: str, called: Any) -> None:
+        place = frame.f_globals.get("__name__"), frame.f_code.co_name
+        waits = event == "c_call" and (*place, called.__name__) in _THREAD_WAITS
+        if waits or time.monotonic() > self._until:
+            sys.setprofile(None)
+            self._on_wait()
+
+    @staticmethod
+    def stop() -> None:
+        if isinstance(sys.getprofile(), ThreadWatch):
+            sys.setprofile(None)
 
 
 def waits_only_for(task: Any, own: set[object]) -> bool:

@@ -167,4 +167,4 @@ class Waiter:
             await self.future
         else:
             self._gate.acquire()
-            self._scope.activity.enter()
+            self._scope.activity.unblock()
