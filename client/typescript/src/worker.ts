@@ -5,6 +5,7 @@ import type { Client } from "./client.js";
 import { timerHook } from "./engine/activity.js";
 import { watchRaces } from "./engine/races.js";
 import { containRejections } from "./engine/rejections.js";
+import { recordTimeout } from "./engine/waits.js";
 import { NotFound } from "./errors.js";
 import { asError, describe, warn } from "./failures.js";
 import { Latch } from "./latch.js";
@@ -131,6 +132,6 @@ function watchHandlers(): void {
   if (watching) return;
   watching = true;
   timerHook.enable();
-  watchRaces();
+  watchRaces(recordTimeout);
   containRejections();
 }

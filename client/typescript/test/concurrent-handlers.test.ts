@@ -73,6 +73,19 @@ for (const size of [0, 1000])
       assert.deepEqual(result, ["x", "s", 7]);
     },
 
+    async "a plain timer also wins the replay if no operation follows it"({ call }) {
+      const slow = gate();
+      const winner = await call(async (run) => {
+        const step = run.step("s", () => slow.opened);
+        const winner = await Promise.race([step, sleep(20, "timer")]);
+        slow.open();
+        await step;
+        replay(run);
+        return winner;
+      });
+      assert.equal(winner, "timer");
+    },
+
     async "a loop of races loses no signal, and keeps its listener"({ call, signal }) {
       const result = await call(async (run) => {
         const seen = [];

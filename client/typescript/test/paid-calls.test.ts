@@ -44,6 +44,17 @@ cases(0, {
     assert.deepEqual([transfer.calls, other.calls], [1, 2]);
   },
 
+  async "an effect inside a step that lost a race is finished"({ submit }) {
+    const paying = gate();
+    const handle = await submit(async (run) => {
+      const pay = () => (paying.open(), run.sleep("poll", 100));
+      const loser = await run.startStep("s", () => run.effect("pay", pay));
+      await run.any("race", [loser, await run.startStep("fast", () => paying.opened)]);
+    });
+    await handle.result();
+    assert.equal((await handle.history()).find(({ key }) => key === "s/pay")?.state, "done");
+  },
+
   async "one attempt allows no repeat beside a sibling"({ call }) {
     const pay = failing(new TimeoutError());
     const once = call(

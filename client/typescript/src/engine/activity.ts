@@ -1,6 +1,6 @@
 // Tells when a handler's code has finished reacting to an outcome, and whether it has plain timers.
 import { createHook } from "node:async_hooks";
-import { current, type Scope } from "./scope.js";
+import { current, outside, type Scope } from "./scope.js";
 
 // A longer replay lets I/O and other runs proceed in between.
 const TURNS_MAX = 256;
@@ -11,27 +11,35 @@ const TIMERS_PRUNED_AT = 256;
  * together run without a timer or I/O between them, so a replayed outcome beats a plain timer.
  */
 export class Activity {
+  // All invocations share the immediates, which cost as much as the rest of a delivery.
+  static #waiting: Activity[] = [];
+  static #scheduled = 0;
+  static #running = false;
   /** Increases whenever the code is found idle. */
   turn = 0;
-  #scheduled = 0;
   #requested = false;
 
   /** `onIdle` may wake the code only if another call follows directly. */
   constructor(private readonly onIdle: (mayWake: boolean) => void) {}
 
   request(deliveries: number): void {
+    if (!this.#requested) Activity.#waiting.push(this);
     this.#requested = true;
-    if (this.#scheduled) return;
-    this.#scheduled = 1 + Math.min(deliveries, TURNS_MAX);
-    for (let i = 0; i < this.#scheduled; i++) setImmediate(this.#idle);
+    while (!Activity.#running && Activity.#scheduled <= Math.min(deliveries, TURNS_MAX)) {
+      Activity.#scheduled++;
+      setImmediate(outside, Activity.#idle);
+    }
   }
 
-  readonly #idle = () => {
-    this.#scheduled--;
-    if (!this.#requested) return;
-    this.#requested = false;
-    this.turn++;
-    current.run(undefined, this.onIdle, this.#scheduled > 0);
+  static readonly #idle = () => {
+    const waiting = Activity.#waiting;
+    Activity.#waiting = [];
+    Activity.#running = --Activity.#scheduled > 0;
+    for (const activity of waiting) {
+      activity.#requested = false;
+      activity.turn++;
+      activity.onIdle(Activity.#running);
+    }
   };
 }
 

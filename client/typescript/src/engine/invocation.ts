@@ -127,8 +127,8 @@ export class Invocation {
       return undefined;
     for (const waiter of scope.waiters) if (waiter.operation?.isLocal === false) waiter.wake();
     this.scheduler.advance(scope);
-    const ends = [...scope.running].flatMap(({ racing, ended }) => (racing ? [] : ended));
-    return this.until(scope, ...ends, written);
+    for (const operation of scope.running) if (operation.racing) operation.stop();
+    return this.until(scope, ...[...scope.running].map(({ ended }) => ended), written);
   }
 
   /** Lets the run suspend while the scope's code waits for these. */

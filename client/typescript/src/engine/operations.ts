@@ -47,7 +47,8 @@ async function perform(live: Invocation, operation: Operation, work: Work): Prom
       operation.ready = true;
     } else if (error instanceof InvalidArgument) {
       live.fail(new FinalFailure(`'${key}' was rejected: ${error.message}`), scope);
-    } else if (!(error instanceof Dropped)) live.fail(asError(error), scope);
+    } else if (!(error instanceof (scope.returned && !scope.owner ? HandlerExit : Dropped)))
+      live.fail(asError(error), scope);
   }
   scope.running.delete(operation);
   if (operation.ready) live.scheduler.settle(operation, live.history.known(key));

@@ -11,6 +11,8 @@ class Interest {
   read = false;
   /** It was fulfilled after losing, and has not been looked at since. */
   missed = false;
+  /** It was in a race that a plain timer won. */
+  timedOut = false;
   changed?: () => void;
 
   get lost(): boolean {
@@ -28,7 +30,7 @@ const interests = new WeakMap<object, Interest>();
 const waits = new WeakMap<Scope, Map<string, Waits>>();
 let subscribing = false;
 
-export function watchRaces(): void {
+export function watchRaces(onTimerWon: (scope: Scope) => void): void {
   for (const name of ["race", "any"] as const) {
     const wrapped = new Proxy(
       Reflect.get(Promise, name) as (members: unknown) => Promise<unknown>,
@@ -40,7 +42,7 @@ export function watchRaces(): void {
           const members = [...given];
           subscribing = true;
           try {
-            return follow(scope, members, plain.call(self, members));
+            return follow(scope, members, plain.call(self, members), onTimerWon);
           } finally {
             subscribing = false;
           }
@@ -85,7 +87,12 @@ function waitsFor(scope: Scope, { signal }: Operation): Waits {
   return named;
 }
 
-function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promise<unknown> {
+function follow(
+  scope: Scope,
+  members: unknown[],
+  race: Promise<unknown>,
+  onTimerWon: (scope: Scope) => void,
+): Promise<unknown> {
   const entered = members
     .filter(isPlainPromise)
     .map((each) => interests.get(each) ?? trackBranch(scope, each));
@@ -96,7 +103,13 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
       interest.changed?.();
     }
   };
-  const decided = () => count(-1);
+  const decided = () => {
+    count(-1);
+    // A loop that races one promise against a timer again and again counts once.
+    if (scope.queue.reacting || !scope.timers || entered.some(({ timedOut }) => timedOut)) return;
+    for (const interest of entered) interest.timedOut = true;
+    onTimerWon(scope);
+  };
   count(1);
   race.then(decided, decided);
   return race;

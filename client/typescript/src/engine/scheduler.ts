@@ -194,7 +194,7 @@ export class Scheduler {
     const { stall } = exchange;
     const pauses = stall ? [...this.pauses, stall] : this.pauses;
     if (!(pauses.length || exchange.isWaiting()) || !root.isIdle(Boolean(stall))) return undefined;
-    if (root.returned && !stall && [...root.running].every((each) => each.racing)) return undefined;
+    if (root.returned && !stall && !root.running.size) return undefined;
     const { pin } = this;
     if (this.journal.olderCluster) return pin ? undefined : terms(undefined, false, pauses);
     // A call also keeps its grant for the grace period of a stopping worker.

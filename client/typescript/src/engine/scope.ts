@@ -33,6 +33,8 @@ export class Scope {
   said = 0;
   /** The plain timers that the handler has set. */
   timers?: NodeJS.Timeout[];
+  /** Counts the races that those timers have won. */
+  timeouts = 0;
   /** The outcome to which its code is reacting. */
   delivering?: Operation;
   // These are created on demand, because most steps need none of them.
@@ -151,6 +153,17 @@ export class Operation implements Ticket {
   /** Whether it is an effect, a step or a value, whose outcome the worker produces. */
   get isLocal(): boolean {
     return this.kind <= pb.EntryKind.VALUE;
+  }
+
+  /** An effect that may have acted continues until its outcome is known. */
+  stop(): void {
+    const state = this.scope.invocation.history.entries.get(this.key)?.state;
+    if (this.kind === pb.EntryKind.EFFECT && state && state !== pb.EffectState.FAILED) return;
+    this.racing = false;
+    this.stopped.set();
+    if (!this.inner) return;
+    this.inner.returned = true;
+    for (const nested of this.inner.running) nested.stop();
   }
 
   isIdle(writesStalled: boolean): boolean {

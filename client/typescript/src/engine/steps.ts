@@ -44,7 +44,8 @@ export class Step {
       try {
         stored = await this.#produce(live, operation, type, entry);
       } catch (error) {
-        if (!(error instanceof Dropped) || !this.started || scope.closed) throw error;
+        if (!(error instanceof Dropped) || !this.started || scope.returned || scope.closed)
+          throw error;
       }
       const { result, failure, value } = stored;
       const step = { result, failure, tries: this.#count, durationMillis: now() - begun };
@@ -85,7 +86,7 @@ export class Step {
           live,
           operation,
           this.body,
-          this.started ? "detached" : undefined,
+          this.started || operation.scope.owner ? "detached" : undefined,
         );
         this.#count++;
         return type.store(value);

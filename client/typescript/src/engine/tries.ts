@@ -105,6 +105,7 @@ export class Tries {
         const job = Latch.of(work);
         interruption = await this.#inTime(live, scope, job, operation.stopped);
         if (interruption && !mode) this.straggler = job;
+        if (interruption instanceof Dropped) await live.finish(scope);
         if (interruption) throw interruption;
       }
       const value = await work;
@@ -138,26 +139,40 @@ export class Tries {
   }
 }
 
-async function inside(
+/** Its signal is an own property, so that it can be spread. A getter in a literal would be slow. */
+class Call implements StepCall {
+  static readonly #signal = {
+    enumerable: true,
+    get(this: Call) {
+      return this.#scope.signal;
+    },
+  };
+  declare readonly signal: AbortSignal;
+  readonly #scope: Scope;
+
+  constructor(scope: Scope) {
+    this.#scope = scope;
+    Object.defineProperty(this, "signal", Call.#signal);
+  }
+}
+
+function inside(
   live: Invocation,
   scope: Scope,
   body: (call: StepCall) => unknown,
 ): Promise<unknown> {
-  const call = () =>
-    body({
-      get signal() {
-        return scope.signal;
-      },
-    });
-  try {
-    return await (live.guard
-      ? current.run(scope, live.guard, scope.owner!.key, call)
-      : current.run(scope, call));
-  } catch (error) {
+  const call = () => current.run(scope, body, new Call(scope));
+  const threw = async (error: unknown) => {
     if (error instanceof HandlerExit) scope.incomplete = true;
+    await live.finish(scope);
     throw error;
-  } finally {
-    const finishing = live.finish(scope);
-    if (finishing) await finishing;
+  };
+  try {
+    return Promise.resolve(live.guard ? live.guard(scope.owner!.key, call) : call()).then(
+      (value) => live.finish(scope)?.then(() => value) ?? value,
+      threw,
+    );
+  } catch (error) {
+    return threw(error);
   }
 }

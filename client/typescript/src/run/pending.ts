@@ -43,7 +43,7 @@ export class Started<T> implements Pending<T> {
           ),
         );
       const ended = observe(live, operation, false);
-      if (operation.isLocal) operation.stopped.set();
+      if (operation.isLocal) operation.stop();
       else if (!operation.loaded) live.scheduler.exchange.queue({ key, cancel: true });
       this.deadlock = undefined;
       return ended;

@@ -7,7 +7,7 @@ const BYTES_MAX = 1 << 20;
 
 interface Entry<Item, Result> {
   item: Item;
-  resolve(result: Result): void;
+  resolve(result: Result | Promise<Result>): void;
   reject(error: unknown): void;
 }
 
@@ -19,6 +19,8 @@ export class Batcher<Item, Result extends { refusal: pb.Refusal }> {
   constructor(
     private readonly call: (items: Item[]) => Promise<{ results: Result[] }>,
     private freeLanes = 1,
+    private readonly onRefusal: (item: Item, error: Error) => Promise<Result> = (_, error) =>
+      Promise.reject(error),
   ) {}
 
   /** Returns the item's result, or throws its refusal. */
@@ -48,7 +50,8 @@ export class Batcher<Item, Result extends { refusal: pb.Refusal }> {
       batch.forEach((entry, index) => {
         const result = results[index];
         if (!result) throw new Error("the server omitted the result of an item");
-        if (Object.hasOwn(result, "refusal")) entry.reject(refused(result.refusal));
+        if (Object.hasOwn(result, "refusal"))
+          entry.resolve(this.onRefusal(entry.item, refused(result.refusal)));
         else entry.resolve(result);
       });
     } catch (error) {
@@ -80,6 +83,6 @@ function estimateBytes(value: unknown, depth = 0): number {
   if (typeof value === "string" || value instanceof Uint8Array) return value.length + 4;
   if (typeof value !== "object" || !value || depth > 5) return 8;
   let sum = 4;
-  for (const field of Object.values(value)) sum += estimateBytes(field, depth + 1);
+  for (const name in value) sum += estimateBytes(value[name as keyof typeof value], depth + 1);
   return sum;
 }

@@ -13,6 +13,7 @@ export class AgentCalls {
   readonly #runItems = new Batcher(
     (items: Init<pb.RunItem>[]) => this.call("AdvanceRuns", { items }),
     2,
+    (item, refusal): Promise<pb.RunResult> => this.#afterError(refusal).then(() => this.send(item)),
   );
   readonly completions = new Batcher(
     (completions: Init<pb.Completion>[]) => this.call("CompleteTasks", { completions }),
@@ -34,7 +35,7 @@ export class AgentCalls {
   ) {}
 
   send(item: Init<pb.RunItem>): Promise<pb.RunResult> {
-    return this.retry(() => this.#runItems.add(item));
+    return this.#runItems.add(item);
   }
 
   call<N extends RpcName>(name: N, request: Request<N>): Promise<Response<N>> {
@@ -47,11 +48,16 @@ export class AgentCalls {
       try {
         return await call();
       } catch (error) {
-        if (hasReason(error, "AGENT_LOST", "STALE_EPOCH")) this.ended.set(error as CaxtonError);
-        if (!isTransient(error)) throw error;
+        await this.#afterError(error);
       }
-      await this.ended.wait(100);
     }
     throw new LeaseLost(`the lease of agent ${this.agent.agentId} has ended`, "AGENT_LOST");
+  }
+
+  /** Pauses before another try, or throws the error. */
+  async #afterError(error: unknown): Promise<void> {
+    if (hasReason(error, "AGENT_LOST", "STALE_EPOCH")) this.ended.set(error as CaxtonError);
+    if (!isTransient(error)) throw error;
+    await this.ended.wait(100);
   }
 }
