@@ -6,11 +6,11 @@ import { NotFound, RunCancelled, RunFailed, TaskFinished, TimeoutError } from ".
 import { describe, warn } from "./failures.js";
 import { Latch } from "./latch.js";
 import { checkOptions } from "./options.js";
-import { enumName, pb } from "./protocol/index.js";
+import { enumName, type Init, pb } from "./protocol/index.js";
 import { type Output, OutputReader } from "./run/output.js";
 import type { Question } from "./run/questions.js";
 import { type Duration, limit, now } from "./time.js";
-import { isTransient } from "./transport/status.js";
+import { hasReason, isTransient } from "./transport/status.js";
 
 const AWAIT_MILLIS_MAX = 60_000;
 // Lets the cluster report a finished run even if the timeout is 0.
@@ -165,22 +165,12 @@ export class Handle<Out = unknown> {
   /** Records that an effect with an unknown outcome did happen, with this result. */
   async settle(key: string, value: unknown, { by = "" } = {}): Promise<void> {
     const result = encode(value, `the result of '${key}'`);
-    await this.#transport.call("SettleEffect", {
-      subject: (await this.#latest()).id,
-      key,
-      by,
-      result,
-    });
+    await this.#settle({ key, by, result });
   }
 
   /** Records that an effect with an unknown outcome did not happen, so that it runs again. */
   async settleForRetry(key: string, { by = "" } = {}): Promise<void> {
-    await this.#transport.call("SettleEffect", {
-      subject: (await this.#latest()).id,
-      key,
-      by,
-      retry: true,
-    });
+    await this.#settle({ key, by, retry: true });
   }
 
   /** Returns the history, with `reused` set on the entries that `fork` would not repeat. */
@@ -236,6 +226,18 @@ export class Handle<Out = unknown> {
         await sleep(1000);
       }
       if (now() >= deadline) return undefined;
+    }
+  }
+
+  /** A run's question is visible shortly before the run is suspended and can be settled. */
+  async #settle(request: Init<pb.SettleEffectRequest>): Promise<unknown> {
+    const subject = (await this.#latest()).id;
+    for (const deadline = now() + MARGIN_MILLIS; ; await sleep(50)) {
+      try {
+        return await this.#transport.call("SettleEffect", { ...request, subject });
+      } catch (error) {
+        if (!hasReason(error, "IN_USE") || now() >= deadline) throw error;
+      }
     }
   }
 

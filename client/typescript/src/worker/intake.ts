@@ -105,7 +105,8 @@ export class Intake {
         credit: this.#credit,
         heldGrants,
         pushCancellations: true,
-        pushChanges,
+        // An older cluster also rejects a field that is false.
+        pushChanges: pushChanges || undefined,
       },
     });
     if (!pushChanges) setTimeout(() => stream.close(), LEVEL_CHECK_MILLIS).unref();
