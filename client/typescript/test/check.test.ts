@@ -64,10 +64,14 @@ const agent = app.task("agent", async (run) => {
   }
 });
 
-test("a correct agent with 20 operations passes", async (t) => {
-  let runs = 0;
-  await (
-    await testServer(t)
-  ).check(agent, undefined, { setup, invariant: () => ++runs && payments.size === 10 });
-  assert.equal(runs, 32);
-});
+test(
+  "a correct agent with 20 operations passes",
+  { skip: !process.env.CAXTON_LONG_TESTS },
+  async (t) => {
+    let runs = 0;
+    await (
+      await testServer(t)
+    ).check(agent, undefined, { setup, invariant: () => ++runs && payments.size === 10 });
+    assert.equal(runs, 32);
+  },
+);

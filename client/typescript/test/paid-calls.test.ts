@@ -160,6 +160,13 @@ cases(0, {
     await handle.result();
     assert.equal(send.calls, 1);
   },
+
+  async "an effect in a suspended run gets the grace period"({ server, worker, submit }) {
+    const handle = await submit((run) => run.effect("pay", () => run.signal("paid")));
+    await untilSuspended(server, handle);
+    await Promise.all([worker.stop(), handle.signal("paid", 7)]);
+    assert.equal(await handle.result({ timeout: 0 }), 7);
+  },
 });
 
 test("generated defaults are the same in every pass", async (t) => {

@@ -16,7 +16,7 @@ import { type EffectCall, spender } from "./effect-call.js";
 import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
 import { newToken } from "./journal.js";
-import { admit, backOff, untilAccepted } from "./pauses.js";
+import { backOff, untilAccepted } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import type { Operation } from "./scope.js";
 import { asksForLater, STEP_OPTIONS, type StepOptions, Tries, TRIES_DEFAULT } from "./tries.js";
@@ -76,7 +76,7 @@ export class Effect {
     while (entry?.state !== DONE) {
       if (entry?.state === FAILED) await this.#afterFailure(entry);
       else {
-        await admit(this.live, this.operation);
+        await this.#tries.admit(this.live, this.operation);
         await (entry?.state === UNKNOWN ? this.#afterUnknown(entry) : this.#attempt(1));
       }
       entry = history.known(this.#key);
@@ -123,7 +123,7 @@ export class Effect {
     this.#retryAfter = read(entry.result, entry.failure).retryAfter;
     if (counted && (counted >= this.#triesMax || entry.failure.startsWith(FAILED_BY)))
       throw failed(EffectFailed, entry);
-    await admit(live, operation);
+    await this.#tries.admit(live, operation);
     if (counted)
       await backOff(live, operation, entry.tries, this.#tries.pause(counted, this.#retryAfter));
     else if (asksForLater(this.#error)) await this.#tries.postpone(live, operation, this.#error);

@@ -12,6 +12,7 @@ import type { Pause } from "./suspension.js";
 // The cluster settles children and questions whether or not they are listed.
 const EAGER_KINDS = [pb.EntryKind.CHILD, pb.EntryKind.QUESTION];
 const EAGER_LISTED_MAX = 32;
+const SLEEPS_LISTED_MAX = 256;
 
 /** Tells the cluster what a handler starts and waits for, with one request at a time. */
 export class Exchange {
@@ -113,6 +114,15 @@ export class Exchange {
     for (const each of done) each.written.set();
   }
 
+  /** Omits the sleeps that cannot end first. */
+  #earliest(waits: Operation[]): Operation[] {
+    if (waits.length <= SLEEPS_LISTED_MAX) return waits;
+    const due = ({ key }: Operation) => this.history.entries.get(key)?.dueWallMillis ?? 0;
+    const sleeps = waits.filter(({ kind }) => kind === pb.EntryKind.SLEEP);
+    const later = new Set(sleeps.sort((a, b) => due(a) - due(b)).slice(SLEEPS_LISTED_MAX));
+    return waits.filter((each) => !later.has(each));
+  }
+
   #wait(
     starting: string | undefined,
     listed: boolean,
@@ -131,7 +141,7 @@ export class Exchange {
       if (key === starting || this.history.entries.get(key)?.state === pb.EffectState.WAITING)
         list.push(operation);
     }
-    const keys = [...withoutSuperseded(lazy), ...eager].map(({ key }) => key);
+    const keys = [...withoutSuperseded(this.#earliest(lazy)), ...eager].map(({ key }) => key);
     if (suspend && (keys.length || wait.blocked || suspend.wakeMillis))
       this.journal.held = new Latch();
     else suspend = undefined;

@@ -15,6 +15,8 @@ export class History {
   seen = 0;
   /** The last try of each operation that was followed by a durable pause. */
   pausedTries?: Map<string, number>;
+  /** The name of each operation's last pause that took the place of a new attempt. */
+  postponed?: Map<string, string>;
   latestWallMillis = 0;
   #ahead?: Set<number>;
   // Outcomes from below feature level 12 have no number, and get negative ones.
@@ -43,7 +45,8 @@ export class History {
         if (!this.#byScope.get(prefix)?.push(key)) this.#byScope.set(prefix, [key]);
       } else {
         const [owner = "", tries] = key.split(RETRY);
-        if (Number(tries)) (this.pausedTries ??= new Map()).set(owner, Number(tries));
+        if (tries?.includes(".")) (this.postponed ??= new Map()).set(owner, tries);
+        else if (Number(tries)) (this.pausedTries ??= new Map()).set(owner, Number(tries));
       }
     }
     this.entries.set(key, entry);

@@ -2,6 +2,7 @@
 import { FinalFailure, HandlerExit, InvalidArgument, OperationFailed } from "../errors.js";
 import { asError } from "../failures.js";
 import { handled } from "../latch.js";
+import { now } from "../time.js";
 import type { Invocation } from "./invocation.js";
 import type { Item } from "./journal.js";
 import { findLostSignal, watchSignal } from "./races.js";
@@ -125,6 +126,7 @@ class Observer<T> implements Waiter {
   #watch(watching: boolean): void {
     if (this.#watching === watching) return;
     this.#watching = watching;
+    for (let { scope } = this; scope.owner; scope = scope.owner.scope) scope.waitedUntil = now();
     this.live.scheduler.exchange.watch(this.operation, watching ? 1 : -1);
     this.live.scheduler.advance();
   }

@@ -31,6 +31,8 @@ export class Scope {
   incomplete = false;
   /** The bytes of output that its code has said. */
   said = 0;
+  /** When its code, or code inside it, last stopped waiting for the cluster. */
+  waitedUntil = 0;
   /** The plain timers that the handler has set. */
   timers?: NodeJS.Timeout[];
   /** Counts the races that those timers have won. */

@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import { checkSchema, type Schema } from "../codec.js";
 import { FinalFailure, HandlerExit, QuotaExceeded, RetryAfter, TimeoutError } from "../errors.js";
 import { describe } from "../failures.js";
@@ -8,7 +7,7 @@ import { type Duration, limit, millis, now } from "../time.js";
 import type { StepCall } from "./effect-call.js";
 import type { Invocation } from "./invocation.js";
 import { Dropped } from "./operations.js";
-import { backOff, pause } from "./pauses.js";
+import { admit, backOff, pause } from "./pauses.js";
 import { current, type Operation, Scope } from "./scope.js";
 
 export const TRIES_DEFAULT = 5;
@@ -41,6 +40,7 @@ export class Tries {
   readonly #backoff: number;
   readonly #timeout: number;
   #attempts = 0;
+  #postponed = 0;
   #rejections = 0;
 
   constructor(
@@ -83,7 +83,16 @@ export class Tries {
         throw this.#attempts ? new FinalFailure(describe(error)) : error;
       this.#attempts++;
     }
-    await backOff(live, operation, `x${randomUUID().slice(0, 8)}`, Math.max(1, delay));
+    await backOff(live, operation, `${++this.#postponed}.${this.#attempts}`, Math.max(1, delay));
+  }
+
+  /** Also finishes what `postpone` began in an earlier invocation. */
+  admit(live: Invocation, operation: Operation, eager = false): Promise<void> | undefined {
+    const name = !this.#postponed && live.history.postponed?.get(operation.key);
+    if (!name) return admit(live, operation, eager);
+    [this.#postponed, this.#attempts] = name.split(".").map(Number) as [number, number];
+    operation.scope.queue.hold(operation);
+    return backOff(live, operation, name, 0).then(() => admit(live, operation, eager));
   }
 
   /**
@@ -130,9 +139,10 @@ export class Tries {
   ): Promise<Error | undefined> {
     for (let left = this.#timeout; !(await job.wait(left, stop));) {
       if (stop.done) return new Dropped("the step was cancelled");
-      // The time for which the run was suspended inside this try does not count.
-      if (scope.used && scope.waiters.size && (await job.wait(Infinity, stop, journal.held))) break;
-      left = journal.resumedAt + this.#timeout - now();
+      // The time for which this try waits for the cluster does not count.
+      left = scope.isIdle(true)
+        ? Math.max(this.#timeout, 1000)
+        : Math.max(journal.resumedAt, scope.waitedUntil) + this.#timeout - now();
       if (left <= 0 || !scope.used) return new TimeoutError(`no result within ${this.#timeout} ms`);
     }
     return undefined;

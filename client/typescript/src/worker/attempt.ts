@@ -1,3 +1,4 @@
+import { hasTimers } from "../engine/activity.js";
 import { Invocation } from "../engine/invocation.js";
 import { outside } from "../engine/scope.js";
 import { type Host, Pin, recheckMillis } from "../engine/suspension.js";
@@ -18,6 +19,7 @@ export class Attempt implements Host, Cached {
   /** A later grant of the task that arrived on the stream. */
   nextGrant?: pb.Grant;
   #stopped = false;
+  #adopting = false;
   #wanted = false;
   #parked = new Latch();
   #woken = new Latch();
@@ -39,7 +41,8 @@ export class Attempt implements Host, Cached {
       do {
         try {
           // The intake registers a whole batch of grants before any of their handlers starts.
-          await slots.take();
+          // A call in progress must not time out while it waits for a slot.
+          await slots.take(outcomes !== undefined && this.pin === Pin.CALL);
           if (outcomes) await live.scheduler.resumed(outcomes);
           else {
             // A redelivered grant may have ended while it was on its way.
@@ -47,6 +50,7 @@ export class Attempt implements Host, Cached {
             if (redelivered) await lease.retry(() => lease.extensions.add({ taskId, fence }));
             void live.run(() => handler(new Run(live, lease.client)));
           }
+          this.#adopting = false;
           await this.#parked.wait(Infinity, live.scheduler.closed);
         } finally {
           slots.release();
@@ -80,13 +84,17 @@ export class Attempt implements Host, Cached {
     return this.slots.cache.hasRoomForCall;
   }
 
+  get hasTimers(): boolean {
+    return hasTimers(this.live.root);
+  }
+
   get pin(): Pin {
     return this.live.scheduler.pin;
   }
 
   parked(cached: boolean): void {
     this.#parked.set();
-    if (!cached || this.slots.draining) this.evict();
+    if (!cached || (this.slots.draining && !this.recall())) this.evict();
   }
 
   evict(): void {
@@ -106,13 +114,20 @@ export class Attempt implements Host, Cached {
     else this.live.scheduler.notified();
   }
 
+  /** Takes the grant back for a call in progress. Returns whether that is still under way. */
+  recall(): boolean {
+    if (this.live.journal.held.done || this.pin !== Pin.CALL) return false;
+    this.wanted();
+    return true;
+  }
+
   refresh(): void {
     if (this.live.journal.held.done) this.live.scheduler.notified();
   }
 
   /** Returns whether this attempt takes care of a later grant of its task. */
   offer(grant: pb.Grant): boolean {
-    if (this.live.journal.held.done) return false;
+    if (this.#adopting || this.live.journal.held.done) return false;
     this.nextGrant = grant;
     this.#woken.set();
     return true;
@@ -120,7 +135,7 @@ export class Attempt implements Host, Cached {
 
   /** A suspension ends the grant too, and is no reason to stop. */
   lose(why: string): void {
-    if (this.live.journal.held.done) this.stop(why);
+    if (this.#adopting || this.live.journal.held.done) this.stop(why);
   }
 
   /** Gives up the run. A handler that ignores this can start nothing more. */
@@ -139,7 +154,7 @@ export class Attempt implements Host, Cached {
       while (!(await this.#evicted.wait(Infinity, this.#woken, live.scheduler.closed))) {
         if (live.root.closed) return undefined;
         this.#woken = new Latch();
-        const claim = this.#wanted || slots.free > 0 || this.pin !== Pin.NOTHING;
+        const claim = slots.free > 0 || this.pin === Pin.CALL;
         const { outcomes } = await this.#resume({ claim, seen: live.history.seen });
         if (outcomes.grant.fence) return this.#adopt(outcomes);
       }
@@ -157,7 +172,7 @@ export class Attempt implements Host, Cached {
     const { scheduler, history } = this.live;
     if (scheduler.stirred) this.#wakePinned();
     else if (this.#wanted || this.#woken.done) void this.#resume({});
-    else if (this.pin !== Pin.NOTHING && !this.slots.draining)
+    else if ((this.pin === Pin.CALL || this.hasTimers) && !this.slots.draining)
       void this.#resume({ delayMillis: recheckMillis(history) });
     scheduler.close(new HandlerExit("the run is suspended"));
   }
@@ -180,6 +195,7 @@ export class Attempt implements Host, Cached {
     this.#woken = new Latch();
     this.#evicted = new Latch();
     this.#wanted = false;
+    this.#adopting = true;
     if (this.nextGrant && this.nextGrant.fence <= fence) this.nextGrant = undefined;
     // The new grant has its own reservation, of which the handler has used nothing yet.
     const spent = this.live.spent?.map((charge) => ({ ...charge, amount: 0 }));

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { CaxtonError } from "../errors.js";
 import { warn } from "../failures.js";
 import { handled } from "../latch.js";
@@ -43,6 +44,11 @@ export class Intake {
   /** Takes no more tasks, and stops the handlers that have not finished by the deadline. */
   async drain(deadline: number): Promise<void> {
     this.#slots.draining = true;
+    // Calls in suspended runs get the grace period too, but a draining agent is granted nothing.
+    const recalled = Math.min(deadline, now() + UNWIND_MILLIS);
+    while (now() < recalled && [...this.#attempts.values()].filter((each) => each.recall()).length)
+      await sleep(10);
+    void handled(this.lease.call("DrainAgent", {}));
     this.#stream?.close();
     for (const attempt of this.#attempts.values()) if (attempt.isParked) attempt.evict();
     while (this.#attempts.size && !this.lease.ended.done && now() < deadline)

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import type { Worker as Thread } from "node:worker_threads";
 import type { Client } from "../client.js";
 import { warn } from "../failures.js";
-import { handled, Latch } from "../latch.js";
+import { Latch } from "../latch.js";
 import { now } from "../time.js";
 import { hasReason, isTransient } from "../transport/status.js";
 import type { Transport } from "../transport/transport.js";
@@ -73,7 +73,6 @@ export class QueueAgent {
   }
 
   async stop(grace: number): Promise<void> {
-    void handled(this.#lease.call("DrainAgent", {}));
     const deadline = now() + grace;
     await this.#intake.drain(deadline);
     // An outage must not extend the grace period.

@@ -2,15 +2,18 @@ import { Pin } from "../engine/suspension.js";
 
 export const CACHED_RUNS_DEFAULT = 1000;
 const IDLE_MILLIS = 60_000;
+// The other branches of a run behind a limiter may hold limiters too.
+const BRANCH_MILLIS = 600_000;
 const RESTLESS_MAX = 10_000;
 
 export interface Cached {
   readonly pin: Pin;
+  readonly hasTimers: boolean;
   /** Must remove the run from the cache. */
   evict(): void;
 }
 
-/** Bounds the suspended handlers of a worker. Each pin has its own limit, and prevents expiry. */
+/** Bounds the suspended handlers of a worker. Each pin has its own limit. */
 export class RunCache {
   /** The tasks whose handlers advanced after they were unwound, and would do so again. */
   readonly restless = new Set<string>();
@@ -33,9 +36,12 @@ export class RunCache {
     const { pin } = run;
     const age = () => {
       if (pin === Pin.CALL) this.#oldCalls.add(run);
-      else if (run.pin === Pin.NOTHING) run.evict();
+      else if (!run.hasTimers) run.evict();
     };
-    const runs = this.#byPin[pin]!.set(run, setInterval(age, IDLE_MILLIS).unref());
+    const runs = this.#byPin[pin]!.set(
+      run,
+      setInterval(age, pin === Pin.BRANCH ? BRANCH_MILLIS : IDLE_MILLIS).unref(),
+    );
     for (const oldest of pin === Pin.CALL ? this.#oldCalls : runs.keys()) {
       if (runs.size <= (pin === Pin.NOTHING ? this.size : this.#pinnedMax)) break;
       oldest.evict();

@@ -22,14 +22,16 @@ export class Slots {
     private readonly onFree: () => void,
   ) {}
 
-  /** Returns a promise if no slot is free. */
-  take(): Promise<void> | undefined {
-    return this.free-- > 0 ? undefined : new Promise((resolve) => this.#waiting.push(resolve));
+  /** Returns a promise if no slot is free. An `urgent` handler exceeds the limit instead. */
+  take(urgent: boolean): Promise<void> | undefined {
+    return this.free-- > 0 || urgent
+      ? undefined
+      : new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   release(): void {
     this.free++;
-    this.#waiting.shift()?.();
+    if (this.free + this.#waiting.length > 0) this.#waiting.shift()?.();
     this.onFree();
   }
 }
