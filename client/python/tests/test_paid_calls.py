@@ -118,6 +118,19 @@ async def test_a_stopping_worker_lets_a_waiting_effect_finish(app, caxton_server
     assert await handle.done()
 
 
+async def test_a_call_in_progress_stays_with_its_worker_in_a_full_queue(app, caxton_server):
+    caxton_server.http("tasks/put-queue", queue={"name": "poll", "running_max": 1})
+    sent = []
+
+    @app.task
+    async def poll(run: Run, n: int):
+        await run.effect("send", lambda call: sent.append(n) or run.sleep("poll", 0.02))
+
+    async with app.worker(), app.worker():
+        await asyncio.gather(*(poll.call(n) for n in range(20)))
+    assert sorted(sent) == list(range(20))
+
+
 def test_one_attempt_allows_no_repeat_beside_a_sibling(app):
     pay, calls = failing(TimeoutError())
 

@@ -278,5 +278,5 @@ class Effect:
 def _unusable(key: str, failure: str) -> FinalFailure:
     return FinalFailure(
         f"{failure}. The call will not be repeated. Correct the handler, give '{key}' its result "
-        "with 'caxton run settle' if the kept one does not fit, and redrive the run"
+        "with 'caxton effect settle' if the kept one does not fit, and redrive the run"
     )

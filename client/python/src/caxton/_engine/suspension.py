@@ -86,6 +86,7 @@ def terms(
         wakes = [recheck_millis(root.history)] if root.outside_wait() else []
     elif pin is not Pin.NOTHING:
         suspend.cached, suspend.provisional_millis = True, _CENTURY_MILLIS
+        suspend.exclusive = pin is Pin.CALL
     elif cache_size and root.activity.may_have_unseen_threads():
         suspend.cached, suspend.provisional_millis = True, _UNSEEN_THREADS_MILLIS
     else:

@@ -172,9 +172,9 @@ class Attempt(Host):
                     break
                 self._woken = Promise()
                 claim = self._pin is Pin.CALL or self._slots.free > 0
-                outcomes = await self._resume(claim=claim, seen=live.history.seen)
-                if outcomes.HasField("grant"):
-                    self._adopt(outcomes.grant)
+                if not (claim or self.next_grant):
+                    await self._resume()
+                elif outcomes := await self._claim():
                     return outcomes
             live.scheduler.close(Suspended())
             if self._wanted or self._woken.done:
@@ -184,6 +184,18 @@ class Attempt(Host):
             return None
         finally:
             cache.remove(self._evict)
+
+    async def _claim(self) -> Message | None:
+        self._slots.take_without_credit()
+        try:
+            outcomes = await self._resume(claim=True, seen=self._live.history.seen)
+            if outcomes.HasField("grant"):
+                self._adopt(outcomes.grant)
+                return outcomes
+            return None
+        finally:
+            if self.is_parked:
+                self._slots.release()
 
     def _evict(self) -> None:
         self._evicted.set(None)
@@ -199,7 +211,6 @@ class Attempt(Host):
         self._paused, self._woken, self._evicted = Promise(), Promise(), Promise()
         self.is_parked = self._wanted = False
         self._adopting = True
-        self._slots.free -= 1
         if self.next_grant and self.next_grant.fence <= grant.fence:
             self.next_grant = None
         if live.spent:

@@ -154,7 +154,9 @@ class Intake:
                 start_io(self._decline(run))
             elif attempt.grant.fence == run.fence:
                 attempt.changed()
-        self._give_credit()
+        # A cached run takes its slot when it has woken, two iterations from now.
+        loop = asyncio.get_running_loop()
+        loop.call_soon(loop.call_soon, self._give_credit)
 
     async def _decline(self, run: Message) -> None:
         """Lets any worker claim a run that has been evicted from the cache."""
@@ -202,7 +204,10 @@ class Intake:
             self._take([attempt.next_grant], redelivered=True)
 
     def _give_credit(self) -> None:
-        owed = self._slots.free - self._credit
+        owed = max(0, self._slots.free) - self._credit
+        if self._stream and owed < 0 and not self._lease.older_cluster:
+            self._credit += owed
+            self._stream.send(pb.StreamGrantsRequest(withdrawn_credit=-owed))
         if self._stream and owed > 0 and 3 * owed >= self._credit:
             self._credit += owed
             self._stream.send(pb.StreamGrantsRequest(credit=owed))

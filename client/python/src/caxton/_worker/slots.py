@@ -24,15 +24,21 @@ class Served:
 class Slots:
     """Limits the running handlers. A stateful agent has no cache."""
 
-    def __init__(self, served: Served, cache: RunCache | None, on_free: Callable[[], None]) -> None:
+    def __init__(
+        self, served: Served, cache: RunCache | None, on_change: Callable[[], None]
+    ) -> None:
         self.cache, self.observe, size = cache, served.observe, served.concurrency
         # Resumed and redelivered grants need no credit, so credit alone is no bound.
         self.running = asyncio.Semaphore(size)
         self.free = size
         self.draining = self.streaming = False
-        self._on_free = on_free
+        self._on_change = on_change
+
+    def take_without_credit(self) -> None:
+        self.free -= 1
+        asyncio.get_running_loop().call_soon(self._on_change)
 
     def release(self) -> None:
         self.free += 1
         # Handlers that end in the same iteration share one message.
-        asyncio.get_running_loop().call_soon(self._on_free)
+        asyncio.get_running_loop().call_soon(self._on_change)

@@ -3,6 +3,7 @@ package io.caxton.state.queue;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.v1.Agent;
 import io.caxton.v1.Task;
+import java.util.Optional;
 
 /** Somebody who goes on when a task ends: what it does is part of the same command. */
 public interface TaskFollower {
@@ -28,4 +29,12 @@ public interface TaskFollower {
 
   /** This epoch of the agent is over. */
   default void agentEnded(Fleet fleet, Agent agent) {}
+
+  /**
+   * A task with a run is about to be granted. Returns the only agent that may have it, if there is
+   * one.
+   */
+  default Optional<Agent> notifyOwner(Fleet fleet, Task task) {
+    return Optional.empty();
+  }
 }

@@ -70,6 +70,9 @@ final class AwaitChecks {
         terms, "provisional_millis", suspend.getProvisionalMillis(), 0, WaitChecks.WAIT_MILLIS_MAX);
     checks.range(terms, "wake_millis", suspend.getWakeMillis(), 0, WaitChecks.WAIT_MILLIS_MAX);
     checks.textMax(terms, "reason", suspend.getReason(), REASON_BYTES_MAX);
+    if (suspend.getExclusive() && !suspend.getCached()) {
+      checks.fail(terms, "exclusive", "true", "it requires cached");
+    }
     if (ofMessage && (suspend.getCached() || suspend.getProvisionalMillis() != 0)) {
       checks.fail(path, "suspend", "cached or provisional", "that applies only to tasks");
     }

@@ -109,7 +109,12 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
       waits.suspensions().evict(fleet, id, own.get(), resume.getDelayMillis());
       return result;
     }
-    waits.suspensions().wake(fleet, id, own.get());
+    waits
+        .suspensions()
+        .wake(
+            fleet,
+            id,
+            resume.getClaim() ? own.get() : own.get().toBuilder().clearExclusive().build());
     if (resume.getClaim()) {
       grants.regrant(fleet, fleet.tasks().get(id), agent);
     }

@@ -106,7 +106,7 @@ final class ClaimTasks {
       if (late.isPresent()) {
         returns.endLate(queue, task, late.get());
         overdue++;
-      } else if (!reserve(queue, task)) {
+      } else if (!reserve(queue, task) || grantToOwner(queue, task, agent)) {
         overdue++;
       } else {
         Task granted = grant(queue, task, agent, leaseMillis);
@@ -121,6 +121,29 @@ final class ClaimTasks {
       queue.endTurn(task);
     }
     return left;
+  }
+
+  /** Returns whether the task went to another agent, which has a call of its run in progress. */
+  private boolean grantToOwner(QueueState queue, Task task, Agent claimant) {
+    if (task.getRunId().isEmpty()) {
+      return false;
+    }
+    Optional<Agent> owner =
+        tasks.followers().stream()
+            .flatMap(follower -> follower.notifyOwner(queue.fleet(), task).stream())
+            .filter(
+                agent ->
+                    !agent.getId().equals(claimant.getId()) && canTake(queue.fleet(), agent, task))
+            .findFirst();
+    owner.ifPresent(agent -> grant(queue, task, agent, task.getGrantedLeaseMillis()));
+    return owner.isPresent();
+  }
+
+  private boolean canTake(Fleet fleet, Agent agent, Task task) {
+    AgentTasks running = FleetTasks.of(fleet).at(agent.getId());
+    return !running.isAtPayloadLimit(replica.progress().featureLevel())
+        && (task.getCapability().isEmpty()
+            || running.freeCapabilities().contains(task.getCapability()));
   }
 
   boolean reserve(QueueState queue, Task task) {

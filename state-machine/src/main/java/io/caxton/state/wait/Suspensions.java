@@ -80,6 +80,7 @@ public final class Suspensions implements TaskFollower {
               .setEpoch(agent.getEpoch())
               .setFence(fence)
               .setCached(terms.getCached())
+              .setExclusive(terms.getExclusive())
               .setProvisionalWallMillis(after(terms.getProvisionalMillis()))
               .setDueWallMillis(after(wakeMillis)));
     }
@@ -147,7 +148,7 @@ public final class Suspensions implements TaskFollower {
     if (terms.getCached()) {
       abandonEffects.accept(fleet, taskId);
     }
-    return terms.toBuilder().clearCached();
+    return terms.toBuilder().clearCached().clearExclusive();
   }
 
   public boolean sweepFirst() {
@@ -157,7 +158,10 @@ public final class Suspensions implements TaskFollower {
   private void due(Fleet fleet, StoredWait row) {
     String subject = row.getSubject();
     if (row.getSuspension().getOffered()) {
-      wake(fleet, subject, row.getSuspension());
+      // Repeating the offer makes up for a lost notice.
+      if (!row.getSuspension().getExclusive() || !offer(fleet, subject)) {
+        wake(fleet, subject, row.getSuspension());
+      }
       return;
     }
     if (Waits.isMessage(subject)) {
@@ -170,6 +174,14 @@ public final class Suspensions implements TaskFollower {
 
   public void rebuild(Fleet fleet) {
     rows.rebuild(fleet);
+  }
+
+  @Override
+  public Optional<Agent> notifyOwner(Fleet fleet, Task task) {
+    Optional<StoredSuspension> own =
+        find(fleet, task.getId()).filter(terms -> terms.getExclusive() && takesWork(fleet, terms));
+    own.ifPresent(terms -> notifyAgent(fleet, task.getId(), terms));
+    return own.map(terms -> fleet.agents().get(terms.getAgentId()));
   }
 
   @Override

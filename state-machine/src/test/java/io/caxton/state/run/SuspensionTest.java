@@ -85,6 +85,21 @@ class SuspensionTest extends RunFixture {
   }
 
   @Test
+  void shouldGrantAnExclusiveRunOnlyToItsAgent() {
+    suspendInsideEffect(cached().setExclusive(true));
+    Agent other = replica.register("other");
+    signal("", "");
+    replica.pass(2_000);
+    assertThat(replica.grants(other, 1)).isEmpty();
+
+    replica.submit(NewTask.newBuilder().setId("urgent").setPriority(9));
+    assertThat(resume().getOutcomes().hasGrant()).isFalse();
+    assertThat(replica.grants(other, 2)).hasSize(1);
+
+    assertThat(resume().getOutcomes().hasGrant()).isTrue();
+  }
+
+  @Test
   void shouldWakeAProvisionalRunWhenItsAgentEnds() {
     suspendInsideEffect(cached().setProvisionalMillis(60_000));
     endAgent();

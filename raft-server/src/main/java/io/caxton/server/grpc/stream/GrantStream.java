@@ -37,6 +37,7 @@ public final class GrantStream extends PushRequests<StreamGrantsRequest> {
     switch (message.getMessageCase()) {
       case OPEN -> open(message.getOpen());
       case CREDIT -> push.addCredit(message.getCredit());
+      case WITHDRAWN_CREDIT -> push.withdrawCredit(message.getWithdrawnCredit());
       case MESSAGE_NOT_SET -> throw neither();
     }
   }

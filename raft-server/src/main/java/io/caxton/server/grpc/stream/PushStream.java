@@ -151,6 +151,18 @@ public final class PushStream<R> {
     pump();
   }
 
+  synchronized void withdrawCredit(int less) {
+    if (source == null || less < 0 || less > CREDIT_MAX || credit - less < -CREDIT_MAX) {
+      throw RefusedException.invalid(
+          "withdrawn_credit",
+          Integer.toUnsignedString(less)
+              + " must be at most "
+              + CREDIT_MAX
+              + " and must have been given on this stream");
+    }
+    credit -= less;
+  }
+
   /** An agent that does not read learns of further cancellations from its renewals. */
   synchronized void cancelled(HeldGrant grant) {
     if (cancelled.size() < CREDIT_MAX) {
@@ -202,7 +214,7 @@ public final class PushStream<R> {
   private synchronized void pump(boolean expected) {
     sendChanges();
     sendCancellations();
-    if (closed || source == null || delivering || credit == 0 || !call.isReady()) {
+    if (closed || source == null || delivering || credit <= 0 || !call.isReady()) {
       return;
     }
     if (waiter != null) {

@@ -46,9 +46,11 @@ record RandomAwaits(Random random, State state) {
       return awaits;
     }
     boolean timed = (keys.isEmpty() && !awaits.getBlocked()) || random.nextInt(4) == 0;
+    boolean cached = ofTask && random.nextInt(4) > 0;
     return awaits.setSuspend(
         Suspend.newBuilder()
-            .setCached(ofTask && random.nextInt(4) > 0)
+            .setCached(cached)
+            .setExclusive(cached && random.nextBoolean())
             .setProvisionalMillis(ofTask ? random.nextInt(3) * 5_000L : 0)
             .setWakeMillis(timed ? 1L + random.nextInt(9_000) : 0)
             .setReason(timed && random.nextBoolean() ? "budget \0 stored_bytes quota" : ""));
