@@ -312,7 +312,7 @@ export class Effect {
   #unusable(failure: string): Error {
     return new FinalFailure(
       `${failure}. The call will not be repeated. Correct the handler, give '${this.#key}' its result ` +
-        "with 'caxton run settle' if the kept one does not fit, and redrive the run",
+        "with 'caxton effect settle' if the kept one does not fit, and redrive the run",
     );
   }
 }

@@ -196,11 +196,11 @@ export class Scheduler {
     if (!(pauses.length || exchange.isWaiting()) || !root.isIdle(Boolean(stall))) return undefined;
     if (root.returned && !stall && !root.running.size) return undefined;
     const { pin } = this;
-    if (this.journal.olderCluster) return pin ? undefined : terms(undefined, false, pauses);
+    if (this.journal.olderCluster) return pin ? undefined : terms(undefined, pin, pauses);
     // A call also keeps its grant for the grace period of a stopping worker.
     if (pin === Pin.CALL && (host.cacheSize === undefined || !host.hasRoomForCall))
       return void this.#wakeAt(now() + ROOM_MILLIS);
-    return terms(host.cacheSize, pin !== Pin.NOTHING, pauses);
+    return terms(host.cacheSize, pin, pauses);
   }
 
   async #send(listed: boolean, suspend?: Init<pb.Suspend>): Promise<void> {

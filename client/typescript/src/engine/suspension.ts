@@ -52,14 +52,12 @@ export function recheckMillis(history: History): number {
   return Math.max(RECHECK_MILLIS_MIN, Date.now() - (history.latestWallMillis || Infinity));
 }
 
-export function terms(
-  cacheSize: number | undefined,
-  pinned: boolean,
-  pauses: Pause[],
-): Init<pb.Suspend> {
+export function terms(cacheSize: number | undefined, pin: Pin, pauses: Pause[]): Init<pb.Suspend> {
+  const pinned = pin !== Pin.NOTHING;
   const [first] = pauses.toSorted((a, b) => a.end - b.end);
   return {
     cached: cacheSize !== undefined && (pinned || cacheSize > 0),
+    exclusive: pin === Pin.CALL,
     provisionalMillis: pinned ? CENTURY_MILLIS : PROVISIONAL_MILLIS,
     reason: first?.reason.replace(/[^ -~]/g, "?").slice(0, REASON_CHARACTERS_MAX),
     wakeMillis: first && Math.max(1, first.end - now()),

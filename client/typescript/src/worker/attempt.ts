@@ -154,8 +154,9 @@ export class Attempt implements Host, Cached {
       while (!(await this.#evicted.wait(Infinity, this.#woken, live.scheduler.closed))) {
         if (live.root.closed) return undefined;
         this.#woken = new Latch();
-        const claim = slots.free > 0 || this.pin === Pin.CALL;
-        const { outcomes } = await this.#resume({ claim, seen: live.history.seen });
+        const claim = slots.free > 0 || this.pin === Pin.CALL || this.nextGrant !== undefined;
+        const resuming = this.#resume({ claim, seen: live.history.seen });
+        const { outcomes } = await (claim ? slots.reserveFor(resuming) : resuming);
         if (outcomes.grant.fence) return this.#adopt(outcomes);
       }
     } finally {

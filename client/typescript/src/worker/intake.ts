@@ -99,7 +99,7 @@ export class Intake {
     const { transport, agent, client } = this.lease;
     const stream = (this.#stream = await transport.stream("StreamGrants"));
     if (this.#slots.draining) stream.close();
-    this.#credit = Math.max(0, this.#slots.free);
+    this.#credit = this.#slots.free;
     const heldGrants = [...this.#attempts.values()].flatMap((each) =>
       each.isParked ? (each.nextGrant ?? []) : each.grant,
     );
@@ -169,7 +169,10 @@ export class Intake {
     this.#crediting = setImmediate(() => {
       this.#crediting = undefined;
       const credit = this.#slots.free - this.#credit;
-      if (credit > 0 && 3 * credit >= this.#credit) {
+      if (credit < 0 && !this.lease.olderCluster) {
+        this.#credit += credit;
+        this.#stream?.send({ withdrawnCredit: -credit });
+      } else if (credit > 0 && 3 * credit >= this.#credit) {
         this.#credit += credit;
         this.#stream?.send({ credit });
       }

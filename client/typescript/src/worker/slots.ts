@@ -14,24 +14,39 @@ export interface Served {
 export class Slots {
   draining = false;
   streaming = false;
+  #claims = 0;
   readonly #waiting: (() => void)[] = [];
 
   constructor(
-    public free: number,
+    private unused: number,
     readonly cache: RunCache,
-    private readonly onFree: () => void,
+    private readonly onChange: () => void,
   ) {}
+
+  get free(): number {
+    return Math.max(0, this.unused - this.#claims);
+  }
+
+  /** Counts a slot as taken while a cached run is being claimed. */
+  reserveFor<T>(claim: Promise<T>): Promise<T> {
+    this.#claims++;
+    this.onChange();
+    return claim.finally(() => {
+      this.#claims--;
+      this.onChange();
+    });
+  }
 
   /** Returns a promise if no slot is free. An `urgent` handler exceeds the limit instead. */
   take(urgent: boolean): Promise<void> | undefined {
-    return this.free-- > 0 || urgent
+    return this.unused-- > 0 || urgent
       ? undefined
       : new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   release(): void {
-    this.free++;
-    if (this.free + this.#waiting.length > 0) this.#waiting.shift()?.();
-    this.onFree();
+    this.unused++;
+    if (this.unused + this.#waiting.length > 0) this.#waiting.shift()?.();
+    this.onChange();
   }
 }
