@@ -157,6 +157,11 @@ public final class GrantedTasks {
             .build());
   }
 
+  /** Reports a failure with all its fields. A traceback requires feature level 12. */
+  public CompletableFuture<TaskState> fail(io.caxton.v1.Failure failure) {
+    return failures.offer(failure);
+  }
+
   /**
    * Gives the task back without charging an attempt. It is not granted again before the delay has
    * passed. A positive delay fails with UNSUPPORTED below feature level 8.

@@ -22,6 +22,7 @@ import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.RecoveryReport;
 import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Run;
@@ -77,6 +78,7 @@ class ArchitectureTest {
               RetryAfter.class,
               EffectCall.class,
               EffectFailed.class,
+              OperationFailed.class,
               EffectPolicy.class,
               FinalFailure.class,
               EffectUnknown.class,

@@ -16,10 +16,10 @@ public interface EffectCall<T> {
     /** From 1. */
     int number();
 
-    /** What it has used of one of the policy's charges; else all of that counts. */
+    /** Reports an amount that was used. The sum of the reports replaces the reservation. */
     void spent(Charge used);
 
-    /** Reports the amount actually used, which replaces the reservation on that budget. */
+    /** Reports an amount that was used; see {@link #spent(Charge)}. */
     default void spent(String budget, String unit, long amount) {
       spent(Charge.newBuilder().setKey(budget).setUnit(unit).setAmount(amount).build());
     }

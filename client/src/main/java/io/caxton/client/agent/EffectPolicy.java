@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** How an effect is tried, and how it goes on when its outcome is unknown. Immutable. */
@@ -14,9 +15,16 @@ public final class EffectPolicy {
   /** An unknown outcome is repeated with the same idempotency key. One try, no time-out. */
   public static final EffectPolicy REPEAT = new EffectPolicy();
 
+  private static final int INVITED_TRIES = 5;
+  private static final Duration INVITED_PAUSE = Duration.ofMillis(500);
+
   private Optional<EffectCall<Optional<ByteString>>> lookUp = Optional.empty();
   private Optional<NewQuestion> hold = Optional.empty();
-  private int tries = 1;
+
+  /** 0 unless it was set. */
+  private int tries;
+
+  private Optional<Predicate<? super Exception>> retryIf = Optional.empty();
   private Duration pause = Duration.ZERO;
   private Optional<Duration> timeout = Optional.empty();
   private List<Charge> charges = List.of();
@@ -55,7 +63,24 @@ public final class EffectPolicy {
   }
 
   public int tries() {
-    return tries;
+    return retryIf.isPresent() ? triesWithRetryAfter() : Math.max(1, tries);
+  }
+
+  /** The tries of a call whose service responds with Retry-After; five unless tries were set. */
+  public int triesWithRetryAfter() {
+    return tries == 0 ? INVITED_TRIES : tries;
+  }
+
+  /**
+   * Retries only the failures that pass this test, such as {@link Failures#isTransient}. Unless
+   * tries are set, there are five, and the first pause is 0.5 s. Unknown outcomes are not tested.
+   */
+  public EffectPolicy retryIf(Predicate<? super Exception> test) {
+    return with(copy -> copy.retryIf = Optional.of(test));
+  }
+
+  public Optional<Predicate<? super Exception>> retryIf() {
+    return retryIf;
   }
 
   /**
@@ -84,10 +109,7 @@ public final class EffectPolicy {
     return with(copy -> copy.charges = Stream.concat(charges.stream(), Stream.of(charge)).toList());
   }
 
-  /**
-   * For a call that gives its result to {@link Run#say} as it comes: a replay says it at once. Not
-   * beside others that do.
-   */
+  /** Makes the call's result its streamed text, even if a look-up or a person supplied it. */
   public EffectPolicy saying() {
     return with(copy -> copy.said = true);
   }
@@ -101,7 +123,7 @@ public final class EffectPolicy {
   }
 
   public Duration pause() {
-    return pause;
+    return tries == 0 && retryIf.isPresent() ? INVITED_PAUSE : pause;
   }
 
   public List<Charge> charges() {
@@ -117,6 +139,7 @@ public final class EffectPolicy {
     copy.lookUp = lookUp;
     copy.hold = hold;
     copy.tries = tries;
+    copy.retryIf = retryIf;
     copy.pause = pause;
     copy.timeout = timeout;
     copy.charges = charges;

@@ -15,10 +15,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The handling of one task or message through all its attempts, at whichever agent. What has an
  * outcome under a key is not done again: a later attempt is given that outcome. So a handler must
- * choose the same keys each time, of 1 to 100 characters of [A-Za-z0-9._:/-], and each once.
+ * choose the same keys each time, of 1 to 100 characters and each once.
  *
- * <p>What has to wait throws {@link Suspended}. The handler is called anew when it can go on; no
- * attempt is charged. Thread-safe.
+ * <p>When every thread waits, the operations throw {@link Suspended}, unless a {@code Worker} keeps
+ * the handler in memory. The handler runs again when it can continue, which uses no attempt. Any
+ * thread may call a run, and every pass receives the outcomes of effects in the same order.
  *
  * <p>{@code io.caxton.client.durable.DurableRun} adds typed values, steps, sleeps, signals and
  * races.
@@ -76,7 +77,7 @@ public interface Run {
     return outcome.getResult();
   }
 
-  /** Of a task: adds to the text that readers follow. Each attempt writes it anew. */
+  /** Of a task: adds to the text that readers follow. A replay continues that text. */
   void say(String part);
 
   /** Of a task: tells readers how far it is, 0 to 100. */

@@ -3,6 +3,7 @@ package io.caxton.client.batch;
 import io.caxton.client.call.Calls;
 import io.caxton.client.failure.CallFailure;
 import io.caxton.client.node.ClientConfig;
+import io.caxton.client.quota.QuotaRetry;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.SubmitTasksResponse;
 import java.util.ArrayList;
@@ -96,6 +97,10 @@ public final class Batcher<I, Q, R, V> implements Calls.Ticked {
 
   /** Takes an item; its future completes with its own result, whatever befalls the others. */
   public CompletableFuture<V> offer(I content) {
+    return QuotaRetry.call(() -> enqueue(content));
+  }
+
+  private CompletableFuture<V> enqueue(I content) {
     int bytes = kind.bytes().applyAsInt(content);
     BatchItem<I, V> item = new BatchItem<>(content, bytes, calls.deadlineNanos(0));
     if (calls.closed()) {

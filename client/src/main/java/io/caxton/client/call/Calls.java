@@ -10,6 +10,7 @@ import io.caxton.client.node.HomeNode;
 import io.caxton.client.node.LeaderFinder;
 import io.caxton.client.node.NodeChoice;
 import io.caxton.client.node.Nodes;
+import io.caxton.client.quota.QuotaRetry;
 import io.caxton.client.store.References;
 import io.caxton.v1.Call;
 import io.caxton.v1.ReadOptions;
@@ -146,9 +147,12 @@ public final class Calls implements AutoCloseable {
   /** A call that changes something, in this client's session. */
   public <Q, R> CompletableFuture<R> mutate(
       MethodDescriptor<Q, R> method, Function<Call, Q> request, long waitNanos) {
-    FutureAnswer<R> answer = new FutureAnswer<>(this);
-    mutate(method, request, waitNanos, answer);
-    return answer;
+    return QuotaRetry.call(
+        () -> {
+          FutureAnswer<R> answer = new FutureAnswer<>(this);
+          mutate(method, request, waitNanos, answer);
+          return answer;
+        });
   }
 
   public <Q, R> void mutate(

@@ -1,6 +1,5 @@
 package io.caxton.client.durable;
 
-import com.google.protobuf.ByteString;
 import dev.langchain4j.agent.tool.P;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
@@ -8,22 +7,10 @@ import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.effect.LiveRun;
-import io.caxton.client.agent.effect.RunEntries;
-import io.caxton.client.agent.effect.StartedEntry;
 import io.caxton.client.codec.Codec;
 import io.caxton.client.codec.TypeRef;
 import io.caxton.client.store.References;
-import io.caxton.client.trace.Traced;
-import io.caxton.v1.Compensation;
-import io.caxton.v1.EffectState;
-import io.caxton.v1.EntryKind;
-import io.caxton.v1.NewTask;
-import io.caxton.v1.ReceiveSignal;
-import io.caxton.v1.RecordedEffect;
-import io.caxton.v1.RunItem;
-import io.caxton.v1.StartChild;
 import io.caxton.v1.StartSleep;
-import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,20 +19,18 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The durable operations of one run. Each records its outcome under a key. When the handler runs
- * again after a wait or a crash, an operation with a recorded outcome returns it immediately.
+ * The durable operations of one run. Put I/O in steps and effects, and the handler behaves as if it
+ * had never been interrupted: after a long wait or a crash it runs again from the top, and its
+ * threads receive the recorded outcomes in their original order.
  *
- * <p>A key has 1 to 100 characters of [A-Za-z0-9._:/-] and is used once in a run; use {@link
- * #scope} in loops. Code outside steps and effects runs many times, so it must depend only on the
- * input and on recorded outcomes.
+ * <p>Each operation has a key of 1 to 100 characters that is used once in a run; use {@link #scope}
+ * in loops.
  *
- * <p>A wait frees the worker by throwing an {@link Error} through the handler. From then on every
- * operation throws, and the handler's result is ignored, so a catch or finally block cannot change
- * the run.
+ * <p>A waiting handler that leaves the worker's memory is unwound by an {@link Error}. From then on
+ * every operation throws, so a catch or finally block cannot change the run.
  */
 public final class DurableRun {
   /** A step without a result. */
@@ -63,7 +48,7 @@ public final class DurableRun {
 
   private final TaskContext task;
   private final LiveRun run;
-  final RunEntries entries;
+  private final TypedWaits waits;
   private final TypedCalls calls;
   private final Codec codec;
   private final String prefix;
@@ -73,8 +58,8 @@ public final class DurableRun {
     this.run = run;
     this.codec = codec;
     this.prefix = prefix;
-    entries = new RunEntries(run);
-    calls = new TypedCalls(run, entries, codec, prefix);
+    waits = new TypedWaits(task, run, codec, prefix);
+    calls = new TypedCalls(run, codec, prefix);
   }
 
   /** Returns the typed operations for the task handler of an Agent or StatefulAgent. */
@@ -220,29 +205,30 @@ public final class DurableRun {
 
   /** Suspends the run for at least this long by the cluster's clock. */
   public void sleep(String key, Duration duration) {
-    timer(key, StartSleep.newBuilder().setMillis(millis(duration)), true).get();
+    waits.timer(key, StartSleep.newBuilder().setMillis(TypedWaits.millis(duration)), true).get();
   }
 
   public void sleepUntil(String key, Instant end) {
-    timer(
+    waits
+        .timer(
             key,
             StartSleep.newBuilder()
-                .setUntilWallMillis(millis(Duration.between(Instant.EPOCH, end))),
+                .setUntilWallMillis(TypedWaits.millis(Duration.between(Instant.EPOCH, end))),
             true)
         .get();
   }
 
   public Pending<Void> startSleep(String key, Duration duration) {
-    return timer(key, StartSleep.newBuilder().setMillis(millis(duration)), false);
+    return waits.timer(key, StartSleep.newBuilder().setMillis(TypedWaits.millis(duration)), false);
   }
 
   /** Waits for the oldest unconsumed signal with this name, which may have arrived earlier. */
   public <T> T signal(String key, String name, Class<T> type) {
-    return this.<T>receive(key, name, type, true).get();
+    return waits.<T>receive(key, name, type, true).get();
   }
 
   public <T> T signal(String key, String name, TypeRef<T> type) {
-    return this.<T>receive(key, name, type.type(), true).get();
+    return waits.<T>receive(key, name, type.type(), true).get();
   }
 
   /** Returns the signal's payload, or nothing if no signal arrives in time. */
@@ -251,21 +237,21 @@ public final class DurableRun {
       throw new IllegalArgumentException(
           "for a signal without a payload, use signal(key, name, timeout)");
     }
-    return receiveWithin(key, name, timeout).map(entry -> payload(entry, type));
+    return waits.receiveWithin(key, name, timeout).map(entry -> waits.payload(entry, type));
   }
 
   /** Returns whether a signal arrived in time, and ignores its payload. */
   public boolean signal(String key, String name, Duration timeout) {
-    return receiveWithin(key, name, timeout).isPresent();
+    return waits.receiveWithin(key, name, timeout).isPresent();
   }
 
   /** Prepares to receive a signal. If this loses a race, it consumes no signal. */
   public <T> Pending<T> startSignal(String key, String name, Class<T> type) {
-    return receive(key, name, type, false);
+    return waits.receive(key, name, type, false);
   }
 
   public <T> Pending<T> startSignal(String key, String name, TypeRef<T> type) {
-    return receive(key, name, type.type(), false);
+    return waits.receive(key, name, type.type(), false);
   }
 
   /**
@@ -287,16 +273,18 @@ public final class DurableRun {
   }
 
   public QuestionAnswer ask(String key, Ask ask) {
-    return question(key, ask, true).get();
+    return waits.question(key, ask, true).get();
   }
 
   public Pending<QuestionAnswer> startQuestion(String key, Ask ask) {
-    return question(key, ask, false);
+    return waits.question(key, ask, false);
   }
 
   /** Starts a child run and waits for its result. Throws {@link ChildFailed} if the child fails. */
   public <I, O> O call(String key, Workflow<I, O> workflow, I input) {
-    return child(key, workflow.task(input, references()), false, true, workflow::output).get();
+    return waits
+        .child(key, workflow.task(input, references()), false, true, workflow::output)
+        .get();
   }
 
   /**
@@ -304,17 +292,17 @@ public final class DurableRun {
    * fails.
    */
   public <I, O> Pending<O> start(String key, Workflow<I, O> workflow, I input) {
-    return child(key, workflow.task(input, references()), false, false, workflow::output);
+    return waits.child(key, workflow.task(input, references()), false, false, workflow::output);
   }
 
   /** Starts a child run that continues even if this run is cancelled. */
   public <I, O> Pending<O> startDetached(String key, Workflow<I, O> workflow, I input) {
-    return child(key, workflow.task(input, references()), true, false, workflow::output);
+    return waits.child(key, workflow.task(input, references()), true, false, workflow::output);
   }
 
   /**
    * Returns the member that finished first, even if it failed. The winner is recorded, and the
-   * others continue. A losing step that is still running when the handler returns or suspends is
+   * others continue. A losing step that is still running when the handler returns or is unwound is
    * interrupted, and starts again in a replay unless it was cancelled.
    */
   public Pending<?> any(String key, Pending<?>... members) {
@@ -322,18 +310,14 @@ public final class DurableRun {
   }
 
   public <P extends Pending<?>> P any(String key, List<P> members) {
-    if (members.stream().allMatch(member -> member.blockedByOwnKey)) {
-      members.forEach(Pending::requireAwaitable);
-    }
-    return members.get(HandlerExit.guard(run, () -> entries.any(prefix + key, started(members))));
+    return waits.any(key, members);
   }
 
   /**
    * Waits until every member has finished. Read each result or failure with {@link Pending#get}.
    */
   public void all(String key, Pending<?>... members) {
-    List.of(members).forEach(Pending::requireAwaitable);
-    HandlerExit.guardAction(run, () -> entries.all(prefix + key, started(List.of(members))));
+    waits.all(key, List.of(members));
   }
 
   /**
@@ -347,7 +331,7 @@ public final class DurableRun {
 
   /** Returns the cluster's time when the run first reached this key. */
   public Instant now(String key) {
-    return Instant.ofEpochMilli(HandlerExit.guard(run, () -> entries.wallMillis(prefix + key)));
+    return Instant.ofEpochMilli(calls.value(key, () -> "").getEndedWallMillis());
   }
 
   /** Returns a generator with a recorded seed. It is not suitable for secrets. */
@@ -370,8 +354,7 @@ public final class DurableRun {
     if (current < 1) {
       throw new IllegalArgumentException("the version is " + current + ", but must be at least 1");
     }
-    return Integer.parseInt(
-        value(key, () -> Integer.toString(entries.isReplaying() ? 0 : current)));
+    return HandlerExit.guard(run, () -> run.calls().version(prefix + key, current));
   }
 
   /**
@@ -379,25 +362,13 @@ public final class DurableRun {
    * running.
    */
   public <I> Cleanup onCancel(String key, Workflow<I, ?> workflow, I input) {
-    NewTask.Builder cleanup = workflow.task(input, references());
-    Compensation.Builder compensation =
-        Compensation.newBuilder()
-            .setQueue(cleanup.getQueue())
-            .setPayload(cleanup.getPayload())
-            .addAllLabels(cleanup.getLabelsList())
-            .setPriority(cleanup.getPriority())
-            .setRetry(cleanup.getRetry())
-            .setAttemptTimeoutMillis(cleanup.getAttemptTimeoutMillis());
-    return remote(
-            key,
-            EntryKind.ENTRY_KIND_CLEANUP,
-            RunItem.newBuilder().setCleanup(compensation),
-            false,
-            entry -> entry)
-        ::cancel;
+    return waits.cleanup(key, workflow.task(input, references()))::cancel;
   }
 
-  /** Appends to the text that {@link RunHandle#follow} streams. A replay writes the text again. */
+  /**
+   * Appends to the text that {@link RunHandle#follow} streams. A replay neither erases nor repeats
+   * it.
+   */
   public void say(String text) {
     HandlerExit.guardAction(run, () -> run.say(text));
   }
@@ -406,103 +377,11 @@ public final class DurableRun {
     return run.references();
   }
 
-  <O> Pending<O> child(
-      String key,
-      NewTask.Builder child,
-      boolean detached,
-      boolean wait,
-      Function<ByteString, O> decode) {
-    HeldKeys held = HeldKeys.of(task);
-    if (wait) {
-      held.passTo(child);
-    }
-    StartChild.Builder start =
-        StartChild.newBuilder().setTask(Traced.task(child.build())).setDetached(detached);
-    Pending<O> pending =
-        remote(
-            key,
-            EntryKind.ENTRY_KIND_CHILD,
-            RunItem.newBuilder().setChild(start),
-            wait,
-            entry -> {
-              if (entry.getState() == EffectState.EFFECT_STATE_FAILED) {
-                throw new ChildFailed(entry.getChildId(), entry.getFailure());
-              }
-              return decode.apply(entry.getResult());
-            });
-    pending.blockedByOwnKey = held.blocks(child);
-    return pending;
-  }
-
-  private Pending<Void> timer(String key, StartSleep.Builder sleep, boolean wait) {
-    return remote(
-        key, EntryKind.ENTRY_KIND_SLEEP, RunItem.newBuilder().setSleep(sleep), wait, entry -> null);
-  }
-
-  private <T> Pending<T> receive(String key, String name, Type type, boolean wait) {
-    return remote(
-        key,
-        EntryKind.ENTRY_KIND_SIGNAL,
-        RunItem.newBuilder().setReceive(ReceiveSignal.newBuilder().setName(name)),
-        wait,
-        entry -> payload(entry, type));
-  }
-
-  /**
-   * Unknown fields are ignored, so that the first pass and every replay accept the same signals.
-   */
-  @SuppressWarnings("TypeParameterUnusedInFormals") // Callers hold the Class or TypeRef of T.
-  private <T> T payload(RecordedEffect signal, Type type) {
-    try {
-      return Payloads.decodeInput(
-          codec, signal.getResult(), type, true, "signal '" + signal.getName() + "'");
-    } catch (FinalFailure undecodable) {
-      throw new InvalidSignal(signal.getKey(), undecodable);
-    }
-  }
-
-  private Optional<RecordedEffect> receiveWithin(String key, String name, Duration timeout) {
-    RunItem.Builder receive =
-        RunItem.newBuilder()
-            .setReceive(ReceiveSignal.newBuilder().setName(name).setTimeoutMillis(millis(timeout)));
-    return remote(key, EntryKind.ENTRY_KIND_SIGNAL, receive, true, Optional::of)
-        .get()
-        .filter(entry -> !entry.getTimedOut());
-  }
-
-  private Pending<QuestionAnswer> question(String key, Ask ask, boolean wait) {
-    return remote(
-        key,
-        EntryKind.ENTRY_KIND_QUESTION,
-        RunItem.newBuilder().setQuestion(ask.question),
-        wait,
-        entry -> QuestionAnswer.of(entry.getQuestion()));
-  }
-
-  private <T> Pending<T> remote(
-      String key,
-      EntryKind kind,
-      RunItem.Builder action,
-      boolean wait,
-      Function<RecordedEffect, T> outcome) {
-    return new Pending<>(
-        run,
-        HandlerExit.guard(run, () -> entries.start(prefix + key, kind, action, wait)),
-        outcome);
+  boolean hasEntries() {
+    return run.hasEntries();
   }
 
   private String value(String key, Supplier<String> fresh) {
-    return HandlerExit.guard(run, () -> entries.value(prefix + key, fresh))
-        .getResult()
-        .toStringUtf8();
-  }
-
-  private static List<StartedEntry> started(List<? extends Pending<?>> members) {
-    return members.stream().map(member -> member.entry).toList();
-  }
-
-  /** Rounds up, so that no wait ends early. */
-  private static long millis(Duration duration) {
-    return Math.max(0, duration.plusNanos(999_999).toMillis());
+    return calls.value(key, fresh).getResult().toStringUtf8();
   }
 }

@@ -1,8 +1,7 @@
 package io.caxton.client.durable;
 
 import io.caxton.client.agent.effect.LiveRun;
-import io.caxton.client.agent.effect.RunEntries;
-import io.caxton.client.agent.effect.StartedEntry;
+import io.caxton.client.agent.effect.Operation;
 import io.caxton.v1.RecordedEffect;
 import java.util.function.Function;
 
@@ -11,14 +10,14 @@ import java.util.function.Function;
  * DurableRun#all}.
  */
 public final class Pending<T> {
-  final StartedEntry entry;
+  final Operation entry;
   private final LiveRun run;
   private final Function<RecordedEffect, T> outcome;
 
   /** True for a child that cannot start before this run has ended. */
   boolean blockedByOwnKey;
 
-  Pending(LiveRun run, StartedEntry entry, Function<RecordedEffect, T> outcome) {
+  Pending(LiveRun run, Operation entry, Function<RecordedEffect, T> outcome) {
     this.run = run;
     this.entry = entry;
     this.outcome = outcome;
@@ -39,7 +38,7 @@ public final class Pending<T> {
     return HandlerExit.guard(
         run,
         () -> {
-          RecordedEffect settled = new RunEntries(run).await(entry);
+          RecordedEffect settled = run.waits().await(entry);
           if (settled.getCancelled()) {
             throw new WaitCancelled(key());
           }
@@ -52,7 +51,7 @@ public final class Pending<T> {
    * run.
    */
   public void cancel() {
-    HandlerExit.guardAction(run, () -> new RunEntries(run).cancel(entry));
+    HandlerExit.guardAction(run, () -> run.waits().cancel(entry));
     blockedByOwnKey = false;
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.Tasks;
+import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.Lives;
 import io.caxton.client.codec.Codec;
@@ -215,7 +216,7 @@ public final class RunHandle<O> {
                     .previewForkAll(
                         PreviewForkRequest.newBuilder()
                             .setTaskId(latest().getId())
-                            .setFromKey(fromKey)
+                            .setFromKey(Keys.escape(fromKey))
                             .build()))
             .getEntriesList()
             .stream()
@@ -239,7 +240,7 @@ public final class RunHandle<O> {
     ForkRunRequest request =
         ForkRunRequest.newBuilder()
             .setTaskId(latest().getId())
-            .setFromKey(fromKey)
+            .setFromKey(Keys.escape(fromKey))
             .setNewTaskId(newId)
             .build();
     return new RunHandle<>(
@@ -344,14 +345,17 @@ public final class RunHandle<O> {
   }
 
   private Optional<AskedQuestion> question(String key) {
-    return entries(List.of(key))
+    return entries(List.of(Keys.escape(key)))
         .filter(RecordedEffect::hasQuestion)
         .findFirst()
         .map(entry -> new AskedQuestion(client, entry.getQuestion()));
   }
 
   private SettleEffectRequest.Builder settlement(String key, String by) {
-    return SettleEffectRequest.newBuilder().setSubject(latest().getId()).setKey(key).setBy(by);
+    return SettleEffectRequest.newBuilder()
+        .setSubject(latest().getId())
+        .setKey(Keys.escape(key))
+        .setBy(by);
   }
 
   private ByteString encode(Object value, String what) {

@@ -2,6 +2,7 @@ package io.caxton.client.durable;
 
 import io.caxton.client.agent.EffectPolicy;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /** How often a step is tried before its failure is recorded. Immutable. */
 public final class StepPolicy {
@@ -17,9 +18,20 @@ public final class StepPolicy {
     this.policy = policy;
   }
 
-  /** The pause doubles up to a minute. Tries are counted in memory, so a crash resets the count. */
+  /**
+   * The pause doubles up to a minute. A longer Retry-After replaces it. A pause above five seconds
+   * suspends the run and preserves the count of tries, which a crash otherwise resets.
+   */
   public static StepPolicy tries(int count, Duration firstPause) {
     return new StepPolicy(EffectPolicy.REPEAT.tries(count, firstPause));
+  }
+
+  /**
+   * Retries only the exceptions that pass this test, such as {@link
+   * io.caxton.client.agent.Failures#isTransient}.
+   */
+  public StepPolicy retryIf(Predicate<? super Exception> test) {
+    return new StepPolicy(policy.retryIf(test));
   }
 
   /** Interrupts a try after this time and counts it as failed. */

@@ -3,39 +3,40 @@ package io.caxton.client.durable;
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
-import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.effect.LiveRun;
-import io.caxton.client.agent.effect.RunEntries;
-import io.caxton.client.agent.effect.StartedEntry;
+import io.caxton.client.agent.effect.Operation;
+import io.caxton.client.agent.effect.Results;
+import io.caxton.client.agent.effect.UnusableResult;
 import io.caxton.client.codec.Codec;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.RecordedEffect;
 import java.lang.reflect.Type;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * Runs steps and effects through a codec. The first pass decodes the recorded bytes, as a replay
  * does.
  */
 @SuppressWarnings("TypeParameterUnusedInFormals") // DurableRun holds the Class or TypeRef of T.
-record TypedCalls(LiveRun run, RunEntries entries, Codec codec, String prefix) {
+record TypedCalls(LiveRun run, Codec codec, String prefix) {
   <T> T step(String key, Type type, StepPolicy policy, Callable<T> body) {
     return HandlerExit.guard(
         run,
         () ->
             stepResult(
-                entries.step(prefix + key, policy.policy, () -> encode(key, body.call(), type)),
+                run.calls().step(prefix + key, policy.policy, () -> encode(key, body.call(), type)),
                 type));
   }
 
   <T> Pending<T> startStep(String key, Type type, StepPolicy policy, Callable<T> body) {
-    StartedEntry started =
+    Operation started =
         HandlerExit.guard(
             run,
             () ->
-                entries.startStep(
-                    prefix + key, policy.policy, () -> encode(key, body.call(), type)));
+                run.calls()
+                    .startStep(prefix + key, policy.policy, () -> encode(key, body.call(), type)));
     return new Pending<>(run, started, entry -> stepResult(entry, type));
   }
 
@@ -50,22 +51,27 @@ record TypedCalls(LiveRun run, RunEntries entries, Codec codec, String prefix) {
   }
 
   <T> Pending<T> startEffect(String key, Type type, EffectPolicy policy, EffectCall<T> call) {
-    StartedEntry started =
+    Operation started =
         HandlerExit.guard(
             run,
             () ->
-                entries.startEffect(
-                    prefix + key, checked(policy), one -> encode(key, call.call(one), type)));
+                run.calls()
+                    .startEffect(
+                        prefix + key, checked(policy), one -> encode(key, call.call(one), type)));
     return new Pending<>(
         run, started, entry -> effectResult(entry.getKey(), entry.getResult(), type));
+  }
+
+  RecordedEffect value(String key, Supplier<String> fresh) {
+    return HandlerExit.guard(run, () -> run.calls().value(prefix + key, fresh));
   }
 
   private EffectPolicy checked(EffectPolicy policy) {
     if (policy.says()) {
       throw run.fail(
           new FinalFailure(
-              "EffectPolicy.saying() would stream the encoded result. Use run.untyped().textEffect"
-                  + " for streamed text"));
+              "EffectPolicy.saying() would stream the encoded result. Call run.say inside the"
+                  + " effect instead"));
     }
     return policy;
   }
@@ -78,13 +84,13 @@ record TypedCalls(LiveRun run, RunEntries entries, Codec codec, String prefix) {
       return Payloads.encode(
           codec, value, type, run.references(), "the result of '" + prefix + key + "'");
     } catch (FinalFailure unstorable) {
-      throw new EffectUnknown(unstorable.getMessage(), run.fail(unstorable));
+      throw new UnusableResult(unstorable.getMessage(), value);
     }
   }
 
   private <T> T stepResult(RecordedEffect entry, Type type) {
     if (entry.getState() == EffectState.EFFECT_STATE_FAILED) {
-      throw new StepFailed(entry.getKey(), entry.getFailure());
+      throw new StepFailed(entry.getKey(), entry.getFailure(), Results.details(entry));
     }
     try {
       return decode(entry.getKey(), entry.getResult(), type);

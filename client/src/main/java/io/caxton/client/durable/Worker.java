@@ -8,6 +8,7 @@ import io.caxton.client.agent.AttemptEnd;
 import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.TaskHandler;
 import io.caxton.client.agent.life.AgentLife;
+import io.caxton.client.agent.life.CachedHandler;
 import io.caxton.v1.Queue;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -103,6 +104,7 @@ public final class Worker implements AutoCloseable {
 
     final CaxtonClient client;
     private final Map<String, Served> queues = new LinkedHashMap<>();
+    private int cachedRuns = CachedHandler.CACHED_RUNS_DEFAULT;
     private Consumer<AgentBuilder> options =
         agent -> agent.concurrency(64).onAttemptEnd(Worker::logFailure);
 
@@ -165,6 +167,19 @@ public final class Worker implements AutoCloseable {
       return with(agent -> agent.lease(length));
     }
 
+    /**
+     * Sets how many suspended runs of each workflow keep their handlers in memory for a minute,
+     * which saves a replay; 1,000 by default. Use 0 in tests to replay after every wait. A handler
+     * that waits inside a step or effect, or that has other threads, is kept even then.
+     */
+    public Builder cachedRuns(int runs) {
+      if (runs < 0) {
+        throw new IllegalArgumentException("cachedRuns is " + runs + ", but must be at least 0");
+      }
+      cachedRuns = runs;
+      return this;
+    }
+
     /** Sets how long closing waits for handlers before it interrupts them; 10 s by default. */
     public Builder closeGrace(Duration length) {
       return with(agent -> agent.closeGrace(length));
@@ -212,7 +227,8 @@ public final class Worker implements AutoCloseable {
           Agent.builder(client)
               .id(name + '-' + UUID.randomUUID().toString().substring(24))
               .queues(queue)
-              .handler(task -> worker.handle(served.handler(), task));
+              .handler(
+                  new CachedHandler(task -> worker.handle(served.handler(), task), cachedRuns));
       options.accept(agent);
       return agent.start();
     }

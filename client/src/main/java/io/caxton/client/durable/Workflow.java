@@ -153,7 +153,7 @@ public final class Workflow<I, O> {
               codec,
               task.payload(),
               inputType,
-              run.entries.isReplaying(),
+              run.hasEntries(),
               "the input of workflow '" + name() + "'");
       return Payloads.encode(
           codec,

@@ -178,6 +178,14 @@ public final class Runs {
     return new PartReader(request.toBuilder().setFleet(fleet).build(), listener).start(calls);
   }
 
+  /** Records items in the given order. Check each result for a refusal. Sets the fleet. */
+  public CompletableFuture<AdvanceRunsResponse> advance(AdvanceRunsRequest request) {
+    return calls.mutate(
+        RunsGrpc.getAdvanceRunsMethod(),
+        call -> request.toBuilder().setCall(call).setFleet(fleet).build(),
+        0);
+  }
+
   /** Records for one instance of an agent. Keep the function: it gathers its calls. */
   public Function<RunItem, CompletableFuture<RunResult>> recorder(String agentId, long epoch) {
     BatchKind<RunItem, AdvanceRunsRequest, AdvanceRunsResponse, RunResult> kind =

@@ -115,7 +115,12 @@ final class HistoryComparison {
     List<RecordedEffect> entries = new ArrayList<>(recorded);
     added.forEach(
         (key, placeholder) ->
-            entries.add(renamed.getOrDefault(key, placeholder).toBuilder().setKey(key).build()));
+            entries.add(
+                renamed.getOrDefault(key, placeholder).toBuilder()
+                    .setKey(key)
+                    .clearOrigin()
+                    .clearOutcome()
+                    .build()));
     unfinished.forEach(
         key ->
             entries.add(
@@ -125,7 +130,7 @@ final class HistoryComparison {
                     .setState(EffectState.EFFECT_STATE_FAILED)
                     .setCancelled(true)
                     .build()));
-    log = new ReplayLog(entries);
+    log = new ReplayLog(entries, !added.isEmpty());
     result = Optional.empty();
     failure = Optional.empty();
     FutureTask<ByteString> call = new FutureTask<>(this::handle);
@@ -152,7 +157,12 @@ final class HistoryComparison {
     // Without a run id, LiveRun would not read the stand-ins.
     String runId = run.getRunId().isEmpty() ? task.getId() : run.getRunId();
     LiveRun live =
-        new LiveRun(log, RunItem.newBuilder().setTaskId(task.getId()), runId, () -> false);
+        new LiveRun(
+            log,
+            RunItem.newBuilder().setTaskId(task.getId()),
+            runId,
+            () -> false,
+            Thread.currentThread());
     return Objects.requireNonNullElse(
         LiveRun.around(() -> handler.handle(new ReplayedTask(task, live)), () -> Optional.of(live)),
         ByteString.EMPTY);

@@ -6,11 +6,13 @@ import io.caxton.testkit.ReplayReport.Difference;
 import io.caxton.testkit.ReplayReport.Kind;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
+import io.caxton.v1.GetRunResponse;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
+import io.caxton.v1.RunSummary;
 import io.caxton.v1.TaskOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,8 +60,12 @@ final class ReplayLog implements RunLog {
 
   Optional<Stop> stop = Optional.empty();
 
-  ReplayLog(List<RecordedEffect> entries) {
-    this.entries = entries;
+  /** With {@code changed} code, the replay does not wait for operations that may be gone. */
+  ReplayLog(List<RecordedEffect> entries, boolean changed) {
+    this.entries =
+        changed
+            ? entries.stream().map(entry -> entry.toBuilder().clearOrigin().build()).toList()
+            : entries;
     entries.forEach(
         entry ->
             byKey.merge(entry.getKey(), entry, (first, next) -> first.getDerived() ? next : first));
@@ -86,14 +92,16 @@ final class ReplayLog implements RunLog {
       throw stopAt(Stop.Reason.CHANGED_KIND, key);
     }
     // Deciding here keeps the order of keys independent of the threads that steps run on.
-    if (entry == null
-        && (kind == EntryKind.ENTRY_KIND_STEP || kind == EntryKind.ENTRY_KIND_EFFECT)) {
+    if (entry == null && kind != EntryKind.ENTRY_KIND_VALUE) {
       stop = Optional.of(new Stop(Stop.Reason.UNRECORDED, key));
     }
   }
 
   @Override
-  public synchronized void beforeStep(String key) {
+  public synchronized void beforeCall(String key) {
+    if (!Thread.currentThread().equals(callers.get(key))) {
+      concurrent.add(key);
+    }
     throw stopAt(key);
   }
 
@@ -101,6 +109,12 @@ final class ReplayLog implements RunLog {
   public synchronized RunResult record(RunItem item) {
     if (item.hasPart() || item.hasSpending() || isVersionMarker(item)) {
       return result(RecordedEffect.newBuilder().setState(EffectState.EFFECT_STATE_DONE).build());
+    }
+    if (item.getAwaits().hasSuspend()) {
+      throw stopAt(item.getAwaits().getKeys(0));
+    }
+    if (item.getKey().isEmpty()) {
+      return RunResult.getDefaultInstance();
     }
     writes.put(item.getKey(), item);
     RecordedEffect entry = byKey.get(item.getKey());
@@ -110,8 +124,7 @@ final class ReplayLog implements RunLog {
     }
     if (entry != null && (item.hasQuestion() || item.hasAsk())) {
       comparePermits(entry, item.hasAsk() ? item.getAsk() : item.getQuestion());
-      if (entry.getState() == EffectState.EFFECT_STATE_DONE
-          || !(item.getWait() || item.getPoll() || item.hasAsk())) {
+      if (entry.getState() == EffectState.EFFECT_STATE_DONE || !item.hasAsk()) {
         return result(entry);
       }
     }
@@ -141,9 +154,7 @@ final class ReplayLog implements RunLog {
   }
 
   private Stop stopAt(String key) {
-    if (!Thread.currentThread().equals(callers.get(key))) {
-      concurrent.add(key);
-    }
+
     return stopAt(byKey.containsKey(key) ? Stop.Reason.UNSETTLED : Stop.Reason.UNRECORDED, key);
   }
 
@@ -153,13 +164,13 @@ final class ReplayLog implements RunLog {
   }
 
   @Override
-  public List<RecordedEffect> entries(String runId, List<String> keys) {
-    return keys.isEmpty() ? entries : keys.stream().map(byKey::get).toList();
-  }
-
-  @Override
-  public List<RecordedEffect> effects(String runId) {
-    return entries.stream().filter(entry -> !entry.getDerived()).toList();
+  public GetRunResponse entries(String runId, List<String> keys) {
+    return GetRunResponse.newBuilder()
+        .setRun(
+            RunSummary.newBuilder()
+                .setOutcomes(entries.stream().mapToInt(RecordedEffect::getOutcome).max().orElse(0)))
+        .addAllEntries(keys.isEmpty() ? entries : keys.stream().map(byKey::get).toList())
+        .build();
   }
 
   /** The id is the entry's key; see {@link #result}. */

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * }</pre>
  */
 public final class RunReplay {
-  /** Above the longest pause between the tries of an effect, which a replay also makes. */
+  /** Above the longest time for which a replay waits for a thread. */
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private static final String EXPORT = "Create it with 'caxton run export TASK'";

@@ -5,6 +5,8 @@ import com.google.protobuf.util.JsonFormat;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.ClientBuilder;
+import io.caxton.client.durable.Workflow;
+import io.caxton.client.durable.WorkflowHandler;
 import io.caxton.server.EmbeddedNode;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetRunResponse;
@@ -113,6 +115,15 @@ public final class TestCluster implements AutoCloseable {
    */
   public void silence(String agentId) {
     node.silence(agentId);
+  }
+
+  /**
+   * Prepares a check of the handler under interruptions, which {@link RunCheck#verify} runs. No
+   * other worker may serve the workflow meanwhile.
+   */
+  public <I, O> RunCheck<I, O> check(
+      Workflow<I, O> workflow, WorkflowHandler<I, O> handler, I input) {
+    return new RunCheck<>(this, workflow, handler, input);
   }
 
   /** Returns a run's history as {@code caxton run export} prints it, for {@link RunReplay}. */

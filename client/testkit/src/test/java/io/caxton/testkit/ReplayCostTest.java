@@ -84,7 +84,8 @@ class ReplayCostTest extends WorkflowTestBase {
     String result = result(id);
     String runId = ended(id).getRunId();
 
-    RunLog line = new RunLine(client.fleet(), new AgentEpoch("flow", 1), failure -> false);
+    RunLog line =
+        new RunLine(client.fleet(), new AgentEpoch("flow", 1), failure -> false, () -> false);
     LiveRun replay =
         new LiveRun(
             proxy(
@@ -95,7 +96,8 @@ class ReplayCostTest extends WorkflowTestBase {
                 }),
             RunItem.newBuilder().setTaskId(id),
             runId,
-            () -> false);
+            () -> false,
+            Thread.currentThread());
     assertThat(
             handler.handle(
                 proxy(
@@ -124,7 +126,8 @@ class ReplayCostTest extends WorkflowTestBase {
                     note(method.getName()).equals("record") ? recorded : References.NONE),
             RunItem.newBuilder(),
             "",
-            () -> false);
+            () -> false,
+            Thread.currentThread());
     DurableRun run =
         DurableRun.of(proxy(TaskContext.class, (self, method, arguments) -> first), Codec.json());
     run.step("one", () -> {});
@@ -155,16 +158,16 @@ class ReplayCostTest extends WorkflowTestBase {
     }
     assertThat(handle.result(PATIENCE)).isEqualTo("sum 499500");
 
-    // A wait costs a claim, the wait itself, a release and the signal. The rest is housekeeping.
+    // A wait costs the suspension, the resumption and the signal. The rest is housekeeping.
     Task task = ended(handle.id());
     long commands = task.getRevision() - task.getSubmittedPosition();
     System.out.println(commands + " commands for " + waits + " waits");
-    assertThat(commands).isBetween(4L * waits, 7L * waits);
+    assertThat(commands).isBetween(3L * waits, 5L * waits);
   }
 
   private Stream<String> networkCalls() {
     return calls.stream()
-        .filter(name -> !Set.of("reached", "beforeStep", "references").contains(name));
+        .filter(name -> !Set.of("reached", "beforeCall", "references").contains(name));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -17,8 +17,9 @@ abstract class WorkflowTestBase extends RunTestBase {
   static final Workflow<String, String> FLOW = Workflow.of("flow", String.class, String.class);
   static final Workflow<String, String> CHILD = Workflow.of("child", String.class, String.class);
 
+  /** Replays after every wait, because a cache would hide faults. */
   final <I, O> Worker serve(Workflow<I, O> workflow, WorkflowHandler<I, O> handler) {
-    return closing(Worker.builder(client).handle(workflow, handler).start());
+    return closing(Worker.builder(client).cachedRuns(0).handle(workflow, handler).start());
   }
 
   final RunHandle<String> start(WorkflowHandler<String, String> handler) {

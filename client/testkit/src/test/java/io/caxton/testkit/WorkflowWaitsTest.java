@@ -75,9 +75,9 @@ class WorkflowWaitsTest extends WorkflowTestBase {
                 run.any(
                         "race",
                         run.startStep("slow", String.class, gate::get),
-                        run.startStep("bad", UUID.class, () -> run.uuid("bad key")))
+                        run.startStep("bad", UUID.class, () -> run.uuid("bad-key".repeat(20))))
                     .key()),
-        "bad key");
+        "bad-key");
   }
 
   @Test

@@ -1,8 +1,12 @@
 package io.caxton.client.agent.effect;
 
 import io.caxton.client.CaxtonException;
+import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.OperationFailed;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.RecordedEffect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
@@ -23,8 +27,34 @@ final class AdapterOutcomes {
     results.push(Map.entry(key, call));
   }
 
-  void failed(EffectFailed failure) {
+  /** Builds the exception of a failed effect. An adapter restores the cause itself. */
+  EffectFailed failed(RecordedEffect entry, EffectCall<?> call) {
+    OperationFailed.Details details = Results.details(entry);
+    if (!(call instanceof AdapterCall adapter)) {
+      return new EffectFailed(entry.getKey(), entry.getFailure(), details);
+    }
+    EffectFailed failure =
+        new EffectFailed(
+            entry.getKey(),
+            entry.getFailure(),
+            new OperationFailed.Details(
+                details.type(),
+                details.status(),
+                details.traceback(),
+                adapter.decodeFailure(entry.getResult()).orElse(null)));
     failures.push(failure);
+    return failure;
+  }
+
+  /** A model that was told of the failure may have repeated the operation under another key. */
+  static boolean hasReacted(Invocation live, RecordedEffect failed, AdapterCall adapter) {
+    return live.journal.log.entries(live.history.runId, List.of()).getEntriesList().stream()
+        .filter(
+            later ->
+                History.isDone(later)
+                    && later.getKind() == EntryKind.ENTRY_KIND_EFFECT
+                    && later.getBegunPosition() > failed.getEndedPosition())
+        .anyMatch(later -> adapter.reactsToFailure(live.references().load(later.getResult())));
   }
 
   /**
@@ -32,10 +62,11 @@ final class AdapterOutcomes {
    * effect that the exception came from, because every further attempt would only replay it.
    */
   Optional<EffectFailed> handlerFailed(Throwable thrown, Consumer<String> discard) {
-    List<Throwable> causes = new ArrayList<>(Causes.of(thrown));
+    List<Throwable> causes = new ArrayList<>(RetryRequests.causes(thrown));
     Optional<EffectFailed> origin =
         failures.stream()
-            .filter(failure -> !Collections.disjoint(causes, Causes.of(failure.getCause())))
+            .filter(
+                failure -> !Collections.disjoint(causes, RetryRequests.causes(failure.getCause())))
             .findFirst();
     origin.ifPresent(failure -> causes.add(failure.getCause()));
     Optional<String> unusable =

@@ -2,8 +2,9 @@ package io.caxton.client.agent.effect;
 
 import io.caxton.client.store.References;
 import io.caxton.v1.EntryKind;
+import io.caxton.v1.GetRunResponse;
+import io.caxton.v1.Part;
 import io.caxton.v1.Question;
-import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.TaskOutcome;
@@ -20,9 +21,22 @@ public interface RunLog {
   void discard(RunItem holder, String key);
 
   /** Returns the entries with these keys, or the whole history if there are no keys. */
-  List<RecordedEffect> entries(String runId, List<String> keys);
+  GetRunResponse entries(String runId, List<String> keys);
 
-  List<RecordedEffect> effects(String runId);
+  /** Returns the results of the items before the first that was not accepted. */
+  default List<RunResult> recordInOrder(List<RunItem> items) {
+    return items.stream().map(this::record).toList();
+  }
+
+  /** Returns the first parts of a task's output. */
+  default List<Part> parts(String taskId, long count) {
+    return List.of();
+  }
+
+  /** Returns how many attempts the task has in all, or 0 if that is unknown. */
+  default int attemptsMax(String taskId) {
+    return 0;
+  }
 
   Question question(String id);
 
@@ -31,6 +45,6 @@ public interface RunLog {
   /** Called whenever the handler reaches a key, whether or not it is recorded. */
   default void reached(String key, EntryKind kind) {}
 
-  /** Called before a step's code runs, which no write precedes. An exception ends the attempt. */
-  default void beforeStep(String key) {}
+  /** Called when a step or effect has no final outcome. An exception ends the attempt. */
+  default void beforeCall(String key) {}
 }

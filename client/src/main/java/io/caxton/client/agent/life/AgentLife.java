@@ -40,6 +40,7 @@ public final class AgentLife implements Life {
   private final AtomicReference<RunLine> line = new AtomicReference<>();
   private final Lease lease;
   private final RunningTasks runs;
+  private final RunCache cache = new RunCache(this);
   private final Renewals renewals;
   private final GrantIntake intake;
   private final Watchdog watchdog;
@@ -79,6 +80,7 @@ public final class AgentLife implements Life {
 
   /** Registers and takes tasks. */
   public static AgentLife start(AgentConfig config, TaskWork work, Optional<AgentLife> before) {
+    before.map(earlier -> earlier.line.get()).ifPresent(RunLine::awaitReports);
     long sentNanos = config.clock().nanoTime();
     Agent registered =
         CaxtonException.join(
@@ -145,6 +147,8 @@ public final class AgentLife implements Life {
     if (draining.compareAndSet(false, true)) {
       intake.close();
       agents.drain(identity);
+      cache.evictAll();
+      cache.refresh();
     }
   }
 
@@ -214,6 +218,7 @@ public final class AgentLife implements Life {
       timer.shutdown();
       intake.close();
       runs.abandonAll();
+      cache.evictAll();
     }
   }
 
@@ -277,7 +282,10 @@ public final class AgentLife implements Life {
             known != null
                 ? known
                 : new RunLine(
-                    config().client().fleet(config().fleet()), identity(), this::isForNow));
+                    config().client().fleet(config().fleet()),
+                    identity(),
+                    this::isForNow,
+                    config.client()::isClosed));
   }
 
   private boolean isForNow(CaxtonException failure) {
@@ -301,6 +309,10 @@ public final class AgentLife implements Life {
 
   RunningTasks runs() {
     return runs;
+  }
+
+  RunCache cache() {
+    return cache;
   }
 
   Watchdog watchdog() {

@@ -32,6 +32,14 @@ final class AttemptEnds {
     settle(agent, run, () -> end(run, Kind.RELEASED, withState(reason, state)));
   }
 
+  /** The task gets another grant later, so this one is dropped before the listener has run. */
+  static void parked(AgentLife agent, RunningTask run) {
+    agent.counters().released.increment();
+    AttemptEnd end = end(run, Kind.RELEASED, "the run is suspended");
+    agent.runs().settled(run);
+    notify(agent, run, () -> end, () -> {});
+  }
+
   /** The cluster ended the attempt, so only the stored task says why. */
   static void lost(AgentLife agent, RunningTask run) {
     agent.counters().lost.increment();
@@ -82,9 +90,14 @@ final class AttemptEnds {
 
   /** The grant is dropped last, so that closing the agent waits for the listener. */
   private static void settle(AgentLife agent, RunningTask run, Supplier<AttemptEnd> end) {
+    notify(agent, run, end, () -> agent.runs().settled(run));
+  }
+
+  private static void notify(
+      AgentLife agent, RunningTask run, Supplier<AttemptEnd> end, Runnable then) {
     Optional<Consumer<AttemptEnd>> listener = agent.config().onAttemptEnd();
     if (listener.isEmpty()) {
-      agent.runs().settled(run);
+      then.run();
       return;
     }
     Thread.startVirtualThread(
@@ -94,7 +107,7 @@ final class AttemptEnds {
           } catch (RuntimeException e) {
             AgentLife.LOG.log(Level.WARNING, "onAttemptEnd failed for task " + run.taskId(), e);
           } finally {
-            agent.runs().settled(run);
+            then.run();
           }
         });
   }

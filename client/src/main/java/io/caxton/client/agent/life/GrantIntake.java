@@ -13,7 +13,11 @@ final class GrantIntake {
   private static final long PAUSE_MIN_MILLIS = 15;
   private static final long PAUSE_MAX_MILLIS = 500;
 
+  /** By then the cluster has a new stream, and reports later changes on it. */
+  private static final long REFRESH_MILLIS = 1_000;
+
   private final AgentLife agent;
+  private volatile boolean pushChanges = true;
 
   // Guarded by this.
   private Optional<GrantStream> stream = Optional.empty();
@@ -41,9 +45,16 @@ final class GrantIntake {
             .setLeaseMillis(Math.clamp(agent.config().taskLease().toMillis(), 0, Integer.MAX_VALUE))
             .setPushCancellations(pushCancellations)
             .setTakeTurns(takeTurns)
+            .setPushChanges(pushChanges)
             .addAllHeldGrants(agent.runs().heldGrants())
             .build();
     stream = Optional.of(agent.granted().stream(open, new Listener()));
+    agent.later(REFRESH_MILLIS, agent.cache()::refresh);
+  }
+
+  /** False if the cluster was below feature level 12 when the stream opened. */
+  boolean reportsChanges() {
+    return pushChanges;
   }
 
   /**
@@ -99,6 +110,11 @@ final class GrantIntake {
    * one is asked again.
    */
   private void chooseOptions(boolean unsupported) {
+    boolean newestWasAsked = pushChanges;
+    pushChanges = !unsupported;
+    if (unsupported && newestWasAsked) {
+      return;
+    }
     if (unsupported && takeTurns) {
       AgentLife.LOG.log(
           System.Logger.Level.WARNING,
@@ -115,6 +131,7 @@ final class GrantIntake {
     public void onGrants(StreamGrantsResponse response) {
       received();
       response.getCancelledList().forEach(grant -> agent.runs().lost(GrantKey.of(grant)));
+      response.getChangedList().forEach(agent.cache()::changed);
       if (response.getRedelivered()) {
         agent.runs().redelivered(response.getGrantsList());
       } else {

@@ -12,9 +12,10 @@ public sealed interface HandlerOutcome {
   record Completed(ByteString result) implements Told {}
 
   /** Without a delay, the task's retry policy decides when the next attempt starts. */
-  record Failed(String message, boolean last, Optional<Duration> delay) implements Told {
+  record Failed(String message, boolean last, Optional<Duration> delay, String traceback)
+      implements Told {
     Failed(String message, boolean last) {
-      this(message, last, Optional.empty());
+      this(message, last, Optional.empty(), "");
     }
   }
 
@@ -27,6 +28,9 @@ public sealed interface HandlerOutcome {
 
   /** The handler was stopped because its lease ran out, either by a timeout or by an outage. */
   record Expired() implements Told {}
+
+  /** A suspension has released the task. */
+  record Released(String reason) implements HandlerOutcome {}
 
   /** Completed as a part of a committed step: nothing is left to say. */
   record Settled() implements HandlerOutcome {}

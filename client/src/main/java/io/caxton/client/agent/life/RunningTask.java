@@ -2,31 +2,28 @@ package io.caxton.client.agent.life;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonException;
-import io.caxton.client.agent.FinalFailure;
-import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.effect.LiveRun;
-import io.caxton.client.agent.effect.RetryRequests;
 import io.caxton.client.store.References;
 import io.caxton.client.trace.CurrentTrace;
 import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
-import io.caxton.v1.RunItem;
 import io.caxton.v1.TaskState;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One grant and the handler that works on it, if it has been started. */
+/** A task's handler and its grant. A cached handler gets a new grant after each suspension. */
 public final class RunningTask implements TaskContext {
   /** Why the handler was told to stop; only rises. */
   enum Stop {
@@ -42,16 +39,25 @@ public final class RunningTask implements TaskContext {
   private static final long STOP_WARNING_MILLIS = 30_000;
 
   private final AgentLife agent;
-  private final Grant grant;
-  private final GrantKey key;
-  private final Lease lease;
+  private volatile Grant grant;
+  private volatile GrantKey key;
+  private volatile Lease lease;
+
+  /** Empty unless the handler may stay in memory while its run is suspended. */
+  volatile OptionalInt cacheSize = OptionalInt.empty();
+
+  /** The handler has no slot, and nothing to report if it ends. */
+  private volatile boolean parked;
+
+  /** Tells a resumed handler whether it has got a slot. */
+  private volatile Optional<CompletableFuture<Boolean>> slot = Optional.empty();
 
   // Guarded by this.
   private Thread handler;
   private boolean ended;
-  private Stop stop = Stop.NO;
+  private volatile Stop stop = Stop.NO;
   private boolean extending;
-  private Optional<LiveRun> live = Optional.empty();
+  private volatile Optional<RunHost> host = Optional.empty();
   private String runId;
 
   private volatile ByteString payload;
@@ -78,7 +84,42 @@ public final class RunningTask implements TaskContext {
     return lease;
   }
 
+  /** Gives up the slot and the grant, which a suspension has ended. */
+  void park() {
+    parked = true;
+    AttemptEnds.parked(agent, this);
+    agent.runs().handlerEnded(this);
+  }
+
+  /** Takes a new grant and waits for a slot. Returns false if the grant was lost first. */
+  boolean resume(Grant next, long sentNanos) {
+    CompletableFuture<Boolean> given = new CompletableFuture<>();
+    slot = Optional.of(given);
+    lease = new Lease(sentNanos, next.getLeaseMillis());
+    key = GrantKey.of(next);
+    if (!agent.runs().hold(this)) {
+      return false;
+    }
+    grant = grant.toBuilder().mergeFrom(next).build();
+    agent.runs().ready(this);
+    parked = !given.join();
+    return !parked;
+  }
+
+  void denySlot() {
+    slot.ifPresent(given -> given.complete(false));
+  }
+
+  boolean isSuspending() {
+    return slot.map(CompletableFuture::isDone).orElse(true)
+        && live().filter(run -> run.scheduler().isSuspended()).isPresent();
+  }
+
   void start() {
+    if (slot.isPresent()) {
+      slot.get().complete(true);
+      return;
+    }
     Thread thread =
         Thread.ofVirtual().name("caxton-task-" + grant.getTaskId()).unstarted(this::work);
     synchronized (this) {
@@ -100,6 +141,9 @@ public final class RunningTask implements TaskContext {
     }
     // What interrupted the handler is not meant for the report.
     Thread.interrupted();
+    if (parked) {
+      return;
+    }
     if (how == Stop.ABANDON && outcome instanceof HandlerOutcome.Completed late && !agent.over()) {
       // Its slot stays taken meanwhile: else this very agent might be given the task again.
       new TaskReport(agent, this, late).sendLate().thenRun(() -> agent.runs().handlerEnded(this));
@@ -108,6 +152,8 @@ public final class RunningTask implements TaskContext {
     agent.runs().handlerEnded(this);
     switch (outcome) {
       case HandlerOutcome.Settled settled -> AttemptEnds.completed(agent, this);
+      case HandlerOutcome.Released released ->
+          AttemptEnds.released(agent, this, released.reason(), TaskState.TASK_STATE_PENDING);
       case HandlerOutcome.Told told when how == Stop.ABANDON -> AttemptEnds.lost(agent, this);
       case HandlerOutcome.Told told -> new TaskReport(agent, this, told).send();
     }
@@ -121,10 +167,17 @@ public final class RunningTask implements TaskContext {
         CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent(), grant.getTracestate())) {
       return agent.work().on(this);
     } catch (Suspended waits) {
-      return new HandlerOutcome.GivenBack(waits.getMessage());
+      return live().filter(LiveRun::isReleased).isPresent()
+          ? new HandlerOutcome.Released(waits.getMessage())
+          : new HandlerOutcome.GivenBack(waits.getMessage());
     } catch (Throwable thrown) {
       // Handlers wrap an interrupt in all kinds of exceptions, including FinalFailure.
-      return cancelled() ? stopped() : failed(thrown);
+      HandlerOutcome outcome = cancelled() ? stopped() : TaskReport.outcomeOf(thrown);
+      return outcome instanceof HandlerOutcome.GivenBack back
+              && back.delay().isZero()
+              && live().filter(LiveRun::wasBlocked).isPresent()
+          ? new HandlerOutcome.GivenBack(back.reason(), Duration.ofMillis(1))
+          : outcome;
     }
   }
 
@@ -134,19 +187,16 @@ public final class RunningTask implements TaskContext {
         : new HandlerOutcome.GivenBack("the agent is stopping");
   }
 
-  private static HandlerOutcome failed(Throwable thrown) {
-    String message = TaskReport.message(thrown);
-    if (thrown instanceof FinalFailure) {
-      return new HandlerOutcome.Failed(message, true);
+  /** Tells the handler to stop; gives whether that is news to it. */
+  boolean stop(Stop how) {
+    boolean news = interrupt(how);
+    if (news) {
+      live().ifPresent(run -> run.scheduler().stop());
     }
-    Optional<RetryAfter> retry = RetryRequests.in(thrown);
-    return retry.isPresent() && !retry.get().charged()
-        ? new HandlerOutcome.GivenBack(message, retry.get().delay())
-        : new HandlerOutcome.Failed(message, false, retry.map(RetryAfter::delay));
+    return news;
   }
 
-  /** Tells the handler to stop; gives whether that is news to it. */
-  synchronized boolean stop(Stop how) {
+  private synchronized boolean interrupt(Stop how) {
     if (ended || stop.compareTo(how) >= 0) {
       return false;
     }
@@ -185,13 +235,14 @@ public final class RunningTask implements TaskContext {
 
   private CompletableFuture<Boolean> askForLease(Duration length, String progress) {
     long sentNanos = agent.nanoTime();
+    Grant asked = grant;
     return agent
         .granted()
-        .extend(grant, length, progress)
-        .handle((millis, failure) -> extended(sentNanos, millis, failure));
+        .extend(asked, length, progress)
+        .handle((millis, failure) -> extended(asked, sentNanos, millis, failure));
   }
 
-  private boolean extended(long sentNanos, Integer millis, Throwable failure) {
+  private boolean extended(Grant asked, long sentNanos, Integer millis, Throwable failure) {
     synchronized (this) {
       extending = false;
     }
@@ -199,14 +250,14 @@ public final class RunningTask implements TaskContext {
       lease.accepted(sentNanos, millis);
       return true;
     }
-    notExtended(failure);
+    notExtended(asked, failure);
     return false;
   }
 
-  private void notExtended(Throwable failure) {
+  private void notExtended(Grant asked, Throwable failure) {
     if (failure instanceof CaxtonException refusal && !agent.endsWith(refusal)) {
       switch (refusal.reason()) {
-        case LEASE_LOST, TASK_FINISHED, NOT_FOUND -> agent.runs().lost(key);
+        case LEASE_LOST, TASK_FINISHED, NOT_FOUND -> agent.runs().lost(GrantKey.of(asked));
         default -> {}
       }
     }
@@ -272,28 +323,27 @@ public final class RunningTask implements TaskContext {
 
   @Override
   public synchronized Run recorded() {
-    if (live.isEmpty()) {
-      live =
-          Optional.of(
-              new LiveRun(
-                  agent.line(),
-                  RunItem.newBuilder().setTaskId(taskId()).setFence(fence()),
-                  runId,
-                  this::cancelled));
+    if (host.isEmpty()) {
+      host = Optional.of(new RunHost(agent, this, runId, handler));
+      agent.cache().register(taskId(), host.get());
     }
-    return live.get();
+    return host.get().run;
   }
 
   /** Calls the handler; each call has a run of its own, once it asks for it. */
   public <T> T handling(Callable<T> call) throws Exception {
     synchronized (this) {
-      runId = live.map(LiveRun::runId).orElse(runId);
-      live = Optional.empty();
+      runId = live().map(LiveRun::runId).orElse(runId);
+      host = Optional.empty();
       document = Optional.empty();
     }
-    T result = LiveRun.around(call, this::live);
-    awaitTimeout();
-    return result;
+    try {
+      T result = LiveRun.around(call, this::live);
+      awaitTimeout();
+      return result;
+    } finally {
+      host.ifPresent(own -> agent.cache().unregister(taskId(), own));
+    }
   }
 
   /**
@@ -313,7 +363,7 @@ public final class RunningTask implements TaskContext {
         }
         Thread.sleep(leftMillis + TaskReport.PAUSE_MILLIS);
       } catch (ExecutionException rejected) {
-        notExtended(rejected.getCause());
+        notExtended(grant, rejected.getCause());
         return;
       } catch (TimeoutException outage) {
         return;
@@ -325,8 +375,8 @@ public final class RunningTask implements TaskContext {
     return stop == Stop.EXPIRED;
   }
 
-  private synchronized Optional<LiveRun> live() {
-    return live;
+  private Optional<LiveRun> live() {
+    return host.map(own -> own.run);
   }
 
   @Override
@@ -382,7 +432,7 @@ public final class RunningTask implements TaskContext {
   }
 
   @Override
-  public synchronized boolean cancelled() {
+  public boolean cancelled() {
     return stop != Stop.NO;
   }
 }

@@ -69,6 +69,9 @@ final class RunningTasks {
    * have been made yet. One that is nearly over by that count starts when an extension is accepted.
    */
   private void take(Grant grant) {
+    if (agent.cache().offer(grant)) {
+      return;
+    }
     RunningTask run = new RunningTask(agent, grant, agent.renewals().lastBefore(grant.getFence()));
     if (!run.lease().nearlyOver(agent.nanoTime())) {
       if (hold(run)) {
@@ -89,7 +92,7 @@ final class RunningTasks {
   void redelivered(List<Grant> grants) {
     for (Grant grant : grants) {
       RunningTask run = new RunningTask(agent, grant, agent.nanoTime());
-      if (hold(run)) {
+      if (!agent.cache().offer(grant) && hold(run)) {
         agent.counters().redelivered.increment();
         readyOnceExtended(run);
       }
@@ -114,7 +117,11 @@ final class RunningTasks {
             });
   }
 
-  private boolean hold(RunningTask run) {
+  synchronized boolean hasFreeSlot() {
+    return open < places();
+  }
+
+  boolean hold(RunningTask run) {
     if (agent.over()
         || agent.lease().over(agent.nanoTime())
         || settled.containsKey(run.key())
@@ -128,7 +135,7 @@ final class RunningTasks {
     return true;
   }
 
-  private void ready(RunningTask run) {
+  void ready(RunningTask run) {
     synchronized (this) {
       if (running == agent.config().concurrency()) {
         waiting.add(run);
@@ -173,7 +180,8 @@ final class RunningTasks {
   /** The cluster says that this grant is no longer valid. */
   void lost(GrantKey key) {
     RunningTask run = held.get(key);
-    if (run == null) {
+    // A suspension ends the grant too, and is no reason to stop.
+    if (run == null || run.isSuspending() || !run.key().equals(key)) {
       return;
     }
     run.stop(RunningTask.Stop.ABANDON);
@@ -182,6 +190,7 @@ final class RunningTasks {
       neverStarted = waiting.remove(run);
     }
     if (neverStarted) {
+      run.denySlot();
       freed();
       AttemptEnds.lost(agent, run);
     }
@@ -194,6 +203,7 @@ final class RunningTasks {
   void abandonAll() {
     held.values().forEach(run -> run.stop(RunningTask.Stop.ABANDON));
     synchronized (this) {
+      waiting.forEach(RunningTask::denySlot);
       waiting.clear();
       notifyAll();
     }

@@ -1,13 +1,20 @@
 package io.caxton.client.agent.life;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.GrantedTasks;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.OperationFailed;
+import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.agent.effect.RetryRequests;
+import io.caxton.v1.Failure;
 import io.caxton.v1.Grant;
 import io.caxton.v1.TaskState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -20,6 +27,7 @@ public final class TaskReport {
   static final long PAUSE_MILLIS = 100;
   private static final int MESSAGE_BYTES_MAX = 1_024;
   private static final int CAUSES_MAX = 10;
+  private static final int TRACEBACK_BYTES_MAX = 4_096;
 
   /** As long as the largest margin by which a handler is stopped ahead of its lease's end. */
   static final Duration PROBE = Duration.ofSeconds(2);
@@ -42,17 +50,29 @@ public final class TaskReport {
     switch (outcome) {
       case HandlerOutcome.Completed c -> on(complete(c.result()), this::completed);
       case HandlerOutcome.Failed f ->
-          on(
-              f.delay().isPresent()
-                  ? granted.fail(grant, f.message(), f.delay().get())
-                  : granted.fail(grant, f.message(), f.last()),
-              state -> AttemptEnds.failed(agent, run, f.message(), state));
+          on(granted.fail(failure(f)), state -> AttemptEnds.failed(agent, run, f.message(), state));
       case HandlerOutcome.GivenBack g ->
           on(
               g.delay().isZero() ? granted.release(grant) : granted.release(grant, g.delay()),
               state -> AttemptEnds.released(agent, run, g.reason(), state));
       case HandlerOutcome.Expired e -> on(granted.extend(grant, PROBE), this::probed);
     }
+  }
+
+  private Failure failure(HandlerOutcome.Failed failed) {
+    return Failure.newBuilder()
+        .setTaskId(run.taskId())
+        .setFence(run.fence())
+        .setMessage(failed.message())
+        .setFinal(failed.last())
+        // On the wire, zero asks for the backoff.
+        .setDelayMillis(
+            failed
+                .delay()
+                .map(delay -> Math.max(1, delay.plusNanos(999_999).toMillis()))
+                .orElse(0L))
+        .setTraceback(agent.intake().reportsChanges() ? failed.traceback() : "")
+        .build();
   }
 
   private CompletableFuture<TaskState> complete(ByteString result) {
@@ -214,10 +234,37 @@ public final class TaskReport {
     }
   }
 
+  /** Returns what the cluster is told about a handler's exception. */
+  static HandlerOutcome.Told outcomeOf(Throwable thrown) {
+    String message = message(thrown);
+    Optional<RetryAfter> retry = RetryRequests.in(thrown);
+    return retry.isPresent() && !retry.get().charged()
+        ? new HandlerOutcome.GivenBack(message, retry.get().delay())
+        : new HandlerOutcome.Failed(
+            message,
+            thrown instanceof FinalFailure,
+            retry.map(RetryAfter::delay),
+            cut(traceback(thrown), TRACEBACK_BYTES_MAX));
+  }
+
+  private static String traceback(Throwable thrown) {
+    try {
+      return thrown instanceof OperationFailed failed && !failed.traceback().isEmpty()
+          ? failed.traceback()
+          : Throwables.getStackTraceAsString(thrown);
+    } catch (RuntimeException | Error unreadable) {
+      return "";
+    }
+  }
+
   private static String cut(String whole) {
+    return cut(whole, MESSAGE_BYTES_MAX);
+  }
+
+  private static String cut(String whole, int bytesMax) {
     String text = whole;
-    while (text.getBytes(StandardCharsets.UTF_8).length > MESSAGE_BYTES_MAX) {
-      text = text.substring(0, Math.min(text.length() - 1, MESSAGE_BYTES_MAX));
+    while (text.getBytes(StandardCharsets.UTF_8).length > bytesMax) {
+      text = text.substring(0, Math.min(text.length() - 1, bytesMax));
     }
     return text;
   }

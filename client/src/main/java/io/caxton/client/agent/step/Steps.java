@@ -72,7 +72,8 @@ public final class Steps<S> {
                       .setMessage(AgentMessages.id(message))
                       .setFence(message.getDeliveryCount()),
                   "",
-                  stopped);
+                  stopped::getAsBoolean,
+                  Thread.currentThread());
           return LiveRun.around(
               () -> handler.handle(memory.state(), whole, run), () -> Optional.of(run));
         },

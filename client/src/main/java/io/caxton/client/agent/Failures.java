@@ -1,0 +1,13 @@
+package io.caxton.client.agent;
+
+import io.caxton.client.agent.failure.Classifier;
+
+/** Predicates for {@link EffectPolicy#retryIf} and {@code StepPolicy.retryIf}. */
+public final class Failures {
+  private Failures() {}
+
+  /** Whether the same call may succeed later, as after a timeout, a 429 or a 503. */
+  public static boolean isTransient(Throwable error) {
+    return Classifier.isTransient(error);
+  }
+}

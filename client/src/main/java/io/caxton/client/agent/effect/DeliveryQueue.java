@@ -1,0 +1,233 @@
+package io.caxton.client.agent.effect;
+
+import io.caxton.v1.Origin;
+import io.caxton.v1.RecordedEffect;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Delivers a scope's outcomes by number, each after the operations that began before it in the
+ * history. A recorded operation that the code no longer begins is skipped.
+ */
+final class DeliveryQueue {
+  /**
+   * How long a replay waits for a recorded operation whose thread may be behind a lock or timer.
+   */
+  private static final long PATIENCE_MILLIS = 5_000;
+
+  private static final long LAG_MILLIS_MAX = 60_000;
+
+  enum Status {
+    DELIVERED,
+    IDLE,
+    /**
+     * Code is reacting, or an operation is loading its outcome or deciding whether to try again.
+     */
+    LOADING,
+    /** The cluster has an earlier outcome that the worker has not seen. */
+    GAP,
+    /** The code may yet begin a recorded operation. */
+    BEHIND
+  }
+
+  private record Place(int number, Operation operation) {}
+
+  /** The keys that were skipped although their thread may only have been slow. */
+  final Set<String> overtaken = new HashSet<>();
+
+  /** When {@link Status#BEHIND} ends. */
+  long deadlineMillis;
+
+  private final History history;
+  private final String prefix;
+  private final Activity activity;
+  private final Deque<RecordedEffect> expected;
+  private final Set<Operation> open = new HashSet<>();
+  private final Set<Operation> inserted = new HashSet<>();
+  private final Set<String> begun = new HashSet<>();
+  private final List<Operation> held = new ArrayList<>();
+  private final PriorityQueue<Place> heap =
+      new PriorityQueue<>(Comparator.comparingInt(Place::number));
+  private boolean replaying;
+  private boolean patient = true;
+  private boolean reacting = true;
+  private int position;
+  private long sinceMillis = Threads.millis();
+
+  DeliveryQueue(History history, String prefix, Activity activity) {
+    this.history = history;
+    this.prefix = prefix;
+    this.activity = activity;
+    expected = new ArrayDeque<>(history.begunIn(prefix));
+    replaying = prefix.isEmpty() ? !history.entries.isEmpty() : !expected.isEmpty();
+  }
+
+  /** With {@code awaited}, later replays wait for the code to begin this operation. */
+  void add(Operation operation, boolean awaited) {
+    open.add(operation);
+    begun.add(operation.key);
+    RecordedEffect known = history.entries.get(operation.key);
+    if (known != null && known.getOrigin().getInsertedAt() > 0) {
+      operation.origin = known.getOrigin();
+      inserted.add(operation);
+    } else if (awaited) {
+      // A lag also tells a replay to expect a pool's thread, which it cannot see in advance.
+      boolean prompt = reacting && Thread.currentThread().equals(operation.scope.main);
+      operation.origin =
+          Origin.newBuilder()
+              .setTurn(position + 1)
+              .setScopeLength(prefix.length())
+              .setLagMillis(prompt ? 0 : Math.clamp(Threads.millis() - sinceMillis, 1, 1 << 30))
+              .build();
+    }
+  }
+
+  /** The rest of a replay may still cancel an operation, so it must not act before then. */
+  void hold(Operation operation) {
+    operation.number = 0;
+    if (replaying && operation.admitted == null) {
+      operation.admitted = new CompletableFuture<>();
+      held.add(operation);
+    }
+  }
+
+  void settle(Operation operation, int number) {
+    if (operation.number != number && open.contains(operation)) {
+      operation.number = number;
+      heap.add(new Place(number, operation));
+    }
+  }
+
+  void remove(Operation operation) {
+    operation.number = 0;
+    open.remove(operation);
+    inserted.remove(operation);
+  }
+
+  boolean isEmpty() {
+    return heap.isEmpty() && held.isEmpty();
+  }
+
+  /** Delivers at most one outcome. Call this when the code is idle. */
+  Status next(Consumer<Operation> deliver) {
+    reacting = false;
+    while (!heap.isEmpty() && heap.peek().operation.number != heap.peek().number) {
+      heap.remove();
+    }
+    RecordedEffect missing = missing();
+    if (heap.isEmpty()) {
+      if (missing != null && !held.isEmpty() && isBehind(missing)) {
+        return Status.BEHIND;
+      }
+      replaying = missing != null;
+      return admit(replaying);
+    }
+    Operation head = heap.peek().operation;
+    if (missing == null || missing.getOrigin().getTurn() > head.number) {
+      return take(head, true, deliver);
+    }
+    // An operation that newer code added may be what keeps a thread from the missing one.
+    List<Operation> added =
+        inserted.stream().filter(each -> head.number < each.origin.getInsertedAt()).toList();
+    if (!added.isEmpty() || inserted.contains(head)) {
+      return (added.isEmpty() ? Stream.of(head) : added.stream())
+          .filter(each -> each.number != 0)
+          .min(Comparator.comparingInt(each -> each.number))
+          .map(first -> take(first, false, deliver))
+          .orElseGet(() -> admit(true));
+    }
+    if (isBehind(missing)) {
+      return Status.BEHIND;
+    }
+    if (held.isEmpty()) {
+      skipUpTo(head);
+    } else {
+      admit(true);
+    }
+    return next(deliver);
+  }
+
+  /** Returns the first recorded operation that the code has not begun, or null. */
+  private RecordedEffect missing() {
+    while (!expected.isEmpty() && begun.contains(expected.peek().getKey())) {
+      expected.remove();
+      deadlineMillis = 0;
+    }
+    return expected.peek();
+  }
+
+  private boolean mayBegin(RecordedEffect missing) {
+    return activity.mayAdvance()
+        || activity.unordered > 0
+        || missing.getOrigin().getLagMillis() > 0;
+  }
+
+  private boolean isBehind(RecordedEffect missing) {
+    if (!patient || !mayBegin(missing)) {
+      return false;
+    }
+    if (deadlineMillis == 0) {
+      deadlineMillis =
+          Threads.millis()
+              + PATIENCE_MILLIS
+              + Math.min(LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
+    }
+    // After a code change, the same operation may be missing from each turn of a loop.
+    patient = Threads.millis() < deadlineMillis;
+    return patient;
+  }
+
+  private void skipUpTo(Operation head) {
+    int began = history.entries.get(head.key).getOrigin().getTurn();
+    while (missing() != null && expected.peek().getOrigin().getTurn() <= head.number) {
+      RecordedEffect skipped = expected.remove();
+      if (mayBegin(skipped)
+          && began <= skipped.getOutcome()
+          && skipped.getOutcome() < head.number) {
+        overtaken.add(skipped.getKey());
+      }
+    }
+  }
+
+  private Status admit(boolean insert) {
+    for (Operation operation : held) {
+      if (insert && open.contains(operation) && !history.entries.containsKey(operation.key)) {
+        operation.origin =
+            operation.origin.toBuilder().clearTurn().setInsertedAt(history.seen + 1).build();
+        inserted.add(operation);
+      }
+      operation.admitted.complete(null);
+    }
+    held.clear();
+    return Status.IDLE;
+  }
+
+  private Status take(Operation operation, boolean inOrder, Consumer<Operation> deliver) {
+    if (operation.number > history.seen) {
+      return Status.GAP;
+    }
+    if (!operation.ready) {
+      return Status.LOADING;
+    }
+    if (inOrder) {
+      heap.remove();
+      position = Math.max(position, operation.number);
+    }
+    remove(operation);
+    reacting = true;
+    if (open.isEmpty()) {
+      sinceMillis = Threads.millis();
+    }
+    deliver.accept(operation);
+    return Status.DELIVERED;
+  }
+}

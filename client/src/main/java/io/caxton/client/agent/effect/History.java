@@ -1,0 +1,166 @@
+package io.caxton.client.agent.effect;
+
+import static io.caxton.v1.EffectState.EFFECT_STATE_DONE;
+import static io.caxton.v1.EffectState.EFFECT_STATE_FAILED;
+
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.GetRunResponse;
+import io.caxton.v1.RecordedEffect;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+/** The entries of a run that one invocation of its handler knows. */
+final class History {
+  /** May be read without the lock. */
+  final Map<String, RecordedEffect> entries = new ConcurrentHashMap<>();
+
+  /** The questions and groups of the byte-level API. This does not change after loading. */
+  final Map<String, List<RecordedEffect>> derived = new HashMap<>();
+
+  final Set<String> reached = new HashSet<>();
+  volatile String runId;
+
+  /** All outcomes up to this number are known. */
+  int seen;
+
+  long latestWallMillis;
+
+  private final Map<String, List<String>> pauses = new HashMap<>();
+  private final Set<Integer> ahead = new HashSet<>();
+  private final Map<String, List<String>> byScope = new HashMap<>();
+  private final List<RecordedEffect> withoutTurn = new ArrayList<>();
+
+  /** Outcomes from below feature level 12 have no number, and get negative ones. */
+  private final Map<String, Integer> ranks = new HashMap<>();
+
+  History(String runId) {
+    this.runId = runId;
+  }
+
+  static boolean isDone(RecordedEffect entry) {
+    return entry.getState() == EFFECT_STATE_DONE;
+  }
+
+  static boolean isSettled(RecordedEffect entry) {
+    return isDone(entry) || entry.getState() == EFFECT_STATE_FAILED;
+  }
+
+  void load(GetRunResponse run) {
+    completeThrough(run.getRun().getOutcomes());
+    for (RecordedEffect entry : run.getEntriesList()) {
+      if (entry.getKind() == EntryKind.ENTRY_KIND_BUFFERED_SIGNAL) {
+        continue;
+      }
+      String key = entry.getKey();
+      if (entry.getDerived()) {
+        derived.computeIfAbsent(key, unused -> new ArrayList<>()).add(entry);
+      } else {
+        learn(entry);
+      }
+      int retry = key.lastIndexOf(Keys.RETRY);
+      if (retry >= 0) {
+        pauses
+            .computeIfAbsent(key.substring(0, retry), unused -> new ArrayList<>())
+            .add(key.substring(retry + Keys.RETRY.length()));
+      } else if (!entry.hasOrigin() || entry.getOrigin().getInsertedAt() > 0) {
+        withoutTurn.add(entry);
+      }
+    }
+    withoutTurn.stream()
+        .filter(History::isSettled)
+        .sorted(Comparator.comparingLong(RecordedEffect::getEndedPosition))
+        .forEach(this::number);
+  }
+
+  void learn(RecordedEffect entry) {
+    String key = entry.getKey();
+    if (entries.put(key, entry) == null && entry.getOrigin().getTurn() > 0) {
+      byScope
+          .computeIfAbsent(
+              key.substring(0, entry.getOrigin().getScopeLength()), unused -> new ArrayList<>())
+          .add(key);
+    }
+    latestWallMillis =
+        Math.max(
+            latestWallMillis, Math.max(entry.getBegunWallMillis(), entry.getEndedWallMillis()));
+    if (entry.getOutcome() > seen) {
+      ahead.add(entry.getOutcome());
+      completeThrough(seen);
+    }
+  }
+
+  void completeThrough(int outcome) {
+    seen = Math.max(seen, outcome);
+    while (ahead.remove(seen + 1)) {
+      seen++;
+    }
+  }
+
+  Optional<RecordedEffect> find(String key) {
+    return Optional.ofNullable(entries.get(key));
+  }
+
+  Optional<RecordedEffect> settled(String key) {
+    return find(key).filter(History::isSettled);
+  }
+
+  int number(RecordedEffect entry) {
+    return entry.getOutcome() > 0
+        ? entry.getOutcome()
+        : ranks.computeIfAbsent(entry.getKey(), unused -> Integer.MIN_VALUE + ranks.size());
+  }
+
+  /** The names of the durable pauses that earlier invocations made in this operation. */
+  List<String> pauses(String key) {
+    return pauses.getOrDefault(key, List.of());
+  }
+
+  /** The last try that was followed by a durable pause, or 0. */
+  int pausedTry(String key) {
+    int last = 0;
+    for (String name : pauses(key)) {
+      last = name.matches("[0-9]{1,9}") ? Integer.parseInt(name) : last;
+    }
+    return last;
+  }
+
+  /** Returns the entries that earlier passes of a scope began, in the order of their turns. */
+  List<RecordedEffect> begunIn(String prefix) {
+    return byScope.getOrDefault(prefix, List.of()).stream()
+        .map(entries::get)
+        .sorted(Comparator.comparingInt(entry -> entry.getOrigin().getTurn()))
+        .toList();
+  }
+
+  /** Whether the entries without a turn show that an earlier pass got further. */
+  boolean hasUnreached(String prefix) {
+    return withoutTurn.stream()
+        .anyMatch(
+            entry ->
+                entry.getKey().startsWith(prefix)
+                    && !reached.contains(entry.getKey())
+                    && !isNested(entry, prefix));
+  }
+
+  /** A replay skips whatever was recorded inside a step, an effect or a group. */
+  private boolean isNested(RecordedEffect entry, String prefix) {
+    String key = entry.getKey();
+    return IntStream.range(prefix.length(), key.length())
+        .filter(i -> key.charAt(i) == '/')
+        .mapToObj(i -> key.substring(0, i))
+        .filter(reached::contains)
+        .anyMatch(
+            outer ->
+                settled(outer)
+                    .map(ended -> entry.getBegunPosition() <= ended.getEndedPosition())
+                    .orElse(true));
+  }
+}

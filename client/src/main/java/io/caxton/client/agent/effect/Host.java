@@ -1,0 +1,36 @@
+package io.caxton.client.agent.effect;
+
+import java.util.OptionalInt;
+
+/** What an agent offers an invocation. The defaults are those of a message handler. */
+@FunctionalInterface
+public interface Host {
+  /** Whether the handler was told to stop. */
+  boolean isStopped();
+
+  /** The task's attempt, from 1. */
+  default int attempt() {
+    return 1;
+  }
+
+  /** Empty if the handler cannot stay in memory while its run is suspended. */
+  default OptionalInt cacheSize() {
+    return OptionalInt.empty();
+  }
+
+  /** Whether the cluster reports changes of the run to this agent. */
+  default boolean isNotified() {
+    return false;
+  }
+
+  /**
+   * Keeps the suspended handler, and returns after calling {@link Scheduler#resumed} or {@link
+   * Scheduler#evict}.
+   *
+   * @param pinned whether the handler has more state than its history
+   */
+  default void park(boolean pinned) {}
+
+  /** The suspended handler needs a grant again. This must not block. */
+  default void wanted() {}
+}

@@ -1,0 +1,30 @@
+package io.caxton.client.agent.effect;
+
+import io.caxton.v1.EntryKind;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/** The keys under which operations are recorded. */
+public final class Keys {
+  static final int CHARACTERS_MAX = 100;
+
+  /** Follows an operation's key in the key of the sleep after one of its tries. */
+  static final String RETRY = "/caxton-retry-";
+
+  private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9._:/-]+");
+  private static final HexFormat HEX = HexFormat.of().withPrefix(":");
+
+  private Keys() {}
+
+  /** Writes each byte that a key cannot contain as a colon and two hexadecimal digits. */
+  public static String escape(String key) {
+    return UNSAFE
+        .matcher(key)
+        .replaceAll(unsafe -> HEX.formatHex(unsafe.group().getBytes(StandardCharsets.UTF_8)));
+  }
+
+  static String name(EntryKind kind) {
+    return kind.name().replace("ENTRY_KIND_", "");
+  }
+}

@@ -1,0 +1,99 @@
+package io.caxton.client.agent.effect;
+
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.Origin;
+import io.caxton.v1.RecordedEffect;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A step, effect, value, wait or join that an invocation has begun. */
+public final class Operation {
+  final Scope scope;
+  final String key;
+  final EntryKind kind;
+  final List<Waiter> waiters = new ArrayList<>();
+  final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /** Completes when it has an outcome, or will not get one in this invocation. */
+  final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  Origin origin = Origin.getDefaultInstance();
+
+  /** The number of its outcome, or 0 until that is known. */
+  int number;
+
+  /** The outcome is final, and {@link #outcome} or {@link #failure} has it. */
+  boolean ready;
+
+  boolean delivered;
+
+  /** The entry, with its result loaded from any object store. */
+  RecordedEffect outcome;
+
+  RuntimeException failure;
+
+  /** Set while a replay keeps the operation from acting. */
+  CompletableFuture<Void> admitted;
+
+  /** The write of the last wait or child that was started before it. */
+  CompletableFuture<Void> after;
+
+  /** What it waits for between tries, if that may suspend the run. */
+  volatile CompletableFuture<?> waitingFor;
+
+  /** The try that is running. */
+  Scope inner;
+
+  /** A step that entered a race. The run can end or suspend without its result. */
+  boolean racing;
+
+  /** The undecided races in which it takes part. */
+  int contests;
+
+  /** The thread that waits for it inside the call that began it, if there is one. */
+  Thread caller;
+
+  /** Its caller was interrupted, so nothing will read its outcome. */
+  volatile boolean abandoned;
+
+  volatile boolean says;
+
+  Operation(Scope scope, String key, EntryKind kind) {
+    this.scope = scope;
+    this.key = key;
+    this.kind = kind;
+  }
+
+  /** The key as it is recorded. */
+  public String key() {
+    return key;
+  }
+
+  boolean isLocal() {
+    return kind == EntryKind.ENTRY_KIND_EFFECT
+        || kind == EntryKind.ENTRY_KIND_STEP
+        || kind == EntryKind.ENTRY_KIND_VALUE;
+  }
+
+  boolean isIdle(boolean writesStalled) {
+    if (stopped.isDone()) {
+      return false;
+    }
+    if (racing && contests == 0) {
+      return true;
+    }
+    if (inner != null) {
+      return inner.isIdle(writesStalled);
+    }
+    CompletableFuture<?> awaited = waitingFor;
+    return after.isDone() ? awaited != null && !awaited.isDone() : writesStalled;
+  }
+
+  void stop() {
+    stopped.complete(null);
+    if (inner != null) {
+      inner.close();
+    }
+  }
+}

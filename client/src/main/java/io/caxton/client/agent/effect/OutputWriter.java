@@ -1,0 +1,154 @@
+package io.caxton.client.agent.effect;
+
+import com.google.protobuf.ByteString;
+import io.caxton.v1.Part;
+import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RunItem;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Writes a run's streamed text. Code that runs again is compared with its own earlier text. */
+final class OutputWriter {
+  /** One pass of a scope's code, and how many bytes it has said. */
+  static final class Speaker {
+    private final String prefix;
+    private int said;
+
+    Speaker(String prefix) {
+      this.prefix = prefix;
+    }
+  }
+
+  /** Completes when everything that was said so far has been sent, or never will be. */
+  volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+
+  private final Invocation live;
+  private final OutputText text = new OutputText();
+  private int percent;
+  private long seq;
+  private boolean changed;
+  private boolean sending;
+
+  OutputWriter(Invocation live) {
+    this.live = live;
+  }
+
+  void load(List<Part> parts) {
+    parts.forEach(text::load);
+  }
+
+  void say(ByteString data) {
+    synchronized (live.lock) {
+      Scope scope = speakingScope();
+      if (!live.isOver(scope)) {
+        add(scope.speaker, data);
+      }
+    }
+  }
+
+  /** A streaming client calls back on its own threads, on behalf of a running step or effect. */
+  private Scope speakingScope() {
+    Scope root = live.root;
+    return ThreadScope.current()
+        .in(live)
+        .orElseGet(
+            () ->
+                root.tries()
+                    .filter(each -> each.says)
+                    .findFirst()
+                    .or(
+                        () ->
+                            root.tries()
+                                .findFirst()
+                                .filter(each -> !root.activity.isOutside(Thread.currentThread())))
+                    .map(each -> each.inner)
+                    .orElse(root));
+  }
+
+  /** Makes an effect's result the text that it has said. */
+  void sayResult(RecordedEffect effect) {
+    Speaker own = new Speaker(effect.getKey() + '/');
+    synchronized (live.lock) {
+      if (!effect.hasOrigin() && text.of(own.prefix).isEmpty()) {
+        // Earlier releases recorded all output as the handler's.
+        add(live.root.speaker, effect.getResult());
+      } else if (!text.hasNested(own.prefix)) {
+        add(own, effect.getResult());
+        finish(own);
+      }
+    }
+  }
+
+  void percent(int now) {
+    synchronized (live.lock) {
+      percent = now;
+      if (!live.root.closed) {
+        flush();
+      }
+    }
+  }
+
+  private void add(Speaker speaker, ByteString data) {
+    ByteString earlier = text.of(speaker.prefix);
+    ByteString known =
+        earlier.substring(
+            Math.min(earlier.size(), speaker.said),
+            Math.min(earlier.size(), speaker.said + data.size()));
+    if (!data.startsWith(known)) {
+      finish(speaker);
+      known = ByteString.EMPTY;
+    }
+    speaker.said += data.size();
+    if (data.size() > known.size()) {
+      text.append(speaker.prefix, data.substring(known.size()));
+      flush();
+    }
+  }
+
+  /** Takes back what an earlier pass said beyond this one. Needs the lock. */
+  void finish(Speaker speaker) {
+    if (text.of(speaker.prefix).size() > speaker.said) {
+      text.takeBack(speaker.prefix, speaker.said);
+      flush();
+    }
+  }
+
+  private void flush() {
+    if (!changed) {
+      changed = true;
+      written = new CompletableFuture<>();
+    }
+    if (!sending) {
+      sending = true;
+      live.hold(1, 0);
+      Threads.start(this::drain);
+    }
+  }
+
+  /** Sends one part at a time, with all the text that has accumulated meanwhile. */
+  private void drain() {
+    live.journal.held.join();
+    while (true) {
+      Part.Builder part;
+      Optional<CompletableFuture<Void>> completed;
+      synchronized (live.lock) {
+        sending = changed;
+        if (!changed) {
+          live.hold(-1, 0);
+          return;
+        }
+        part = text.nextPart().setSeq(++seq).setPercent(percent);
+        changed = !text.isSent();
+        completed = changed ? Optional.empty() : Optional.of(written);
+      }
+      try {
+        live.journal.send(RunItem.newBuilder().setPart(part));
+      } catch (RuntimeException rejected) {
+
+        live.scheduler.fail(rejected);
+      }
+      completed.ifPresent(future -> future.complete(null));
+    }
+  }
+}

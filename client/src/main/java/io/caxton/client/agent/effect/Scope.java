@@ -1,0 +1,92 @@
+package io.caxton.client.agent.effect;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** The handler itself, or one try of a step or effect, whose key prefixes nested keys. */
+final class Scope {
+  final Invocation live;
+  final String prefix;
+  final Activity activity = new Activity();
+  final OutputWriter.Speaker speaker;
+
+  /** The keys that were used with this prefix, and the scope that used each. */
+  final Map<String, Scope> keys = new HashMap<>();
+
+  /** The operations of this process that have no outcome yet. */
+  final Set<Operation> running = new LinkedHashSet<>();
+
+  /** Each completes after the callbacks of a future that the code was given. */
+  final Set<CompletableFuture<Void>> callbacks = new HashSet<>();
+
+  final Set<Waiter> waiters = new HashSet<>();
+
+  /** The thread on which the engine called the code. */
+  volatile Thread main;
+
+  boolean returned;
+  volatile boolean closed;
+
+  /** The attempt ended inside this scope, so what its code returns is not its outcome. */
+  volatile boolean incomplete;
+
+  private DeliveryQueue queue;
+
+  Scope(Invocation live, String prefix) {
+    this.live = live;
+    this.prefix = prefix;
+    speaker = new OutputWriter.Speaker(prefix);
+  }
+
+  boolean isRoot() {
+    return prefix.isEmpty();
+  }
+
+  boolean hasOperations() {
+    return queue != null;
+  }
+
+  DeliveryQueue queue() {
+    if (queue == null) {
+      queue = new DeliveryQueue(live.history, prefix, activity);
+    }
+    return queue;
+  }
+
+  /** Whether its code, and all code inside it, only waits for the cluster. */
+  boolean isIdle(boolean writesStalled) {
+    return !waiters.isEmpty()
+        && running.stream().allMatch(operation -> operation.isIdle(writesStalled))
+        && !activity.isActive()
+        && (isRoot() || !activity.isHeldUp());
+  }
+
+  /** The operations inside this scope whose code is running, innermost first. */
+  Stream<Operation> tries() {
+    return running.stream()
+        .filter(each -> each.inner != null)
+        .flatMap(each -> Stream.concat(each.inner.tries(), Stream.of(each)));
+  }
+
+  void wakeAll() {
+    List.copyOf(waiters).forEach(Waiter::wake);
+  }
+
+  void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    List.copyOf(running).forEach(Operation::stop);
+    if (!isRoot() && !returned && !incomplete && activity.isOutside(main)) {
+      main.interrupt();
+    }
+    wakeAll();
+  }
+}

@@ -1,0 +1,153 @@
+package io.caxton.client.agent.effect;
+
+import com.google.common.base.Ascii;
+import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.agent.Suspended;
+import io.caxton.v1.AwaitOutcomes;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunResult;
+import io.caxton.v1.Suspend;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** Decides on what terms an idle run is suspended, and suspends one whose handler is not cached. */
+final class Suspension {
+  private static final long CENTURY_MILLIS = 100 * 365 * 86_400_000L;
+  private static final long UNSEEN_THREADS_MILLIS = 600_000;
+  private static final long RECHECK_MILLIS_MIN = 10_000;
+  private static final int REASON_CHARACTERS_MAX = 240;
+
+  // How long a handler that cannot be cached keeps its grant for a thread, a lock and a timer.
+  private static final long THREAD_MILLIS = 100;
+  private static final long LOCK_MILLIS = 1_000;
+  private static final long TIMER_MILLIS = 60_000;
+
+  /** The waits that only the worker knows. */
+  final List<Pauses.Pause> pauses = new ArrayList<>();
+
+  long idleSinceMillis;
+
+  /** What is sent once the handler has unwound. */
+  volatile Optional<AwaitOutcomes> pending = Optional.empty();
+
+  /** The suspension has released the task. */
+  boolean released;
+
+  private final Invocation live;
+  private final Exchange exchange;
+
+  Suspension(Invocation live, Exchange exchange) {
+    this.live = live;
+    this.exchange = exchange;
+  }
+
+  static boolean pins(Suspend terms) {
+    return terms.getProvisionalMillis() == CENTURY_MILLIS;
+  }
+
+  Optional<Pauses.Pause> firstPause() {
+    return pauses.isEmpty()
+        ? exchange.stall
+        : Stream.concat(pauses.stream(), exchange.stall.stream())
+            .min(Comparator.comparingLong(Pauses.Pause::endMillis));
+  }
+
+  /** Returns nothing while the run must keep its grant. */
+  Optional<Suspend> terms() {
+    Scope root = live.root;
+    Optional<Pauses.Pause> pause = firstPause();
+    if (pause.isEmpty() && !exchange.isWaiting()) {
+      return Optional.empty();
+    }
+    if (!root.isIdle(exchange.stall.isPresent())) {
+      if (root.running.isEmpty() && !root.waiters.isEmpty()) {
+        live.scheduler.wakeIn(THREAD_MILLIS);
+      }
+      return Optional.empty();
+    }
+    boolean inBody = root.running.stream().anyMatch(each -> each.inner != null || each.racing);
+    OptionalInt cacheSize = live.host.cacheSize();
+    Suspend.Builder terms = Suspend.newBuilder();
+    long wake = pause.map(each -> Math.max(1, each.leftMillis())).orElse(Threads.FOREVER);
+    if (cacheSize.isEmpty()) {
+      idleSinceMillis = idleSinceMillis == 0 ? Threads.millis() : idleSinceMillis;
+      long left = idleSinceMillis + lingerMillis(inBody) - Threads.millis();
+      if (left > 0) {
+        live.scheduler.wakeIn(left);
+        return Optional.empty();
+      }
+      wake = isHeldUp() ? Math.min(wake, recheckMillis()) : wake;
+    } else if (inBody || !pauses.isEmpty() || root.activity.mayAdvance()) {
+      terms.setCached(true).setProvisionalMillis(CENTURY_MILLIS);
+    } else if (cacheSize.getAsInt() > 0) {
+      // The handler may have given work to a pool that it did not create.
+      terms.setCached(true).setProvisionalMillis(UNSEEN_THREADS_MILLIS);
+    }
+    pause.ifPresent(
+        each ->
+            terms.setReason(
+                Ascii.truncate(
+                    each.reason().replaceAll("\\P{ASCII}", "?"), REASON_CHARACTERS_MAX, "")));
+    return Optional.of(terms.setWakeMillis(wake == Threads.FOREVER ? 0 : wake).build());
+  }
+
+  private boolean isHeldUp() {
+    Activity activity = live.root.activity;
+    return activity.isHeldUp()
+        || (activity.unseenThreads.get() > 0 && activity.isOutside(live.root.main));
+  }
+
+  private long lingerMillis(boolean inBody) {
+    long soon = live.history.latestWallMillis + TIMER_MILLIS;
+    if (inBody
+        && exchange.awaits("").getKeysList().stream()
+            .map(key -> live.history.entries.get(key).getDueWallMillis())
+            .anyMatch(due -> due > 0 && due < soon)) {
+      return TIMER_MILLIS;
+    }
+    if (isHeldUp()) {
+      return LOCK_MILLIS;
+    }
+    return live.root.activity.mayAdvance() ? THREAD_MILLIS : 0;
+  }
+
+  /** When to replay an unwound handler that could have advanced. It doubles without progress. */
+  long recheckMillis() {
+    long latest = live.history.latestWallMillis;
+    return Math.max(RECHECK_MILLIS_MIN, latest == 0 ? 0 : System.currentTimeMillis() - latest);
+  }
+
+  /** The handler keeps its grant while it unwinds, so its finally blocks overlap with no replay. */
+  void unwind(Suspend terms) {
+    AwaitOutcomes.Builder awaits = exchange.awaits("");
+    if (Exchange.canWake(awaits, terms)) {
+      pending = Optional.of(awaits.setSuspend(terms).build());
+      live.scheduler.close(
+          new Suspended(
+              Stream.concat(exchange.blocked.stream(), awaits.getKeysList().stream())
+                  .findFirst()
+                  .orElse(terms.getReason())));
+    }
+  }
+
+  /**
+   * Sends the pending suspension, if there is one. Throws if the handler must run again instead.
+   */
+  void complete() {
+    if (pending.isPresent()) {
+      RunResult result =
+          live.journal.send(
+              RunItem.newBuilder().setAwaits(pending.get().toBuilder().setSeen(live.history.seen)));
+      released = result.getOutcomes().getSuspended();
+      if (!released && result.getWaitsFor().isEmpty()) {
+        // The cluster never takes a release with a delay for a suspension.
+        throw RetryAfter.release(Duration.ofMillis(1), "the run can already continue");
+      }
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.caxton.client.agent.effect;
+
+import com.google.common.base.Throwables;
+import io.caxton.client.QuotaExceeded;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.RetryAfter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
+
+/** What steps and effects have in common: running user code, and deciding when to run it again. */
+final class Tries {
+  private static final long PAUSE_MILLIS_MAX = 60_000;
+  private static final long ATTEMPT_PAUSE_MILLIS = 200;
+
+  /** The code of tries that timed out, which may still be running. */
+  final List<CompletableFuture<?>> stragglers = new ArrayList<>();
+
+  private final Invocation live;
+  private final Operation operation;
+  private final EffectPolicy policy;
+  private final Pauses pauses;
+  private int attempts;
+  private int rejections;
+
+  Tries(Operation operation, EffectPolicy policy) {
+    live = operation.scope.live;
+    this.operation = operation;
+    this.policy = policy;
+    pauses = new Pauses(live, operation);
+  }
+
+  static long doubled(long first, int times, long max) {
+    return (long) Math.min((double) Math.max(first, max), Math.scalb((double) first, times));
+  }
+
+  long pauseMillis(int failures, Optional<Duration> retryAfter) {
+    return Math.max(
+        doubled(policy.pause().toMillis(), failures - 1, PAUSE_MILLIS_MAX),
+        retryAfter.map(Duration::toMillis).orElse(0L));
+  }
+
+  boolean isFinal(Exception error) {
+    return error instanceof FinalFailure
+        || policy.retryIf().filter(test -> !test.test(error)).isPresent();
+  }
+
+  /** Waits until the operation may act, which includes any pause of an earlier invocation. */
+  void admit() {
+    pauses.admit();
+    List<String> earlier = live.history.pauses(operation.key);
+    if (!earlier.isEmpty()) {
+      attempts =
+          Math.max(
+              attempts,
+              (int) earlier.stream().filter(name -> name.startsWith(chargedPause())).count());
+      pauses.backOff(earlier.getLast(), 0);
+    }
+  }
+
+  /** A redriven task has another id, and new attempts. */
+  private String chargedPause() {
+    return "c%04x".formatted(live.journal.subject.getTaskId().hashCode() & 0xffff);
+  }
+
+  /** Ends the attempt, or acts as if it had if that would interrupt other steps or effects. */
+  void postpone(RuntimeException error) {
+    if (error instanceof QuotaExceeded full) {
+      pauses.idle(Pauses.Pause.after(full, rejections++).start(live));
+      return;
+    }
+    synchronized (live.lock) {
+      if (attempts == 0 && live.root.running.equals(Set.of(operation))) {
+        throw error;
+      }
+    }
+    long millis =
+        error instanceof RetryAfter retry
+            ? retry.delay().toMillis()
+            : doubled(ATTEMPT_PAUSE_MILLIS, attempts, PAUSE_MILLIS_MAX);
+    boolean charged = !(error instanceof RetryAfter retry) || retry.charged();
+    if (charged) {
+      if (live.host.attempt() + attempts >= live.journal.attemptsMax()) {
+        // A FinalFailure would drop a message instead of dead-lettering it.
+        throw attempts == 0 || live.journal.subject.hasMessage()
+            ? error
+            : new FinalFailure(error.toString(), error);
+      }
+      attempts++;
+    }
+    pauses.backOff(
+        (charged ? chargedPause() : "x")
+            + Integer.toHexString(ThreadLocalRandom.current().nextInt()),
+        millis);
+  }
+
+  /**
+   * Runs one try.
+   *
+   * @param detached whether code that ignores its interrupt is left behind when the operation is
+   *     stopped
+   * @param speaks whether this replaces what earlier tries said
+   * @throws ExecutionException with the exception of the code
+   */
+  <T> T once(Callable<T> code, boolean detached, boolean speaks) throws ExecutionException {
+    Scope scope = new Scope(live, operation.key + '/');
+    synchronized (live.lock) {
+      if (operation.stopped.isDone()) {
+        throw new Dropped();
+      }
+      operation.inner = scope;
+    }
+    FutureTask<T> task = new FutureTask<>(() -> inside(scope, code));
+    if (detached || policy.timeout().isPresent()) {
+      runInTime(scope, task);
+    } else {
+      task.run();
+    }
+    boolean timedOut;
+    synchronized (live.lock) {
+      timedOut = !task.isDone();
+      operation.inner = null;
+      if (speaks && !scope.incomplete && !scope.closed) {
+        live.output.finish(scope.speaker);
+      }
+      scope.close();
+      // The attempt ended inside the try, even if the code caught that.
+      if (scope.incomplete) {
+        if (!operation.stopped.isDone()) {
+          operation.scope.incomplete = true;
+          operation.scope.wakeAll();
+        }
+        throw new Dropped();
+      }
+    }
+    if (!timedOut && task.state() == Future.State.SUCCESS) {
+      return task.resultNow();
+    }
+    throw failure(
+        timedOut
+            ? new TimeoutException("no result within " + limitMillis() + " ms")
+            : task.exceptionNow());
+  }
+
+  private ExecutionException failure(Throwable thrown) {
+    if (thrown instanceof InterruptedException
+        && Thread.currentThread().equals(operation.caller)
+        && !operation.caller.equals(operation.scope.main)) {
+      Thread.currentThread().interrupt();
+    }
+    if (Thread.currentThread().isInterrupted() || live.host.isStopped()) {
+      pauses.interrupted();
+    }
+    if (operation.stopped.isDone()) {
+      throw new Dropped();
+    }
+    Throwables.throwIfInstanceOf(thrown, Error.class);
+    return new ExecutionException("", thrown);
+  }
+
+  private long limitMillis() {
+    return policy.timeout().map(Duration::toMillis).orElse(Threads.FOREVER);
+  }
+
+  private void runInTime(Scope scope, Runnable task) {
+    CompletableFuture<Void> job = CompletableFuture.runAsync(task, Threads::start);
+    Journal journal = live.journal;
+    for (long left = limitMillis(); left > 0 && !job.isDone() && !operation.stopped.isDone(); ) {
+      Threads.await(left, pauses::interrupted, job, operation.stopped);
+      synchronized (live.lock) {
+        if (!scope.hasOperations()) {
+          break;
+        }
+      }
+      // The time for which the run was suspended inside this try does not count.
+      Threads.await(Threads.FOREVER, pauses::interrupted, job, operation.stopped, journal.held);
+      left = journal.heldSinceMillis + limitMillis() - Threads.millis();
+    }
+    stragglers.add(job);
+  }
+
+  private <T> T inside(Scope scope, Callable<T> code) throws Exception {
+    synchronized (live.lock) {
+      live.check(scope);
+      scope.main = Thread.currentThread();
+      scope.activity.enter(scope.main);
+    }
+    ThreadScope before = new ThreadScope(scope, true, false).bind();
+    try {
+      return new QuotaWait(scope).during(code);
+    } finally {
+      live.finish(scope);
+      before.bind();
+    }
+  }
+}

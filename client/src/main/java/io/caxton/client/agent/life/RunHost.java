@@ -1,0 +1,185 @@
+package io.caxton.client.agent.life;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.caxton.client.CaxtonException;
+import io.caxton.client.agent.effect.Host;
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.Scheduler;
+import io.caxton.v1.Grant;
+import io.caxton.v1.RunItem;
+import io.caxton.v1.RunOutcomes;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Connects an invocation with the grants of its task, and keeps it while it has none. */
+final class RunHost implements Host {
+  private static final long IDLE_SECONDS = 60;
+
+  final LiveRun run;
+  private final AgentLife agent;
+  private final RunningTask task;
+  private final Scheduler scheduler;
+  private final Semaphore events = new Semaphore(0);
+
+  /** A later grant of the task that arrived on the stream or in a renewal. */
+  private final AtomicReference<Grant> offered = new AtomicReference<>();
+
+  private volatile boolean parked;
+  private volatile boolean woken;
+  private volatile boolean wanted;
+  private volatile boolean evicted;
+
+  RunHost(AgentLife agent, RunningTask task, String runId, Thread handler) {
+    this.agent = agent;
+    this.task = task;
+    run =
+        new LiveRun(
+            agent.line(),
+            RunItem.newBuilder().setTaskId(task.taskId()).setFence(task.fence()),
+            runId,
+            this,
+            handler);
+    scheduler = run.scheduler();
+  }
+
+  @Override
+  public boolean isStopped() {
+    return task.cancelled();
+  }
+
+  @Override
+  public int attempt() {
+    return task.attempt();
+  }
+
+  @Override
+  public OptionalInt cacheSize() {
+    return agent.closedToGrants() || agent.line().isOlder() ? OptionalInt.empty() : task.cacheSize;
+  }
+
+  @Override
+  public boolean isNotified() {
+    return agent.intake().reportsChanges() && !agent.closedToGrants();
+  }
+
+  @Override
+  public void wanted() {
+    if (!wanted) {
+      wanted = true;
+      wake();
+    }
+  }
+
+  private void wake() {
+    woken = true;
+    events.release();
+  }
+
+  void evict() {
+    evicted = true;
+    events.release();
+  }
+
+  /** Returns false if the handler is gone. */
+  boolean changed() {
+    if (parked) {
+      wake();
+    } else {
+      scheduler.notified();
+    }
+    return !scheduler.isClosed();
+  }
+
+  void refresh() {
+    if (!scheduler.isSuspended()) {
+      scheduler.notified();
+    }
+  }
+
+  boolean offer(Grant grant) {
+    if (!scheduler.isSuspended() || grant.getFence() <= task.fence()) {
+      return false;
+    }
+    offered.set(grant);
+    wake();
+    return scheduler.isSuspended() || !offered.compareAndSet(grant, null);
+  }
+
+  @Override
+  public void park(boolean pinned) {
+    parked = true;
+    task.park();
+    try {
+      Optional<RunOutcomes> outcomes = awaitGrant(pinned);
+      if (outcomes.isPresent()) {
+        scheduler.resumed(outcomes.get(), this::reset);
+      } else {
+        giveUp(pinned);
+      }
+    } finally {
+      Grant next = offered.getAndSet(null);
+      if (next != null && next.getFence() > task.fence()) {
+        agent.runs().redelivered(List.of(next));
+      }
+    }
+  }
+
+  private void reset() {
+    parked = false;
+    woken = false;
+    wanted = false;
+    evicted = false;
+    events.drainPermits();
+  }
+
+  /** Returns the new outcomes once the task has a grant and a slot again. */
+  private Optional<RunOutcomes> awaitGrant(boolean pinned) {
+    agent.cache().add(this, pinned, task.cacheSize.orElseThrow());
+    try {
+      if (scheduler.isClosed()) {
+        wanted();
+      }
+      while (Uninterruptibles.tryAcquireUninterruptibly(
+          events, pinned ? Long.MAX_VALUE : IDLE_SECONDS, TimeUnit.SECONDS)) {
+        events.drainPermits();
+        if (evicted || scheduler.isClosed()) {
+          break;
+        }
+        if (!woken) {
+          continue;
+        }
+        woken = false;
+        long sentNanos = agent.nanoTime();
+        RunOutcomes outcomes = scheduler.resume(pinned || wanted || agent.runs().hasFreeSlot());
+        if (outcomes.hasGrant()) {
+          agent.cache().remove(this);
+          return task.resume(outcomes.getGrant(), sentNanos)
+              ? Optional.of(outcomes)
+              : Optional.empty();
+        }
+      }
+    } catch (CaxtonException gone) {
+      AgentLife.LOG.log(Level.DEBUG, "run " + task.taskId() + " was not resumed", gone);
+    } finally {
+      agent.cache().remove(this);
+    }
+    return Optional.empty();
+  }
+
+  private void giveUp(boolean pinned) {
+    scheduler.evict();
+    if (agent.over()) {
+      return;
+    }
+    if (woken || wanted) {
+      scheduler.resume(false);
+    } else if (pinned && evicted && !agent.closedToGrants()) {
+      scheduler.resumeLater();
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package io.caxton.testkit;
+
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.protobuf.ByteString;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.Observer;
+import io.caxton.client.codec.Codec;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.v1.NewTask;
+import io.caxton.v1.RunItem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * One run of a {@link RunCheck}: it injects the interruption, and compares the handler's passes.
+ */
+final class Trial {
+  /**
+   * A choice between two equally likely branches escapes so many replays once in a million checks.
+   */
+  private static final int FINAL_REPLAYS = 20;
+
+  final String id = "check-" + UUID.randomUUID();
+
+  /** What the effect whose response was lost has returned. */
+  final Map<String, ByteString> lost = new ConcurrentHashMap<>();
+
+  // Operations are chosen by number, from 1, because keys can differ between runs.
+  private final int replayAfter;
+  private final int loseResponse;
+
+  // Guarded by this.
+  private final Set<String> observed = new HashSet<>();
+  private final Multiset<String> calls = LinkedHashMultiset.create();
+  private final Set<String> begun = new LinkedHashSet<>();
+  private final Map<String, String> requests = new HashMap<>();
+  private final List<Object> results = new ArrayList<>();
+  private int finalReplays;
+  private String interruption = "";
+  private Optional<String> divergence = Optional.empty();
+
+  private Trial(int replayAfter, int loseResponse, int finalReplays) {
+    this.replayAfter = replayAfter;
+    this.loseResponse = loseResponse;
+    this.finalReplays = finalReplays;
+  }
+
+  static Trial uninterrupted() {
+    return new Trial(0, 0, 0);
+  }
+
+  /** Returns a trial for each point at which this one could have been interrupted. */
+  synchronized List<Trial> interruptions() {
+    List<Trial> trials = new ArrayList<>(List.of(new Trial(0, 0, FINAL_REPLAYS)));
+    IntStream.rangeClosed(1, observed.size()).forEach(n -> trials.add(new Trial(n, 0, 0)));
+    IntStream.rangeClosed(1, calls.size()).forEach(n -> trials.add(new Trial(0, n, 0)));
+    return trials;
+  }
+
+  <O> O pass(DurableRun run, Codec codec, Callable<O> handler) throws Exception {
+    if (!run.id().equals(id)) {
+      return handler.call();
+    }
+    Pass pass = new Pass((LiveRun) run.untyped());
+    pass.run.observe(pass);
+    O result = handler.call();
+    pass.run.requireActive();
+    pass.returned(result, codec);
+    return result;
+  }
+
+  synchronized String explain(Throwable problem) {
+    String repeats =
+        calls.entrySet().stream()
+            .filter(call -> call.getCount() > 1)
+            .map(
+                call ->
+                    "\nThe code of effect '%s' completed %d times. If it acted more than once, pass call.idempotencyKey() to the service, or use a look-up or holdFor."
+                        .formatted(call.getElement(), call.getCount()))
+            .collect(Collectors.joining());
+    return (interruption.isEmpty() ? "Without an interruption" : "With " + interruption)
+        + ": "
+        + divergence
+            .map(
+                what ->
+                    what
+                        + ". Outside steps and effects, use only the input and recorded results. A"
+                        + " replay skips the code of a step, so return what it computes instead of"
+                        + " changing a variable.")
+            .orElse(problem + repeats);
+  }
+
+  private static boolean isSame(Object one, Object other, Codec codec) {
+    try {
+      return Objects.deepEquals(one, other)
+          || (one != null
+              && other != null
+              && Objects.deepEquals(
+                  codec.encode(one, one.getClass()), codec.encode(other, other.getClass())));
+    } catch (RuntimeException needsDeclaredType) {
+      return String.valueOf(one).equals(String.valueOf(other));
+    }
+  }
+
+  private final class Pass implements Observer {
+    private final LiveRun run;
+    private final Set<String> own = new HashSet<>();
+
+    Pass(LiveRun run) {
+      this.run = run;
+    }
+
+    @Override
+    public void began(String key) {
+      synchronized (Trial.this) {
+        own.add(key);
+        if (begun.add(key) && !results.isEmpty()) {
+          throw diverged("a replay began '" + key + "', which the first pass did not");
+        }
+      }
+    }
+
+    @Override
+    public void requested(String key, RunItem item) {
+      NewTask child = item.getChild().getTask();
+      String request =
+          String.join(
+                  " ",
+                  child.getQueue(),
+                  child.getOrderingKey(),
+                  child.getPayload().toStringUtf8(),
+                  item.getCleanup().getPayload().toStringUtf8(),
+                  item.getQuestion().getPermits(),
+                  item.getReceive().getName())
+              .strip();
+      synchronized (Trial.this) {
+        String first = requests.computeIfAbsent(key, unused -> request);
+        if (own.contains(key) && !first.equals(request)) {
+          throw diverged(
+              "'%s' was started with <%s>, but a replay gave it <%s>"
+                  .formatted(key, first, request));
+        }
+      }
+    }
+
+    @Override
+    public void observed(String key) {
+      synchronized (Trial.this) {
+        if (observed.add(key) && observed.size() == replayAfter) {
+          throw replay("'" + key + "'");
+        }
+      }
+    }
+
+    @Override
+    public void called(String key, ByteString result) throws TimeoutException {
+      synchronized (Trial.this) {
+        calls.add(key);
+        if (calls.size() == loseResponse) {
+          lost.put(key, result);
+          interruption = "a lost response of effect '" + key + "'";
+          throw new TimeoutException("the check dropped this response");
+        }
+      }
+    }
+
+    @Override
+    public boolean skipsBackoffs() {
+      return true;
+    }
+
+    void returned(Object result, Codec codec) {
+      synchronized (Trial.this) {
+        for (String key : begun) {
+          if (!own.contains(key)) {
+            throw diverged("a replay did not begin '" + key + "', which an earlier pass did");
+          }
+        }
+        results.add(result);
+        if (!isSame(results.getFirst(), result, codec)) {
+          throw diverged(
+              "the handler returned <%s>, but <%s> after replaying %s"
+                  .formatted(results.getFirst(), result, begun));
+        }
+        if (finalReplays-- > 0) {
+          throw replay("the last operation");
+        }
+      }
+    }
+
+    private RuntimeException replay(String after) {
+      interruption = "a replay after " + after;
+      return run.fail(RetryAfter.release(Duration.ZERO, interruption));
+    }
+
+    private RuntimeException diverged(String what) {
+      divergence = divergence.or(() -> Optional.of(what));
+      return run.fail(new FinalFailure(what));
+    }
+  }
+}

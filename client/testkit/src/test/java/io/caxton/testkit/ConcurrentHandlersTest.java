@@ -1,0 +1,176 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.HistoryEntry;
+import io.caxton.client.durable.RunHandle;
+import io.caxton.client.durable.StepPolicy;
+import io.caxton.client.durable.Worker;
+import io.caxton.client.durable.WorkflowHandler;
+import io.caxton.v1.ReadPartsRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Ordinary threads and futures behave the same with and without replays. */
+class ConcurrentHandlersTest extends WorkflowTestBase {
+  private final CompletableFuture<String> gate = new CompletableFuture<>();
+
+  private String find(String name) throws Exception {
+    return name.equals("ann") ? gate.get() : name;
+  }
+
+  private static void replayOnce(DurableRun run) {
+    if (run.task().attempt() == 1) {
+      throw RetryAfter.failure(Duration.ZERO, "replay");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"virtual", "platform", "futures"})
+  void shouldDeliverOutcomesInTheirRecordedOrder(String kind) throws Exception {
+    ExecutorService pool =
+        closing(
+            kind.equals("virtual")
+                ? Executors.newVirtualThreadPerTaskExecutor()
+                : Executors.newFixedThreadPool(2));
+    start(
+            (run, input) -> {
+              Function<String, CompletableFuture<String>> find =
+                  name ->
+                      kind.equals("futures")
+                          ? run.untyped()
+                              .effectAsync(name, EffectPolicy.REPEAT, call -> bytes(find(name)))
+                              .thenApply(ByteString::toStringUtf8)
+                          : CompletableFuture.supplyAsync(
+                              () -> run.step(name, String.class, () -> find(name)), pool);
+              Stream.of("ann", "bob")
+                  .map(
+                      name ->
+                          find.apply(name)
+                              .thenApply(this::note)
+                              .thenRun(() -> gate.complete("ann")))
+                  .toList()
+                  .forEach(CompletableFuture::join);
+              replayOnce(run);
+              return "";
+            })
+        .result(PATIENCE);
+    assertThat(calls).containsExactly("bob", "ann", "bob", "ann");
+  }
+
+  @Test
+  void shouldNotRestartAStepThatInvokeAnyCancelled() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+                note(
+                    pool.invokeAny(
+                        List.of(
+                            () ->
+                                run.step(
+                                    "slow",
+                                    String.class,
+                                    () ->
+                                        gate.complete(note("slow"))
+                                            + new CompletableFuture<String>().get()),
+                            () -> run.signal("unused", "go", String.class),
+                            () -> run.step("é@x", String.class, () -> "not " + gate.get()))));
+              }
+              replayOnce(run);
+              return run.signal("late", "go", String.class);
+            });
+    soon().until(() -> calls.size() >= 3);
+    handle.signal("go", "kept");
+    assertThat(handle.result(PATIENCE)).isEqualTo("kept");
+    assertThat(calls).containsExactly("slow", "not slow", "not slow");
+    assertThat(handle.history()).extracting(HistoryEntry::key).contains(":c3:a9:40x");
+  }
+
+  @Test
+  void shouldResumeWaitingRunsWithoutAReplayOrASlot() throws Exception {
+    closing(
+        Worker.builder(client)
+            .concurrency(1)
+            .handle(
+                FLOW,
+                (run, input) -> {
+                  run.sleep(note(input), Duration.ofMillis(10));
+                  return input.length() == 1 ? "" : run.call("next", FLOW, input.substring(1));
+                })
+            .start());
+    FLOW.submit(client, "abc").result(PATIENCE);
+    assertThat(calls).containsExactly("abc", "bc", "c");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void shouldContinueAThreadBehindASharedLimiter(boolean restart) throws Exception {
+    WorkflowHandler<String, String> handler =
+        (run, input) -> {
+          var unused =
+              CompletableFuture.runAsync(
+                  () -> {
+                    String reply = gate.join();
+                    run.step("send", () -> FLOW.handle(client, run.id()).signal("reply", reply));
+                  },
+                  Thread::startVirtualThread);
+          return run.signal("reply", "reply", String.class);
+        };
+    Worker first = serve(FLOW, handler);
+    RunHandle<String> handle = FLOW.submit(client, "");
+    awaitSuspended(handle, "reply");
+    if (restart) {
+      first.close();
+      serve(FLOW, handler);
+    }
+    gate.complete("pong");
+    assertThat(handle.result(PATIENCE)).isEqualTo("pong");
+  }
+
+  @Test
+  void shouldKeepTextThroughRetriesAndReplays() throws Exception {
+    ExecutorService callbacks = closing(Executors.newSingleThreadExecutor());
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              run.say("> ");
+              run.step(
+                  "draft",
+                  String.class,
+                  StepPolicy.tries(2, Duration.ZERO),
+                  () -> {
+                    callbacks.submit(() -> run.say(calls.isEmpty() ? "Oops." : "Draft.")).get();
+                    return note("try") + calls.get(1);
+                  });
+              replayOnce(run);
+              run.say(" Sent.");
+              return "";
+            });
+    StringBuilder text = new StringBuilder();
+    client
+        .runs()
+        .follow(
+            ReadPartsRequest.newBuilder().setTaskId(handle.id()).build(),
+            part ->
+                text.replace(
+                    (int) part.getOffsetBytes(), text.length(), part.getBody().toStringUtf8()))
+        .get(30, TimeUnit.SECONDS);
+    assertThat(text).hasToString("> Draft. Sent.");
+  }
+}

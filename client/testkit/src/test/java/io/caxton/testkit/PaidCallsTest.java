@@ -1,0 +1,179 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.Failures;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.OperationFailed;
+import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.durable.Pending;
+import io.caxton.client.durable.RunHandle;
+import io.caxton.client.durable.StepPolicy;
+import io.caxton.client.run.Budgets;
+import io.caxton.v1.ChangeTasksRequest;
+import io.caxton.v1.TaskChange;
+import java.net.http.HttpHeaders;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A call is repeated only after a fault of its own, and only as its policy allows. */
+@Tag("slow")
+class PaidCallsTest extends WorkflowTestBase {
+  public static final class Rejected extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    public Rejected(String status) {
+      super(status);
+    }
+
+    public int statusCode() {
+      return Integer.parseInt(getMessage());
+    }
+
+    public HttpHeaders headers() {
+      return HttpHeaders.of(
+          Map.of("Retry-After", List.of("3600")), (name, value) -> statusCode() == 429);
+    }
+  }
+
+  private final AtomicInteger tries = new AtomicInteger();
+
+  private String failing(Exception... errors) throws Exception {
+    if (tries.incrementAndGet() <= errors.length) {
+      throw errors[tries.get() - 1];
+    }
+    return "ok";
+  }
+
+  @Test
+  void shouldKeepDoubtWithoutRepeatingASiblingThatWaits() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              Pending<String> pay =
+                  run.startEffect(
+                      "pay",
+                      String.class,
+                      EffectPolicy.holdFor("ops"),
+                      call -> note("sent") + run.signal("done", "done", String.class));
+              return run.effect(
+                      "other",
+                      String.class,
+                      call -> failing(new TimeoutException(), new Rejected("409")))
+                  + pay.get();
+            });
+    awaitSuspended(handle, "done");
+    handle.signal("done", "!");
+    assertThat(handle.result(PATIENCE)).isEqualTo("oksent!");
+    assertThat(calls).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldAwaitRetryAfterAndStopAtThePredicate(boolean step) {
+    Callable<String> body =
+        () -> failing(new Rejected("429"), new Rejected("429"), new Rejected("400"));
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              try {
+                return step
+                    ? run.step(
+                        "model",
+                        String.class,
+                        StepPolicy.DEFAULT.retryIf(Failures::isTransient),
+                        body)
+                    : run.effect(
+                        "model",
+                        String.class,
+                        EffectPolicy.REPEAT.retryIf(Failures::isTransient),
+                        call -> body.call());
+              } catch (OperationFailed failed) {
+                note(
+                    failed.type()
+                        + failed.status().orElseThrow()
+                        + (failed.getCause() instanceof Rejected));
+                run.sleep("replay", Duration.ofMinutes(1));
+                throw failed;
+              }
+            });
+    caxton.advance(Duration.ofMinutes(58));
+    assertThat(tries).hasValue(1);
+    caxton.advance(Duration.ofHours(2));
+    assertFailsOnce(handle, "400");
+    assertThat(tries).hasValue(3);
+    assertThat(calls).containsExactly("Rejected400true", "Rejected400true");
+    assertThat(ended(handle.id()).getFailures(0).getTraceback()).contains("PaidCallsTest.java");
+  }
+
+  @Test
+  void shouldNotPayAgainForAnUnusableResult() throws Exception {
+    RunHandle<String> handle =
+        start(
+            (run, input) ->
+                "" + run.effect("mail", Object.class, call -> new Thread(note("sent"))));
+    assertFailsOnce(handle, "the call was made");
+    ChangeTasksRequest redrive =
+        ChangeTasksRequest.newBuilder().setChange(TaskChange.TASK_CHANGE_REDRIVE).build();
+    client.tasks().change(redrive).join();
+    assertFailsOnce(handle, "the call was made");
+    handle.settle("mail", "by hand", "ops");
+    client.tasks().change(redrive).join();
+    assertThat(handle.result(PATIENCE)).isEqualTo("by hand");
+    assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void shouldLookUpAgainAfterTheThreadThatTimedOut() throws Exception {
+    CompletableFuture<String> looked = new CompletableFuture<>();
+    EffectCall<Optional<String>> lookUp =
+        call -> {
+          Optional<String> found = calls.stream().findFirst();
+          looked.complete("paid");
+          return found;
+        };
+    start(
+            (run, input) ->
+                run.effect(
+                    "pay",
+                    String.class,
+                    run.askOtherSide(String.class, lookUp)
+                        .timeout(Duration.ofMillis(300))
+                        .tries(2, Duration.ZERO),
+                    call -> note(looked.join())))
+        .result(PATIENCE);
+    assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void shouldChargeTheSumOfReportsAndStopAtAFinalFailure() {
+    client.budgets().put(Budgets.charge("acme", "tokens", 10_000), Duration.ZERO).join();
+    assertFailsOnce(
+        start(
+            (run, input) ->
+                run.effect(
+                    "model",
+                    String.class,
+                    EffectPolicy.REPEAT.tries(5, Duration.ZERO).charging("acme", "tokens", 1_000),
+                    call -> {
+                      failing(RetryAfter.release(Duration.ZERO, "busy"));
+                      call.spent("acme", "tokens", 300);
+                      call.spent("acme", "tokens", 20);
+                      throw new FinalFailure("declined");
+                    })),
+        "declined");
+    assertThat(budget().getSpent()).isEqualTo(320);
+  }
+}

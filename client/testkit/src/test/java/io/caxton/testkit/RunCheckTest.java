@@ -1,0 +1,106 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.durable.Ask;
+import io.caxton.client.durable.WorkflowHandler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class RunCheckTest extends WorkflowTestBase {
+  private RunCheck<String, String> check(WorkflowHandler<String, String> handler) {
+    return caxton.check(FLOW, handler, "in").setup(calls::clear);
+  }
+
+  private void assertFinds(RunCheck<String, String> check, String... words) {
+    assertThatThrownBy(() -> check.verify(result -> assertThat(calls).doesNotHaveDuplicates()))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll(words);
+  }
+
+  @Test
+  void shouldNameTheOperationOfEachMistake() {
+    assertFinds(
+        check((run, input) -> run.effect("pay", String.class, call -> note("paid"))),
+        "a lost response of effect 'pay'",
+        "completed 2 times");
+    assertFinds(
+        check(
+            (run, input) ->
+                run.step(
+                    "way-" + ThreadLocalRandom.current().nextBoolean(), String.class, () -> "")),
+        "a replay began 'way-");
+    assertFinds(
+        check(
+            (run, input) -> {
+              List<String> cart = new ArrayList<>();
+              run.step("fill", () -> cart.add("book"));
+              return cart.toString();
+            }),
+        "<[book]>",
+        "<[]>",
+        "fill");
+    assertFinds(
+        check((run, input) -> run.start("sub", CHILD, UUID.randomUUID().toString()).key()),
+        "'sub' was started with");
+    assertFinds(
+        check((run, input) -> run.signal("go", "go", String.class)).timeout(Duration.ofSeconds(1)),
+        "Without an interruption",
+        "did not end");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldPassACorrectAgent() {
+    AtomicInteger runs = new AtomicInteger();
+    check(
+            (run, input) -> {
+              for (int i = 0; i < 10; i++) {
+                run.scope(i).step("think", () -> {});
+                run.scope(i).effect("act", String.class, call -> note(call.idempotencyKey()));
+              }
+              return input;
+            })
+        .verify(
+            result -> {
+              runs.incrementAndGet();
+              assertThat(Set.copyOf(calls)).hasSize(10);
+            });
+    assertThat(runs).hasValue(2 + 20 + 10);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldSkipTimeWithoutOvertakingTheDriver() {
+    check(
+            (run, input) -> {
+              String child = run.call("child", CHILD, input);
+              boolean approved =
+                  run.approve("ok", Ask.of("Pay?").within(Duration.ofHours(1), "no"));
+              return child
+                  + approved
+                  + run.signal("never", "never", Duration.ofDays(2))
+                  + run.effect(
+                      "pay", String.class, EffectPolicy.holdFor("ops"), call -> note("paid"));
+            })
+        .serving(
+            worker ->
+                worker.handle(
+                    CHILD,
+                    (run, input) -> {
+                      run.sleep("month", Duration.ofDays(30));
+                      return input;
+                    }))
+        .drive(run -> run.awaitQuestion("ok", PATIENCE).answer("yes", "ops"))
+        .verify(result -> assertThat(result + calls).isEqualTo("intruefalsepaid[paid]"));
+  }
+}
