@@ -8,12 +8,15 @@ import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.Workflow;
+import io.caxton.client.durable.WorkflowHandler;
 import io.caxton.testkit.CaxtonExtension;
 import io.caxton.testkit.RunReplay;
 import io.caxton.testkit.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +43,23 @@ class TrialTest {
       assertTrue(run.isDone());
       assertEquals("billed A7", run.result());
     }
+  }
+
+  @Test
+  void billsOnce(TestCluster caxton) {
+    Set<String> bills = ConcurrentHashMap.newKeySet();
+    WorkflowHandler<String, String> handler =
+        (run, account) -> {
+          String plan = run.signal("plan", "plan", String.class);
+          run.effect("bill", Boolean.class, call -> bills.add(call.idempotencyKey()));
+          return plan;
+        };
+
+    caxton
+        .check(TRIAL, handler, "A7")
+        .setup(bills::clear)
+        .drive(run -> run.signal("plan", "yearly"))
+        .verify(plan -> assertEquals(1, bills.size()));
   }
 
   static String withGift(DurableRun run, String account) {

@@ -60,6 +60,11 @@ final class KeyedDispatcher implements TaskHandler {
     KeyedAgent<S> agent = method.agent();
     KeyedState<S> state =
         new KeyedState<>(agent, key, reader.read(agent.documentKey(key)), (LiveRun) run.untyped());
+    ((LiveRun) run.untyped())
+        .guardState(
+            state::toWrite,
+            "the state was changed inside '%s', which a replay skips. Return the value from the"
+                + " step or effect, and change the state after it");
     O result = HeldKeys.during(client, task, () -> handler.handle(run, state, input));
     task.writeOnCompletion(state.toWrite());
     return result;

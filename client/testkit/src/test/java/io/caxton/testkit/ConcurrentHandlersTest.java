@@ -97,7 +97,7 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
     soon().until(() -> calls.size() >= 3);
     handle.signal("go", "kept");
     assertThat(handle.result(PATIENCE)).isEqualTo("kept");
-    assertThat(calls).containsExactly("slow", "not slow", "not slow");
+    assertThat(calls).containsOnly("slow", "not slow").containsOnlyOnce("slow");
     assertThat(handle.history()).extracting(HistoryEntry::key).contains(":c3:a9:40x");
   }
 

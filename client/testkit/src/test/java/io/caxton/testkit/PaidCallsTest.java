@@ -8,9 +8,11 @@ import io.caxton.client.agent.Failures;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.durable.KeyedAgent;
 import io.caxton.client.durable.Pending;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.StepPolicy;
+import io.caxton.client.durable.Worker;
 import io.caxton.client.run.Budgets;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.TaskChange;
@@ -116,6 +118,18 @@ class PaidCallsTest extends WorkflowTestBase {
     assertThat(tries).hasValue(3);
     assertThat(calls).containsExactly("Rejected400true", "Rejected400true");
     assertThat(ended(handle.id()).getFailures(0).getTraceback()).contains("PaidCallsTest.java");
+  }
+
+  @Test
+  void shouldRejectKeyedStateThatAStepChanges() {
+    var add =
+        KeyedAgent.of("cart", int[].class, new int[1]).method("add", Void.class, Integer.class);
+    closing(
+        Worker.builder(client)
+            .handle(
+                add, (run, state, none) -> run.step("count", Integer.class, () -> ++state.get()[0]))
+            .start());
+    assertFailsOnce(add.forKey("ann").submit(client, null), "changed inside 'count'");
   }
 
   @Test

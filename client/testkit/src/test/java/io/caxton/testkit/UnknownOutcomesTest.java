@@ -201,7 +201,8 @@ class UnknownOutcomesTest extends RunTestBase {
           }
           soon().until(() -> payment.confirmed);
           assertThat(payment.keys).as(id).hasSize(1);
-          if (handler != Handler.MESSAGE) {
+          // A nested effect is retried in place, so that the enclosing one is not repeated.
+          if (handler != Handler.MESSAGE && payment.nesting == Nesting.NONE) {
             assertThat(ended(id).getFailures(0).getMessage()).as(id).contains("pay'");
           }
         });

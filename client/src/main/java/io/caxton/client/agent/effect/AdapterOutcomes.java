@@ -30,7 +30,7 @@ final class AdapterOutcomes {
   /** Builds the exception of a failed effect. An adapter restores the cause itself. */
   EffectFailed failed(RecordedEffect entry, EffectCall<?> call) {
     OperationFailed.Details details = Results.details(entry);
-    if (!(call instanceof AdapterCall adapter)) {
+    if (!(call instanceof AdapterCall adapter) || !details.traceback().isEmpty()) {
       return new EffectFailed(entry.getKey(), entry.getFailure(), details);
     }
     EffectFailed failure =

@@ -338,6 +338,6 @@ final class Effect {
         key,
         failure
             + ". The call will not be repeated. Correct the handler, give the effect its result"
-            + " with 'caxton run settle', and redrive the run");
+            + " with 'caxton effect settle', and redrive the run");
   }
 }

@@ -108,7 +108,11 @@ final class Exchange {
   /** Returns what the handler waits for, if the entry with the key {@code starting} exists. */
   AwaitOutcomes.Builder awaits(String starting) {
     Predicate<String> open = key -> key.equals(starting) || isOpen(key);
-    List<String> listed = eager.elementSet().stream().filter(open).limit(EAGER_LISTED_MAX).toList();
+    List<String> listed =
+        eager.elementSet().stream()
+            .filter(open)
+            .limit(live.journal.log.isOlder() ? Integer.MAX_VALUE : EAGER_LISTED_MAX)
+            .toList();
     return unlisted()
         .addAllKeys(lazy.elementSet().stream().filter(open).toList())
         .addAllKeys(listed)

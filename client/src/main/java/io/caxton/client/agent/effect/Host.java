@@ -26,10 +26,13 @@ public interface Host {
   /**
    * Keeps the suspended handler, and returns after calling {@link Scheduler#resumed} or {@link
    * Scheduler#evict}.
-   *
-   * @param pinned whether the handler has more state than its history
    */
-  default void park(boolean pinned) {}
+  default void park(Pin pin) {}
+
+  /** If not, a run with a call in progress keeps its grant, which slows the intake. */
+  default boolean hasRoomForCall() {
+    return true;
+  }
 
   /** The suspended handler needs a grant again. This must not block. */
   default void wanted() {}

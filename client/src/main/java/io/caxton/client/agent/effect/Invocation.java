@@ -49,6 +49,7 @@ final class Invocation {
   /** What the handler has reported of its task's charges. */
   volatile List<Charge> spent = List.of();
 
+  volatile Optional<GuardedState> guardedState = Optional.empty();
   volatile Observer observer = Observer.NONE;
   private final ReentrantLock loading = new ReentrantLock();
   private volatile boolean loaded;
@@ -166,7 +167,7 @@ final class Invocation {
         }
         waiter = new Waiter(scope, () -> {});
         scope.activity.leave(Thread.currentThread());
-        var unused = future.thenRun(waiter::wake);
+        future.thenRun(waiter::wake);
         scheduler.advance(scope);
       }
       waiter.await(this::interrupted);

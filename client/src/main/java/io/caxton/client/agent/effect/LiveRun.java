@@ -143,6 +143,13 @@ public final class LiveRun implements Run {
     return live.references();
   }
 
+  /**
+   * Fails the run if a step or effect changes the snapshot. The problem is formatted with its key.
+   */
+  public void guardState(Supplier<?> snapshot, String problem) {
+    live.guardedState = Optional.of(new GuardedState(snapshot, problem));
+  }
+
   public void observe(Observer observer) {
     live.observer = observer;
   }

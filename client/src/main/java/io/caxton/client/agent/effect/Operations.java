@@ -92,7 +92,7 @@ record Operations(Invocation live) {
     } catch (Dropped dropped) {
       // Whatever stopped the operation also wakes its waiters.
     } catch (RuntimeException thrown) {
-      var unused = live.fail(Results.explained(operation.key, thrown), scope);
+      live.fail(Results.explained(operation.key, thrown), scope);
     } catch (Error thrown) {
       var unused =
           live.fail(

@@ -36,6 +36,10 @@ final class OutputWriter {
 
   void load(List<Part> parts) {
     parts.forEach(text::load);
+    if (!parts.isEmpty() && parts.getLast().getSpansCount() == 0) {
+      // The cluster erases text without spans unless the last attempt writes a part.
+      flush();
+    }
   }
 
   void say(ByteString data) {

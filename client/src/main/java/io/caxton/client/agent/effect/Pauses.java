@@ -70,7 +70,7 @@ record Pauses(Invocation live, Operation operation) {
   void backOff(Object name, long millis) {
     String key = operation.key + Keys.RETRY + name;
     boolean exists = live.history.entries.containsKey(key);
-    if (!exists && millis <= BACKOFF_IN_WORKER_MILLIS) {
+    if (!exists && (millis <= BACKOFF_IN_WORKER_MILLIS || live.journal.log.isOlder())) {
       await(operation.stopped, live.observer.skipsBackoffs() ? 0 : millis);
       return;
     }

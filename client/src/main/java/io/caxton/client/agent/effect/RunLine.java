@@ -125,7 +125,7 @@ public final class RunLine implements RunLog {
     }
   }
 
-  /** Whether the cluster was below feature level 12 at the last write. */
+  @Override
   public boolean isOlder() {
     return older;
   }

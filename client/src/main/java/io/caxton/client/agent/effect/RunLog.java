@@ -28,6 +28,11 @@ public interface RunLog {
     return items.stream().map(this::record).toList();
   }
 
+  /** Whether the cluster was below feature level 12 at the last write. */
+  default boolean isOlder() {
+    return false;
+  }
+
   /** Returns the first parts of a task's output. */
   default List<Part> parts(String taskId, long count) {
     return List.of();

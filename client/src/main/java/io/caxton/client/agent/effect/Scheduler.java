@@ -341,7 +341,7 @@ public final class Scheduler {
         advance();
       }
       if (suspended) {
-        live.host.park(Suspension.pins(items.getFirst().getAwaits().getSuspend()));
+        live.host.park(suspension.pin);
       }
     } catch (RuntimeException | Error thrown) {
       giveUp(thrown instanceof RuntimeException error ? error : new IllegalStateException(thrown));

@@ -32,6 +32,9 @@ final class Suspension {
 
   long idleSinceMillis;
 
+  /** That of the latest terms. */
+  Pin pin = Pin.NOTHING;
+
   /** What is sent once the handler has unwound. */
   volatile Optional<AwaitOutcomes> pending = Optional.empty();
 
@@ -44,10 +47,6 @@ final class Suspension {
   Suspension(Invocation live, Exchange exchange) {
     this.live = live;
     this.exchange = exchange;
-  }
-
-  static boolean pins(Suspend terms) {
-    return terms.getProvisionalMillis() == CENTURY_MILLIS;
   }
 
   Optional<Pauses.Pause> firstPause() {
@@ -71,6 +70,8 @@ final class Suspension {
       return Optional.empty();
     }
     boolean inBody = root.running.stream().anyMatch(each -> each.inner != null || each.racing);
+    pin = root.activity.mayAdvance() ? Pin.BRANCH : Pin.NOTHING;
+    pin = inBody || !pauses.isEmpty() ? Pin.CALL : pin;
     OptionalInt cacheSize = live.host.cacheSize();
     Suspend.Builder terms = Suspend.newBuilder();
     long wake = pause.map(each -> Math.max(1, each.leftMillis())).orElse(Threads.FOREVER);
@@ -82,7 +83,10 @@ final class Suspension {
         return Optional.empty();
       }
       wake = isHeldUp() ? Math.min(wake, recheckMillis()) : wake;
-    } else if (inBody || !pauses.isEmpty() || root.activity.mayAdvance()) {
+    } else if (pin == Pin.CALL && !live.host.hasRoomForCall()) {
+      live.scheduler.wakeIn(LOCK_MILLIS);
+      return Optional.empty();
+    } else if (pin != Pin.NOTHING) {
       terms.setCached(true).setProvisionalMillis(CENTURY_MILLIS);
     } else if (cacheSize.getAsInt() > 0) {
       // The handler may have given work to a pool that it did not create.

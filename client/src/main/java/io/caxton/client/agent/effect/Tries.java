@@ -197,7 +197,11 @@ final class Tries {
     }
     ThreadScope before = new ThreadScope(scope, true, false).bind();
     try {
-      return new QuotaWait(scope).during(code);
+      return new QuotaWait(scope)
+          .during(
+              live.guardedState
+                  .<Callable<T>>map(state -> () -> state.around(operation, code))
+                  .orElse(code));
     } finally {
       live.finish(scope);
       before.bind();

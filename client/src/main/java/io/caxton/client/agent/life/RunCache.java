@@ -1,10 +1,13 @@
 package io.caxton.client.agent.life;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.caxton.client.agent.effect.Pin;
 import io.caxton.v1.Grant;
 import io.caxton.v1.HeldGrant;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.Map;
-import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds the invocations of an agent by task, and limits those that are suspended. */
@@ -12,10 +15,11 @@ final class RunCache {
   private final AgentLife agent;
   private final Map<String, RunHost> byTask = new ConcurrentHashMap<>();
 
-  // Guarded by this. Pinned runs have more state than their histories, so they have their own
-  // limit.
-  private final SequencedSet<RunHost> plain = new LinkedHashSet<>();
-  private final SequencedSet<RunHost> pinned = new LinkedHashSet<>();
+  /** Oldest first, and with a limit for each pin. Guarded by this. */
+  private final SetMultimap<Pin, RunHost> parked = LinkedHashMultimap.create();
+
+  /** Only these calls may be evicted, so that a burst of short waits repeats nothing. */
+  private final Set<RunHost> oldCalls = new HashSet<>();
 
   RunCache(AgentLife agent) {
     this.agent = agent;
@@ -29,24 +33,46 @@ final class RunCache {
     byTask.remove(taskId, host);
   }
 
-  synchronized void add(RunHost host, boolean pin, int size) {
-    SequencedSet<RunHost> hosts = pin ? pinned : plain;
+  synchronized void add(RunHost host, Pin pin, int size) {
+    Set<RunHost> hosts = parked.get(pin);
     hosts.add(host);
     if (agent.closedToGrants()) {
       host.evict();
-    } else if (hosts.size() > (pin ? Math.max(size, CachedHandler.CACHED_RUNS_DEFAULT) : size)) {
-      hosts.removeFirst().evict();
+    }
+    while (hosts.size() > limit(pin, size)) {
+      RunHost oldest = hosts.iterator().next();
+      if (pin == Pin.CALL && !oldCalls.contains(oldest)) {
+        break;
+      }
+      remove(oldest, pin);
+      oldest.evict();
     }
   }
 
-  synchronized void remove(RunHost host) {
-    plain.remove(host);
-    pinned.remove(host);
+  /** The handler has waited for a long time. Pinned ones do not expire. */
+  synchronized void age(RunHost host, Pin pin) {
+    if (pin == Pin.NOTHING) {
+      host.evict();
+    } else if (pin == Pin.CALL) {
+      oldCalls.add(host);
+    }
+  }
+
+  synchronized boolean hasRoomForCall(int size) {
+    return parked.get(Pin.CALL).size() - oldCalls.size() < limit(Pin.CALL, size);
+  }
+
+  private static int limit(Pin pin, int size) {
+    return pin == Pin.NOTHING ? size : Math.max(size, CachedHandler.CACHED_RUNS_DEFAULT);
+  }
+
+  synchronized void remove(RunHost host, Pin pin) {
+    parked.remove(pin, host);
+    oldCalls.remove(host);
   }
 
   synchronized void evictAll() {
-    plain.forEach(RunHost::evict);
-    pinned.forEach(RunHost::evict);
+    parked.values().forEach(RunHost::evict);
   }
 
   /** Returns whether a suspended handler takes care of this grant. */

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.effect.Host;
 import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.Pin;
 import io.caxton.client.agent.effect.Scheduler;
 import io.caxton.v1.Grant;
 import io.caxton.v1.RunItem;
@@ -111,15 +112,20 @@ final class RunHost implements Host {
   }
 
   @Override
-  public void park(boolean pinned) {
+  public boolean hasRoomForCall() {
+    return agent.cache().hasRoomForCall(task.cacheSize.orElseThrow());
+  }
+
+  @Override
+  public void park(Pin pin) {
     parked = true;
     task.park();
     try {
-      Optional<RunOutcomes> outcomes = awaitGrant(pinned);
+      Optional<RunOutcomes> outcomes = awaitGrant(pin);
       if (outcomes.isPresent()) {
         scheduler.resumed(outcomes.get(), this::reset);
       } else {
-        giveUp(pinned);
+        giveUp(pin != Pin.NOTHING);
       }
     } finally {
       Grant next = offered.getAndSet(null);
@@ -138,14 +144,17 @@ final class RunHost implements Host {
   }
 
   /** Returns the new outcomes once the task has a grant and a slot again. */
-  private Optional<RunOutcomes> awaitGrant(boolean pinned) {
-    agent.cache().add(this, pinned, task.cacheSize.orElseThrow());
+  private Optional<RunOutcomes> awaitGrant(Pin pin) {
+    boolean pinned = pin != Pin.NOTHING;
+    agent.cache().add(this, pin, task.cacheSize.orElseThrow());
     try {
       if (scheduler.isClosed()) {
         wanted();
       }
-      while (Uninterruptibles.tryAcquireUninterruptibly(
-          events, pinned ? Long.MAX_VALUE : IDLE_SECONDS, TimeUnit.SECONDS)) {
+      while (true) {
+        if (!Uninterruptibles.tryAcquireUninterruptibly(events, IDLE_SECONDS, TimeUnit.SECONDS)) {
+          agent.cache().age(this, pin);
+        }
         events.drainPermits();
         if (evicted || scheduler.isClosed()) {
           break;
@@ -157,7 +166,7 @@ final class RunHost implements Host {
         long sentNanos = agent.nanoTime();
         RunOutcomes outcomes = scheduler.resume(pinned || wanted || agent.runs().hasFreeSlot());
         if (outcomes.hasGrant()) {
-          agent.cache().remove(this);
+          agent.cache().remove(this, pin);
           return task.resume(outcomes.getGrant(), sentNanos)
               ? Optional.of(outcomes)
               : Optional.empty();
@@ -166,7 +175,7 @@ final class RunHost implements Host {
     } catch (CaxtonException gone) {
       AgentLife.LOG.log(Level.DEBUG, "run " + task.taskId() + " was not resumed", gone);
     } finally {
-      agent.cache().remove(this);
+      agent.cache().remove(this, pin);
     }
     return Optional.empty();
   }

@@ -1,0 +1,38 @@
+package io.caxton.client.agent.effect;
+
+import io.caxton.client.agent.FinalFailure;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+
+/** State that only the handler itself may change, because a replay skips steps and effects. */
+record GuardedState(Supplier<?> snapshot, String problem) {
+  /** Checks the code only if the handler can do nothing but wait for it. */
+  <T> T around(Operation operation, Callable<T> code) throws Exception {
+    Optional<?> before = read(operation);
+    try {
+      return code.call();
+    } finally {
+      if (before.isPresent() && !read(operation).map(before.get()::equals).orElse(true)) {
+        operation.scope.live.scheduler.fail(new FinalFailure(problem.formatted(operation.key)));
+      }
+    }
+  }
+
+  private Optional<?> read(Operation operation) {
+    Scope root = operation.scope.live.root;
+    synchronized (root.live.lock) {
+      if (!operation.scope.isRoot()
+          || !root.main.equals(operation.caller)
+          || root.waiters.size() != 1
+          || root.activity.mayAdvance()) {
+        return Optional.empty();
+      }
+    }
+    try {
+      return Optional.of(snapshot.get());
+    } catch (RuntimeException notEncodableYet) {
+      return Optional.empty();
+    }
+  }
+}
