@@ -74,10 +74,6 @@ export async function write(
   const { scheduler, journal } = live;
   item.key = operation.key;
   if (!item.end) item.origin = operation.origin;
-  // The handler gets no result from a failed try, so its text is taken back.
-  const failure = (item.step ?? item.end)?.failure;
-  if (failure && !failure.startsWith(UNUSABLE))
-    live.output.finish({ prefix: `${item.key}/`, said: 0 });
   scheduler.holds++;
   scheduler.writes++;
   if (!journal.held.done) scheduler.advance();

@@ -115,7 +115,7 @@ class Invocation:
     async def _run_forgotten_tasks(self) -> None:
         """Tasks that never competed with another branch were meant to run, although unawaited."""
         root = self.root
-        if any(map(_is_unstarted, list(root.activity.tasks))) and not root.queue.overlapped:
+        if any(map(_is_unstarted, list(root.activity.tasks))) and not root.overlapped:
             self.scheduler.drained = Promise()
             await self.until(root, self.scheduler.drained)
 

@@ -58,8 +58,7 @@ class DeliveryQueue(Generic[T]):
         self.deadline = 0.0
         # The keys that were skipped although their branch may only have been slow.
         self.overtaken: set[str] = set()
-        # Whether other operations were still open at the last delivery.
-        self.overlapped = False
+
         self._history = history
         self._prefix = prefix
         self._expected = deque(history.begun_in(prefix))
@@ -205,7 +204,7 @@ class DeliveryQueue(Generic[T]):
             self._position = max(self._position, ticket.number)
             self._detours = 0
         self.remove(ticket)
-        self._reacting, self.overlapped = True, bool(self.open)
+        self._reacting = True
         if not self.open:
             self._since = time.monotonic()
         return ticket

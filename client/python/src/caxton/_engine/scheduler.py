@@ -17,6 +17,7 @@ from caxton._runtime import Promise, io_loop, post, start_io
 from caxton.errors import LeaseLost
 
 LOCAL_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
+_REOPENED_KINDS = (pb.ENTRY_KIND_QUESTION, pb.ENTRY_KIND_SIGNAL)
 # A message handler and a stopping worker have no stream on which the cluster reports changes.
 _UNNOTIFIED_SECONDS = 0.2
 _ROOM_SECONDS = 0.5
@@ -59,8 +60,8 @@ class Scheduler:
     def settle(self, operation: Operation, entry: Message) -> None:
         """Gives the operation its place. A step or effect reports itself when it is ready."""
         queue = operation.scope.queue
-        if operation.kind == pb.ENTRY_KIND_QUESTION and self.exchange.is_queued(entry.key):
-            return  # It may be about to be asked again with other terms.
+        if operation.kind in _REOPENED_KINDS and self.exchange.is_queued(entry.key):
+            return  # It may be about to be asked again with other terms, or to be unread.
         queue.settle(operation, self._history.number(entry))
         self._unsettled.add(operation.scope)
         if operation.kind not in LOCAL_KINDS and not operation.ended.done:
@@ -148,6 +149,7 @@ class Scheduler:
                 self.exchange.queue(pb.RunItem(key=operation.key, unread=True))
             for waiter in operation.waiters:
                 waiter.wake()
+            scope.overlapped = bool(scope.waiters)
         self._unsettled.discard(scope)
         return Stall.IDLE
 

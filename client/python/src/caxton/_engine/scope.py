@@ -32,6 +32,8 @@ class Scope(KeySpace):
     closed = False
     # The attempt ended inside this scope, so what its code returns is not its outcome.
     incomplete = False
+    # Whether another branch was waiting at the last delivery.
+    overlapped = False
     # When a wait for the cluster last ended inside it.
     waited_until = 0.0
 

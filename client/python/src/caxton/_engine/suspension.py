@@ -1,6 +1,7 @@
 """Decides on what terms an idle run is suspended."""
 
 import time
+from collections import deque
 from enum import Enum, auto
 from typing import Any
 
@@ -15,6 +16,8 @@ _RECHECK_MILLIS_MIN = 10_000
 # How long a handler that cannot be cached keeps its grant for a lock, and for a timer.
 _LOCK_SECONDS, _TIMER_SECONDS = 1, 60
 _REASON_CHARACTERS_MAX = 240
+
+_rechecks: deque[tuple[str, int]] = deque(maxlen=1000)
 
 
 class Pin(Enum):
@@ -65,7 +68,10 @@ def _has_running_code(root: Scope) -> bool:
 def recheck_millis(history: History) -> int:
     """When to replay an unwound handler that could have advanced. It doubles without progress."""
     now = int(1000 * time.time())
-    return max(_RECHECK_MILLIS_MIN, now - (history.latest_wall_millis or now))
+    # The count matters if the cluster's clock is ahead of the worker's, as in a test.
+    count = min(20, _rechecks.count(place := (history.run_id, history.seen)))
+    _rechecks.append(place)
+    return max(_RECHECK_MILLIS_MIN << count, now - (history.latest_wall_millis or now))
 
 
 def linger_seconds(root: Scope, awaited: list[Message]) -> float:
