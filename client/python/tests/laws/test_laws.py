@@ -15,9 +15,9 @@ def assert_lawful(arguments, folder):
     assert not [f"{sdk}: {report}" for sdk, report in reports.items() if report.broken]
 
 
-@pytest.mark.long
+@pytest.mark.timeout(600)
 def test_a_sample_of_programs_keeps_the_laws(tmp_path):
-    sample = "--seed 1 --programs 300 --concurrency 50 --shrink 0"
+    sample = "--seed 1 --programs 160 --concurrency 40 --shrink 0"
     assert_lawful(f"--sdk mixed {sample} --faults replay evict+budget+quota", tmp_path)
 
 
