@@ -26,6 +26,11 @@ public final class GrantStream implements AutoCloseable {
     stream.send(StreamGrantsRequest.newBuilder().setCredit(tasks).build());
   }
 
+  /** Takes back credit. Grants that are on their way still arrive. Requires feature level 12. */
+  public void withdrawCredit(int tasks) {
+    stream.send(StreamGrantsRequest.newBuilder().setWithdrawnCredit(tasks).build());
+  }
+
   /** Ends the stream; the listener hears nothing more. Grants under way are delivered again. */
   @Override
   public void close() {

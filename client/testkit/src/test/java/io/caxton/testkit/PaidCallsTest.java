@@ -2,12 +2,15 @@ package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.client.AgentEpoch;
+import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Failures;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.durable.HistoryEntry;
 import io.caxton.client.durable.KeyedAgent;
 import io.caxton.client.durable.Pending;
 import io.caxton.client.durable.RunHandle;
@@ -130,6 +133,51 @@ class PaidCallsTest extends WorkflowTestBase {
                 add, (run, state, none) -> run.step("count", Integer.class, () -> ++state.get()[0]))
             .start());
     assertFailsOnce(add.forKey("ann").submit(client, null), "changed inside 'count'");
+  }
+
+  @Test
+  void shouldFinishAnEffectInsideACancelledStep() throws Exception {
+    CompletableFuture<String> begun = new CompletableFuture<>();
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              Pending<String> step =
+                  run.startStep(
+                      "outer",
+                      String.class,
+                      () ->
+                          run.effect(
+                                  "pay",
+                                  String.class,
+                                  call ->
+                                      begun.complete("")
+                                          + note(run.signal("go", "go", String.class)))
+                              + note("too far"));
+              begun.get();
+              step.cancel();
+              return "";
+            });
+    awaitSuspended(handle, "go");
+    handle.signal("go", "paid");
+    handle.result(PATIENCE);
+    assertThat(calls).containsExactly("paid");
+  }
+
+  @Test
+  void shouldRecordAResultThatArrivesAfterTheLease() {
+    CompletableFuture<String> answer = new CompletableFuture<>();
+    Agent agent =
+        agent(
+            "flow",
+            FLOW.taskHandler(
+                (run, input) ->
+                    run.effect("pay", String.class, call -> note("sent") + answer.join())));
+    RunHandle<String> handle = FLOW.submit(client, "");
+    soon().until(() -> !calls.isEmpty());
+    agent.drain();
+    client.agents().deregister(new AgentEpoch(agent.id(), agent.epoch())).join();
+    answer.complete("!");
+    soon().until(() -> handle.history().getFirst().state() == HistoryEntry.State.DONE);
   }
 
   @Test

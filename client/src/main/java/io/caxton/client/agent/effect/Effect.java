@@ -9,6 +9,7 @@ import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.agent.Suspended;
 import io.caxton.client.agent.failure.Classification;
 import io.caxton.client.agent.failure.Classifier;
 import io.caxton.client.agent.failure.Failure;
@@ -259,7 +260,11 @@ final class Effect {
       threw(one, (Exception) failed.getCause(), inDoubt);
     } catch (Dropped dropped) {
       // Without a cache, every wait unwinds the code. Its repetition must still be able to fail.
-      if (live.scheduler.suspension.pending.isPresent() && !inDoubt && !isCautious()) {
+      RuntimeException end = live.scheduler.ended.getNow(null);
+      if ((end instanceof Suspended || end instanceof RetryAfter)
+          && !live.host.hasCache()
+          && !inDoubt
+          && !isCautious()) {
         one.endUncounted();
       }
       throw dropped;

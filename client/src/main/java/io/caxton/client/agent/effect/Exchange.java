@@ -14,11 +14,14 @@ import io.caxton.v1.RunResult;
 import io.caxton.v1.Suspend;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -32,6 +35,8 @@ final class Exchange {
 
   /** The cluster settles children and questions whether or not they are listed. */
   private static final int EAGER_LISTED_MAX = 32;
+
+  private static final int SLEEPS_LISTED_MAX = 256;
 
   private record Queued(RunItem item, CompletableFuture<Void> written) {}
 
@@ -114,9 +119,21 @@ final class Exchange {
             .limit(live.journal.log.isOlder() ? Integer.MAX_VALUE : EAGER_LISTED_MAX)
             .toList();
     return unlisted()
-        .addAllKeys(lazy.elementSet().stream().filter(open).toList())
+        .addAllKeys(earliest(lazy.elementSet().stream().filter(open).toList()))
         .addAllKeys(listed)
         .setMore(listed.size() == EAGER_LISTED_MAX);
+  }
+
+  /** Omits the sleeps that cannot end first. */
+  private Set<String> earliest(List<String> keys) {
+    Set<String> listed = new LinkedHashSet<>(keys);
+    keys.stream()
+        .flatMap(key -> live.history.find(key).stream())
+        .filter(entry -> entry.getKind() == EntryKind.ENTRY_KIND_SLEEP)
+        .sorted(Comparator.comparingLong(RecordedEffect::getDueWallMillis))
+        .skip(SLEEPS_LISTED_MAX)
+        .forEach(later -> listed.remove(later.getKey()));
+    return listed;
   }
 
   private AwaitOutcomes.Builder unlisted() {

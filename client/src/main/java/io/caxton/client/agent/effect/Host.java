@@ -18,6 +18,11 @@ public interface Host {
     return OptionalInt.empty();
   }
 
+  /** Whether a wait unwinds the handler only because its worker is stopping. */
+  default boolean hasCache() {
+    return false;
+  }
+
   /** Whether the cluster reports changes of the run to this agent. */
   default boolean isNotified() {
     return false;

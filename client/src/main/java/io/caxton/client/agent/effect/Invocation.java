@@ -126,7 +126,7 @@ final class Invocation {
 
   /** Waits for running steps and effects, because a replay might not reach them. */
   void finish(Scope scope) {
-    while (true) {
+    for (boolean first = true; ; first = false) {
       boolean closed;
       Optional<CompletableFuture<Void>> next;
       synchronized (lock) {
@@ -135,9 +135,14 @@ final class Invocation {
         if (!scope.hasOperations()) {
           return;
         }
+        if (first) {
+          for (Operation loser : scope.running.stream().filter(each -> each.racing).toList()) {
+            loser.abandoned = true;
+            loser.cancel();
+          }
+        }
         next =
             scope.running.stream()
-                .filter(each -> !each.racing)
                 .map(each -> each.ended)
                 .findFirst()
                 .or(() -> scope.callbacks.stream().findFirst())

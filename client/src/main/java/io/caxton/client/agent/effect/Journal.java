@@ -23,7 +23,6 @@ final class Journal {
    */
   volatile CompletableFuture<Void> held = CompletableFuture.completedFuture(null);
 
-  volatile long heldSinceMillis = Threads.millis();
   private final History history;
 
   Journal(RunLog log, RunItem.Builder subject, History history) {

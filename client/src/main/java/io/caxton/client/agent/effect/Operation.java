@@ -5,6 +5,7 @@ import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A step, effect, value, wait or join that an invocation has begun. */
@@ -54,7 +55,7 @@ public final class Operation {
   /** The thread that waits for it inside the call that began it, if there is one. */
   Thread caller;
 
-  /** Its caller was interrupted, so nothing will read its outcome. */
+  /** Its caller was interrupted or has returned, so nothing will read its outcome. */
   volatile boolean abandoned;
 
   volatile boolean says;
@@ -80,7 +81,7 @@ public final class Operation {
     if (stopped.isDone()) {
       return false;
     }
-    if (racing && contests == 0) {
+    if (racing && contests == 0 && nestedEffect().isEmpty()) {
       return true;
     }
     if (inner != null) {
@@ -88,6 +89,30 @@ public final class Operation {
     }
     CompletableFuture<?> awaited = waitingFor;
     return after.isDone() ? awaited != null && !awaited.isDone() : writesStalled;
+  }
+
+  /** Stops a step once the effects inside it that may have acted have their outcomes. */
+  void cancel() {
+    racing = false;
+    nestedEffect().ifPresentOrElse(effect -> effect.ended.thenRun(this::cancel), this::stop);
+  }
+
+  private Optional<Operation> nestedEffect() {
+    return inner == null
+        ? Optional.empty()
+        : inner.running.stream()
+            .flatMap(
+                each ->
+                    each.kind == EntryKind.ENTRY_KIND_EFFECT
+                        ? scope
+                            .live
+                            .history
+                            .find(each.key)
+                            .filter(entry -> !History.isSettled(entry))
+                            .map(entry -> each)
+                            .stream()
+                        : each.nestedEffect().stream())
+            .findFirst();
   }
 
   void stop() {

@@ -140,7 +140,15 @@ record Operations(Invocation live) {
 
   private Waiter block(Scope scope, Operation operation) {
     Exchange exchange = live.scheduler.exchange;
-    Waiter waiter = new Waiter(scope, () -> exchange.watch(operation, -1));
+    Waiter waiter =
+        new Waiter(
+            scope,
+            () -> {
+              exchange.watch(operation, -1);
+              if (!operation.isLocal()) {
+                scope.noteWait();
+              }
+            });
     exchange.watch(operation, 1);
     operation.waiters.add(waiter);
     scope.activity.leave(Thread.currentThread());

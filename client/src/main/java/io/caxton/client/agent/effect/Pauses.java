@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /** The waits of an operation before and between its tries. */
 record Pauses(Invocation live, Operation operation) {
   /** A longer backoff is recorded as a sleep, which frees the worker and survives a crash. */
-  private static final long BACKOFF_IN_WORKER_MILLIS = 5_000;
+  static final long BACKOFF_IN_WORKER_MILLIS = 5_000;
 
   private static final long BACKOFF_MILLIS_MAX = 365 * 86_400_000L;
   private static final long QUOTA_MILLIS_MAX = 600_000;
@@ -145,7 +145,10 @@ record Pauses(Invocation live, Operation operation) {
       live.scheduler.advance();
       await(future, Threads.FOREVER);
     } finally {
-      operation.waitingFor = null;
+      synchronized (live.lock) {
+        operation.waitingFor = null;
+        operation.scope.noteWait();
+      }
     }
   }
 

@@ -201,7 +201,10 @@ public final class Scheduler {
         live.spent.forEach(charge -> unused.addSpent(charge.toBuilder().clearAmount()));
         exchange.queue(RunItem.newBuilder().setSpending(unused));
       }
-      journal.heldSinceMillis = Threads.millis();
+      live.root
+          .tries()
+          .filter(each -> each.inner.hasOperations())
+          .forEach(each -> each.inner.waitedUntilMillis = Threads.millis());
       journal.held.complete(null);
       advance();
     }

@@ -30,6 +30,9 @@ final class Scope {
   /** The thread on which the engine called the code. */
   volatile Thread main;
 
+  /** When a wait for the cluster last ended inside it. */
+  long waitedUntilMillis = -Threads.FOREVER;
+
   boolean returned;
   volatile boolean closed;
 
@@ -72,6 +75,15 @@ final class Scope {
     return running.stream()
         .filter(each -> each.inner != null)
         .flatMap(each -> Stream.concat(each.inner.tries(), Stream.of(each)));
+  }
+
+  void noteWait() {
+    if (!isRoot()) {
+      live.root
+          .tries()
+          .filter(each -> prefix.startsWith(each.inner.prefix))
+          .forEach(each -> each.inner.waitedUntilMillis = Threads.millis());
+    }
   }
 
   void wakeAll() {

@@ -69,7 +69,10 @@ final class Step {
     } catch (UnusableResult unusable) {
       record.setFailure(unusable.getMessage()).setResult(unusable.kept);
     } catch (Dropped dropped) {
-      if (!started || !operation.stopped.isDone() || operation.scope.closed) {
+      if (!started
+          || operation.abandoned
+          || !operation.stopped.isDone()
+          || operation.scope.closed) {
         throw dropped;
       }
       record.setFailure(CANCELLED);

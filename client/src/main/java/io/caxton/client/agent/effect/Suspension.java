@@ -36,7 +36,7 @@ final class Suspension {
   Pin pin = Pin.NOTHING;
 
   /** What is sent once the handler has unwound. */
-  volatile Optional<AwaitOutcomes> pending = Optional.empty();
+  private volatile Optional<AwaitOutcomes> pending = Optional.empty();
 
   /** The suspension has released the task. */
   boolean released;
@@ -87,7 +87,7 @@ final class Suspension {
       live.scheduler.wakeIn(LOCK_MILLIS);
       return Optional.empty();
     } else if (pin != Pin.NOTHING) {
-      terms.setCached(true).setProvisionalMillis(CENTURY_MILLIS);
+      terms.setCached(true).setProvisionalMillis(CENTURY_MILLIS).setExclusive(pin == Pin.CALL);
     } else if (cacheSize.getAsInt() > 0) {
       // The handler may have given work to a pool that it did not create.
       terms.setCached(true).setProvisionalMillis(UNSEEN_THREADS_MILLIS);

@@ -79,8 +79,13 @@ final class Tries {
       pauses.idle(Pauses.Pause.after(full, rejections++).start(live));
       return;
     }
+    // Without a cache, a long pause would unwind the other operations too.
+    boolean unwinds =
+        !live.host.hasCache()
+            && error instanceof RetryAfter later
+            && later.delay().toMillis() > Pauses.BACKOFF_IN_WORKER_MILLIS;
     synchronized (live.lock) {
-      if (attempts == 0 && live.root.running.equals(Set.of(operation))) {
+      if (unwinds || (attempts == 0 && live.root.running.equals(Set.of(operation)))) {
         throw error;
       }
     }
@@ -174,17 +179,17 @@ final class Tries {
 
   private void runInTime(Scope scope, Runnable task) {
     CompletableFuture<Void> job = CompletableFuture.runAsync(task, Threads::start);
-    Journal journal = live.journal;
     for (long left = limitMillis(); left > 0 && !job.isDone() && !operation.stopped.isDone(); ) {
       Threads.await(left, pauses::interrupted, job, operation.stopped);
       synchronized (live.lock) {
-        if (!scope.hasOperations()) {
-          break;
-        }
+        // The time for which this try waits for the cluster does not count.
+        boolean waits =
+            scope.isIdle(true) || (scope.hasOperations() && live.scheduler.isSuspended());
+        left =
+            waits
+                ? Math.max(limitMillis(), 1_000)
+                : scope.waitedUntilMillis + limitMillis() - Threads.millis();
       }
-      // The time for which the run was suspended inside this try does not count.
-      Threads.await(Threads.FOREVER, pauses::interrupted, job, operation.stopped, journal.held);
-      left = journal.heldSinceMillis + limitMillis() - Threads.millis();
     }
     stragglers.add(job);
   }

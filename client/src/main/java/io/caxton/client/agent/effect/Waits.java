@@ -98,7 +98,7 @@ public final class Waits {
                 + " EffectPolicy.timeout");
       }
       if (operation.isLocal()) {
-        operation.stop();
+        operation.cancel();
       } else if (live.history.settled(operation.key).isEmpty()) {
         live.scheduler.exchange.queue(RunItem.newBuilder().setKey(operation.key).setCancel(true));
       }

@@ -146,6 +146,7 @@ public final class AgentLife implements Life {
   public void drain() {
     if (draining.compareAndSet(false, true)) {
       intake.close();
+      cache.recallCalls();
       agents.drain(identity);
       cache.evictAll();
       cache.refresh();

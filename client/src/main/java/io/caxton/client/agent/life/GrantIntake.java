@@ -72,6 +72,14 @@ final class GrantIntake {
     }
   }
 
+  /** Takes back the credit of slots that resumed runs have taken. */
+  synchronized void withdrawCredit() {
+    int excess = stream.isPresent() ? agent.runs().takeExcessCredit() : 0;
+    if (excess > 0) {
+      stream.get().withdrawCredit(excess);
+    }
+  }
+
   synchronized long openedNanos() {
     return openedNanos;
   }

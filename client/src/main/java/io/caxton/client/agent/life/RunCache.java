@@ -9,9 +9,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /** Finds the invocations of an agent by task, and limits those that are suspended. */
 final class RunCache {
+  private static final long RECALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final AgentLife agent;
   private final Map<String, RunHost> byTask = new ConcurrentHashMap<>();
 
@@ -69,6 +72,20 @@ final class RunCache {
   synchronized void remove(RunHost host, Pin pin) {
     parked.remove(pin, host);
     oldCalls.remove(host);
+    notifyAll();
+  }
+
+  /** Takes the grants back for calls in progress, so that they have the grace period too. */
+  synchronized void recallCalls() {
+    parked.get(Pin.CALL).forEach(RunHost::wanted);
+    long end = System.nanoTime() + RECALL_NANOS;
+    try {
+      while (parked.containsKey(Pin.CALL) && end - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   synchronized void evictAll() {

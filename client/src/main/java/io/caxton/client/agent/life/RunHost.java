@@ -60,7 +60,12 @@ final class RunHost implements Host {
 
   @Override
   public OptionalInt cacheSize() {
-    return agent.closedToGrants() || agent.line().isOlder() ? OptionalInt.empty() : task.cacheSize;
+    return hasCache() && !agent.closedToGrants() ? task.cacheSize : OptionalInt.empty();
+  }
+
+  @Override
+  public boolean hasCache() {
+    return task.cacheSize.isPresent() && !agent.line().isOlder();
   }
 
   @Override
@@ -145,7 +150,7 @@ final class RunHost implements Host {
 
   /** Returns the new outcomes once the task has a grant and a slot again. */
   private Optional<RunOutcomes> awaitGrant(Pin pin) {
-    boolean pinned = pin != Pin.NOTHING;
+
     agent.cache().add(this, pin, task.cacheSize.orElseThrow());
     try {
       if (scheduler.isClosed()) {
@@ -164,10 +169,11 @@ final class RunHost implements Host {
         }
         woken = false;
         long sentNanos = agent.nanoTime();
-        RunOutcomes outcomes = scheduler.resume(pinned || wanted || agent.runs().hasFreeSlot());
+        RunOutcomes outcomes =
+            scheduler.resume(
+                pin == Pin.CALL || offered.get() != null || agent.runs().hasFreeSlot());
         if (outcomes.hasGrant()) {
-          agent.cache().remove(this, pin);
-          return task.resume(outcomes.getGrant(), sentNanos)
+          return task.resume(outcomes.getGrant(), sentNanos, () -> agent.cache().remove(this, pin))
               ? Optional.of(outcomes)
               : Optional.empty();
         }

@@ -92,7 +92,7 @@ public final class RunningTask implements TaskContext {
   }
 
   /** Takes a new grant and waits for a slot. Returns false if the grant was lost first. */
-  boolean resume(Grant next, long sentNanos) {
+  boolean resume(Grant next, long sentNanos, Runnable onHeld) {
     CompletableFuture<Boolean> given = new CompletableFuture<>();
     slot = Optional.of(given);
     lease = new Lease(sentNanos, next.getLeaseMillis());
@@ -101,6 +101,8 @@ public final class RunningTask implements TaskContext {
       return false;
     }
     grant = grant.toBuilder().mergeFrom(next).build();
+    onHeld.run();
+    agent.intake().withdrawCredit();
     agent.runs().ready(this);
     parked = !given.join();
     return !parked;

@@ -241,6 +241,12 @@ final class RunningTasks {
     return owed;
   }
 
+  synchronized int takeExcessCredit() {
+    int excess = Math.max(0, Math.min(creditGiven, open + creditGiven - places()));
+    creditGiven -= excess;
+    return excess;
+  }
+
   /** Also those that an earlier epoch began. */
   int running() {
     int earlier = before.map(RunningTasks::running).orElse(0);
