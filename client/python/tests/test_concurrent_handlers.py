@@ -130,6 +130,20 @@ async def test_a_branch_behind_a_shared_limiter_continues(app, worker, caxton_se
             assert await handle.result(20) == "pong"
 
 
+async def test_runs_behind_a_limiter_do_not_keep_its_holder_from_a_slot(app):
+    limiter, calls = asyncio.Semaphore(1), []
+
+    @app.task(concurrency=2)
+    async def limited(run: Run, n: int):
+        async with limiter:
+            await run.step("call", calls.append, n)
+            await run.sleep("pause", 0.05)
+
+    async with app.worker():
+        await asyncio.gather(*(limited.call(n, timeout=30) for n in range(8)))
+    assert sorted(calls) == list(range(8))
+
+
 async def test_a_pool_of_tasks_drains_its_queue(app, worker):
     @app.task
     async def double(run: Run, n: int) -> int:

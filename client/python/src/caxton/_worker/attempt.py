@@ -170,12 +170,14 @@ class Attempt(Host):
                 await self._woken.wait_or(live.scheduler.closed, self._evicted)
                 if live.scheduler.closed.done or self._evicted.done:
                     break
+                # A handler that queued for a slot could hold a lock that the running ones wait for.
+                if self._pin is not Pin.CALL and self._slots.free <= 0:
+                    break
                 self._woken = Promise()
-                claim = self._pin is Pin.CALL or self._slots.free > 0
-                if not (claim or self.next_grant):
-                    await self._resume()
-                elif outcomes := await self._claim():
+                if outcomes := await self._claim():
                     return outcomes
+                if self._pin is not Pin.CALL:
+                    break
             live.scheduler.close(Suspended())
             if self._wanted or self._woken.done:
                 await self._resume()
