@@ -218,6 +218,29 @@ async def test_a_timeout_that_begins_no_operation_holds_in_a_replay(app):
     assert passes == [True, True]
 
 
+async def test_plain_pauses_after_steps_keep_their_order(app):
+    gate, passes = Gate(), []
+
+    @app.task
+    async def pausing(run: Run):
+        passes.append(found := [])
+
+        async def one(name, pause):
+            await run.step(name, gate.find, name)
+            await asyncio.sleep(pause)
+            await asyncio.to_thread(int)
+            gate.open.set()
+            await asyncio.sleep(0.01 + 0.3 * ((name == "bob") == (len(passes) > 1)))
+            found.append(name)
+
+        await asyncio.gather(one("ann", 0.01), one("bob", 0.05))
+        await run.sleep("replay", 0.02)
+
+    async with app.worker(cached_runs=0):
+        await pausing.call()
+    assert passes == [passes[0]] * 2
+
+
 async def test_parallel_branches_of_a_new_run_get_the_current_version(app, worker):
     @app.task
     async def versions(run: Run):

@@ -10,6 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, TypedDict, TypeVar
 
 from caxton import _codec, _trace
+from caxton._engine.detours import Detours
 from caxton._engine.waits import decode_once
 from caxton._protocol import Message, pb
 from caxton._runtime import blocking, invoke, is_async
@@ -190,6 +191,8 @@ class Handler:
             args += (
                 await decode_once(run._live, "caxton-input", data, self.input_type, what, strict),
             )
+        run._live.root.activity.on_detour = Detours(run._live).start
+        run._live.root.queue.reacting = True
         if self.blocking:
             result = await invoke(self._function, run.sync, *args)
         else:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import itertools
 import math
 import threading
 import time
@@ -11,7 +12,7 @@ from contextvars import Context
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch, waits_only_for
-from caxton._engine.loop_hooks import watch
+from caxton._engine.loop_hooks import Defer, watch
 from caxton._runtime import Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
@@ -28,7 +29,7 @@ class Activity:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
         self.task_count = 0
-        self.on_detour: Callable[[], Callable[[], None] | None] = lambda: None
+        self.on_detour: Callable[[], Defer | None] = lambda: None
         self.tasks: set[asyncio.Task[Any]] = set()
         # The threads and tasks that work for this code, and that can outlive its timeout.
         self.jobs: list[Promise[Any]] = []
@@ -110,6 +111,10 @@ class Activity:
         self.tasks.difference_update([task for task in list(self.tasks) if task.done()])
         own = waits | self.tasks
         return self.has_timers() or not all(waits_only_for(task, own) for task in list(self.tasks))
+
+    def has_one_task(self) -> bool:
+        unfinished = (task for task in list(self.tasks) if not task.done())
+        return len(list(itertools.islice(unfinished, 2))) < 2
 
     def may_have_unseen_threads(self) -> bool:
         return bool(self._threads) and any(

@@ -85,11 +85,7 @@ class Exchange:
             if (size := size + item.ByteSize()) > _BYTES_MAX and items:
                 break
             items.append(item)
-        if not items or (
-            awaits
-            and len(self._queued) == 1
-            and items[0].WhichOneof("action") not in ("spending", "step")
-        ):
+        if not items or (awaits and len(self._queued) == 1 and not items[0].HasField("spending")):
             items = items or [pb.RunItem()]
             self._add_wait(items[0], awaits, suspend)
         self.in_flight = True

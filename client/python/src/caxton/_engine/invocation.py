@@ -10,7 +10,6 @@ import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextvars import ContextVar, Token
-from functools import partial
 from typing import Any, TypeVar
 
 from caxton._engine.history import History
@@ -83,7 +82,6 @@ class Invocation:
     async def complete(self, handler: Callable[[], Awaitable[T]]) -> T:
         """Calls the handler's code, and returns with a grant when all its writes are durable."""
         self.root.activity.enter()
-        self.root.activity.on_detour = self._detour
         try:
             self.check()
             result = await handler()
@@ -101,16 +99,6 @@ class Invocation:
             await self.journal.held.wait()
             if self.output.written:
                 await self.output.written.wait_or(self.scheduler.closed)
-
-    def _detour(self) -> Callable[[], None] | None:
-        """Lets a replay see the end of a plain timer or job before the same outcomes."""
-
-        def ended(key: str) -> None:
-            with self.lock:
-                self.root.queue.end_detour(key)
-
-        key = None if self.framework_keys else self.root.queue.name_detour()
-        return partial(ended, key) if key else None
 
     async def _run_forgotten_tasks(self) -> None:
         """Tasks that never competed with another branch were meant to run, although unawaited."""

@@ -14,13 +14,16 @@ from typing import Any, Protocol
 from caxton._engine.task_order import NumberedTask, order_sets
 from caxton._runtime import Promise
 
+# Takes the continuation of a timer or job that has ended, and calls it in its turn.
+Defer = Callable[[Callable[[], None]], None]
+
 
 class Watcher(Protocol):
     watched: bool
     task_count: int
     jobs: list[Promise[Any]]
-    # Called when a timer or job starts. It may return a function to call when that ends.
-    on_detour: Callable[[], Callable[[], None] | None]
+    # Called when a timer or job starts.
+    on_detour: Callable[[], Defer | None]
 
     def stir(self, loop: Any, task: object) -> None: ...
     def add_timer(self, loop: asyncio.AbstractEventLoop, timer: object) -> None: ...
@@ -57,13 +60,18 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     if not (activity := current_activity.get()) or not activity.watched or len(args) < 2:
         return plain(*args, **options)
     when, callback, *rest = args
-    ended = activity.on_detour()
+    defer = activity.on_detour()
+
+    def resume() -> None:
+        if not timer.cancelled():
+            callback(*rest)
 
     def ring() -> None:
         activity.stir(loop, None)
-        if ended:
-            ended()
-        callback(*rest)
+        if defer:
+            defer(resume)
+        else:
+            callback(*rest)
 
     activity.add_timer(loop, timer := plain(when, ring, **options))
     return timer
@@ -100,6 +108,18 @@ def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any
 
     in_process = executor is None or type(executor) is ThreadPoolExecutor
     future = plain(executor, run) if in_process else plain(executor, func, *args)
-    if activity.watched and (ended := activity.on_detour()):
-        future.add_done_callback(lambda _: ended())
-    return future
+    if not activity.watched or not (defer := activity.on_detour()):
+        return future
+    deferred = loop.create_future()
+
+    def resume() -> None:
+        if future.cancelled() or deferred.done():
+            deferred.cancel()
+        elif error := future.exception():
+            deferred.set_exception(error)
+        else:
+            deferred.set_result(future.result())
+
+    future.add_done_callback(lambda _: resume() if future.cancelled() else defer(resume))
+    deferred.add_done_callback(lambda _: future.cancel())
+    return deferred

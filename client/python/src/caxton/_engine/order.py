@@ -69,44 +69,33 @@ class DeliveryQueue(Generic[T]):
         self._arrivals = itertools.count()
         self._held: list[T] = []
         self._inserted: set[T] = set()
-        self._position = self._detours = 0
-        # Records the last plain timer or job that ended, unless an operation has begun since.
-        self.marker: Message | None = None
-        self._reacting = not prefix
+        self.position = self._detours = 0
+
+        self.reacting = not prefix
         self._since = time.monotonic()
 
     def add(self, ticket: T, expected: bool) -> None:
         """With `expected`, later replays wait for the code to begin this operation."""
         self.open.add(ticket)
-        self.marker = None
         self._begun.add(ticket.key)
         known = self._history.entries.get(ticket.key)
         if known and known.origin.inserted_at:
             ticket.origin = known.origin
             self._inserted.add(ticket)
             return
-        ticket.origin = self._origin(expected)
-
-    def _origin(self, expected: bool) -> Message:
-        lag = 0 if self._reacting else 1 + int(1000 * (time.monotonic() - self._since))
-        return pb.Origin(
-            turn=self._position + 1 if expected else 0,
+        lag = 0 if self.reacting else 1 + int(1000 * (time.monotonic() - self._since))
+        ticket.origin = pb.Origin(
+            turn=self.position + 1 if expected else 0,
             scope_length=len(self._prefix),
             lag_millis=min(lag, 1 << 30),
         )
 
     def name_detour(self) -> str | None:
         """Only a timer or job that starts in reaction to an outcome starts in every pass."""
-        if not self._reacting:
+        if not self.reacting:
             return None
         self._detours += 1
-        return f"caxton-timer-{self._position}-{self._detours}"
-
-    def end_detour(self, key: str) -> None:
-        self._begun.add(key)
-        if self.open and not self._missing() and key not in self._history.entries:
-            step = pb.RecordStep(value=True)
-            self.marker = pb.RunItem(key=key, step=step, origin=self._origin(True))
+        return f"caxton-timer-{self.position}-{self._detours}"
 
     def hold(self, ticket: T) -> None:
         """The rest of a replay may still cancel an operation, so it must not act before then."""
@@ -130,7 +119,7 @@ class DeliveryQueue(Generic[T]):
 
     def next(self, outside_wait: Callable[[], float]) -> T | Stall:
         """Call this when the code is idle. `outside_wait` bounds how long it may be held up."""
-        self._reacting = False
+        self.reacting = False
         heap = self._heap
         while heap and heap[0][2].number != heap[0][0]:
             heapq.heappop(heap)
@@ -201,10 +190,10 @@ class DeliveryQueue(Generic[T]):
             return Stall.LOADING
         if in_order:
             heapq.heappop(self._heap)
-            self._position = max(self._position, ticket.number)
-            self._detours = 0
+            if ticket.number > self.position:
+                self.position, self._detours = ticket.number, 0
         self.remove(ticket)
-        self._reacting = True
+        self.reacting = True
         if not self.open:
             self._since = time.monotonic()
         return ticket

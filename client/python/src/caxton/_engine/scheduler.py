@@ -142,9 +142,6 @@ class Scheduler:
                 return operation
             self._idle_since, operation.delivered = 0, True
             self.operations.pop(operation.key, None)
-            if queue.marker:
-                self.exchange.queue(queue.marker)
-                queue.marker = None
             if operation.abandoned and operation.kind == pb.ENTRY_KIND_SIGNAL:
                 self.exchange.queue(pb.RunItem(key=operation.key, unread=True))
             for waiter in operation.waiters:
