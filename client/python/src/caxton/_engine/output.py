@@ -1,7 +1,7 @@
 """Writes a run's streamed text, so that a replay or a retry continues it."""
 
 import threading
-from collections.abc import Awaitable, Callable, Coroutine, Iterable
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from typing import Any
 
 from caxton._engine.keys import KeySpace
@@ -31,7 +31,7 @@ class OutputWriter:
         self._sent = self._seq = 0
         self._changed = self._sending = False
 
-    def load(self, parts: Iterable[Message]) -> None:
+    def load(self, parts: Sequence[Message]) -> None:
         for part in parts:
             self._truncate(part.offset_bytes)
             body, at = part.body, 0
@@ -39,6 +39,9 @@ class OutputWriter:
                 self._append(span.speaker, body[at : at + span.bytes])
                 at += span.bytes
         self._sent = len(self._text)
+        if not parts[-1].spans:
+            # The cluster keeps the text of an earlier release only after a part with spans.
+            self._flush()
 
     def has_text(self, prefix: str) -> bool:
         with self._lock:

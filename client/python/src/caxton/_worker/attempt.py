@@ -1,7 +1,6 @@
 """One call of a task's handler, through its suspensions, up to the report of its outcome."""
 
 import asyncio
-from contextlib import nullcontext
 
 from caxton import _trace
 from caxton._engine.invocation import Invocation
@@ -34,7 +33,7 @@ class Attempt(Host):
         self._held = HeldGrant(lease, grant)
         subject = pb.RunItem(task_id=grant.task_id, fence=grant.fence)
         self._live = Invocation(lease, subject, grant, self)
-        self._stopped = self._adopting = self._wanted = False
+        self._has_turn = self._stopped = self._adopting = self._wanted = False
         self._pin = Pin.NOTHING
         self._evicted: Promise[None] = Promise()
         self._paused: Promise[None] = Promise()
@@ -51,18 +50,18 @@ class Attempt(Host):
                         await self._held.extend() if redelivered else self.grant.lease_millis / 1000
                     )
                     self._held.keep(seconds, self.lose)
-                    # A call in progress must not time out while it waits for a slot.
-                    async with nullcontext() if self._pin is Pin.CALL else self._slots.running:
-                        if outcomes and not self._stopped:
-                            await scheduler.resumed(outcomes)
-                            self._adopting = False
-                        elif not self._stopped:
+                    if not outcomes:
+                        await self._take_turn()
+                        if not self._stopped:
                             self._start(served, loop)
-                        await self._paused.wait_or(scheduler.closed)
-                        if not self.is_parked and not self._stopped:
-                            await self._unwind()
+                    elif not self._stopped:
+                        await scheduler.resumed(outcomes)
+                        self._adopting = False
+                    await self._paused.wait_or(scheduler.closed)
+                    if not self.is_parked and not self._stopped:
+                        await self._unwind()
                 finally:
-                    self._slots.release()
+                    self._free_slot()
                 if not self.is_parked:
                     return await self._report()
                 redelivered = False
@@ -75,6 +74,15 @@ class Attempt(Host):
             if self.job and not self.job.done:
                 scheduler.close(Suspended())
                 asyncio.get_running_loop().call_later(_UNWIND_SECONDS, self.job.cancel)
+
+    async def _take_turn(self) -> None:
+        self._has_turn = await self._slots.running.acquire()
+
+    def _free_slot(self) -> None:
+        if self._has_turn:
+            self._slots.running.release()
+        self._has_turn = False
+        self._slots.release()
 
     def cache_size(self) -> int | None:
         return self._slots.cache.size if self._slots.cache and not self._slots.draining else None
@@ -190,6 +198,9 @@ class Attempt(Host):
     async def _claim(self) -> Message | None:
         self._slots.take_without_credit()
         try:
+            # Only a call in progress resumes without a free slot, and it must not wait for one.
+            if self._slots.free >= 0:
+                await self._take_turn()
             outcomes = await self._resume(claim=True, seen=self._live.history.seen)
             if outcomes.HasField("grant"):
                 self._adopt(outcomes.grant)
@@ -197,7 +208,7 @@ class Attempt(Host):
             return None
         finally:
             if self.is_parked:
-                self._slots.release()
+                self._free_slot()
 
     def _evict(self) -> None:
         self._evicted.set(None)

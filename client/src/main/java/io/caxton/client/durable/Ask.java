@@ -47,7 +47,7 @@ public final class Ask {
     return new Ask(
         question.toBuilder()
             .setPermits(
-                new String(Codec.json().encode(call, call.getClass()), StandardCharsets.UTF_8)));
+                new String(Codec.json().encode(call, Object.class), StandardCharsets.UTF_8)));
   }
 
   /** Applies the default answer after this time, from one second to 365 days. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -141,6 +142,25 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
     }
     gate.complete("pong");
     assertThat(handle.result(PATIENCE)).isEqualTo("pong");
+  }
+
+  @Test
+  void shouldNotKeepTheHolderOfALimiterFromASlot() throws Exception {
+    Semaphore limiter = new Semaphore(1);
+    serve(
+        FLOW,
+        (run, input) -> {
+          limiter.acquire();
+          try {
+            run.sleep("pause", Duration.ofMillis(1));
+            return input;
+          } finally {
+            limiter.release();
+          }
+        });
+    for (var handle : Stream.generate(() -> FLOW.submit(client, "done")).limit(100).toList()) {
+      assertThat(handle.result(PATIENCE)).isEqualTo("done");
+    }
   }
 
   @Test

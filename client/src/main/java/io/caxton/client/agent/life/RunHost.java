@@ -167,15 +167,14 @@ final class RunHost implements Host {
         if (!woken) {
           continue;
         }
+        // A handler that queued for a slot could hold a lock that the running ones wait for.
+        if (!agent.runs().reserveSlot(pin == Pin.CALL)) {
+          break;
+        }
         woken = false;
-        long sentNanos = agent.nanoTime();
-        RunOutcomes outcomes =
-            scheduler.resume(
-                pin == Pin.CALL || offered.get() != null || agent.runs().hasFreeSlot());
-        if (outcomes.hasGrant()) {
-          return task.resume(outcomes.getGrant(), sentNanos, () -> agent.cache().remove(this, pin))
-              ? Optional.of(outcomes)
-              : Optional.empty();
+        Optional<RunOutcomes> outcomes = claim(pin);
+        if (outcomes.isPresent() || pin != Pin.CALL) {
+          return outcomes;
         }
       }
     } catch (CaxtonException gone) {
@@ -184,6 +183,23 @@ final class RunHost implements Host {
       agent.cache().remove(this, pin);
     }
     return Optional.empty();
+  }
+
+  private Optional<RunOutcomes> claim(Pin pin) {
+    boolean held = false;
+    try {
+      agent.intake().withdrawCredit();
+      long sentNanos = agent.nanoTime();
+      RunOutcomes outcomes = scheduler.resume(true);
+      held =
+          outcomes.hasGrant()
+              && task.resume(outcomes.getGrant(), sentNanos, () -> agent.cache().remove(this, pin));
+      return held ? Optional.of(outcomes) : Optional.empty();
+    } finally {
+      if (!held) {
+        agent.runs().handlerEnded(task);
+      }
+    }
   }
 
   private void giveUp(boolean pinned) {

@@ -49,9 +49,6 @@ public final class RunningTask implements TaskContext {
   /** The handler has no slot, and nothing to report if it ends. */
   private volatile boolean parked;
 
-  /** Tells a resumed handler whether it has got a slot. */
-  private volatile Optional<CompletableFuture<Boolean>> slot = Optional.empty();
-
   // Guarded by this.
   private Thread handler;
   private boolean ended;
@@ -91,37 +88,26 @@ public final class RunningTask implements TaskContext {
     agent.runs().handlerEnded(this);
   }
 
-  /** Takes a new grant and waits for a slot. Returns false if the grant was lost first. */
+  /** Takes a new grant for a reserved slot. Returns false if the agent has ended. */
   boolean resume(Grant next, long sentNanos, Runnable onHeld) {
-    CompletableFuture<Boolean> given = new CompletableFuture<>();
-    slot = Optional.of(given);
+
     lease = new Lease(sentNanos, next.getLeaseMillis());
     key = GrantKey.of(next);
-    if (!agent.runs().hold(this)) {
+    if (!agent.runs().holdGrant(this)) {
       return false;
     }
     grant = grant.toBuilder().mergeFrom(next).build();
     onHeld.run();
-    agent.intake().withdrawCredit();
-    agent.runs().ready(this);
-    parked = !given.join();
-    return !parked;
-  }
-
-  void denySlot() {
-    slot.ifPresent(given -> given.complete(false));
+    parked = false;
+    return true;
   }
 
   boolean isSuspending() {
-    return slot.map(CompletableFuture::isDone).orElse(true)
-        && live().filter(run -> run.scheduler().isSuspended()).isPresent();
+    return live().filter(run -> run.scheduler().isSuspended()).isPresent();
   }
 
   void start() {
-    if (slot.isPresent()) {
-      slot.get().complete(true);
-      return;
-    }
+
     Thread thread =
         Thread.ofVirtual().name("caxton-task-" + grant.getTaskId()).unstarted(this::work);
     synchronized (this) {

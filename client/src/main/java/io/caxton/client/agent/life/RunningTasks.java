@@ -32,7 +32,7 @@ final class RunningTasks {
   /** Grants whose handlers have not ended, started or not. */
   private int open;
 
-  /** Handlers that run; at most the concurrency. */
+  /** Handlers that run; at most the concurrency, plus resumed calls. */
   private int running;
 
   /** Tasks that the current stream may still send. */
@@ -117,27 +117,40 @@ final class RunningTasks {
             });
   }
 
-  synchronized boolean hasFreeSlot() {
-    return open < places();
+  /** Takes a slot for a handler that is about to resume. {@link #handlerEnded} returns it. */
+  synchronized boolean reserveSlot(boolean beyondLimit) {
+    if (open >= places() && !beyondLimit) {
+      return false;
+    }
+    open++;
+    running++;
+    return true;
   }
 
-  boolean hold(RunningTask run) {
+  private boolean hold(RunningTask run) {
+    if (!holdGrant(run)) {
+      return false;
+    }
+    synchronized (this) {
+      open++;
+    }
+    return true;
+  }
+
+  boolean holdGrant(RunningTask run) {
     if (agent.over()
         || agent.lease().over(agent.nanoTime())
         || settled.containsKey(run.key())
         || held.putIfAbsent(run.key(), run) != null) {
       return false;
     }
-    synchronized (this) {
-      open++;
-    }
     agent.watchdog().watchClosely();
     return true;
   }
 
-  void ready(RunningTask run) {
+  private void ready(RunningTask run) {
     synchronized (this) {
-      if (running == agent.config().concurrency()) {
+      if (running >= agent.config().concurrency()) {
         waiting.add(run);
         return;
       }
@@ -151,7 +164,7 @@ final class RunningTasks {
     RunningTask next;
     synchronized (this) {
       running--;
-      next = waiting.poll();
+      next = running < agent.config().concurrency() ? waiting.poll() : null;
       if (next != null) {
         running++;
       }
@@ -190,7 +203,7 @@ final class RunningTasks {
       neverStarted = waiting.remove(run);
     }
     if (neverStarted) {
-      run.denySlot();
+
       freed();
       AttemptEnds.lost(agent, run);
     }
@@ -203,7 +216,6 @@ final class RunningTasks {
   void abandonAll() {
     held.values().forEach(run -> run.stop(RunningTask.Stop.ABANDON));
     synchronized (this) {
-      waiting.forEach(RunningTask::denySlot);
       waiting.clear();
       notifyAll();
     }
