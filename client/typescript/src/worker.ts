@@ -2,10 +2,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { Worker as Thread } from "node:worker_threads";
 import type { Client } from "./client.js";
-import { timerHook } from "./engine/activity.js";
-import { watchRaces } from "./engine/races.js";
-import { containRejections } from "./engine/rejections.js";
-import { recordTimeout } from "./engine/waits.js";
+import { watchHandlers } from "./engine/hooks.js";
 import { NotFound } from "./errors.js";
 import { asError, describe, warn } from "./failures.js";
 import { Latch } from "./latch.js";
@@ -123,15 +120,4 @@ function leaseThreadScript(): URL {
     "a worker loads worker/lease-thread.js from the caxton-sdk package, which seems to have been bundled. " +
       "Mark caxton-sdk as external in your bundler, and install it beside the bundle",
   );
-}
-
-let watching = false;
-
-/** These hooks stay installed, because a handler can outlive its worker. */
-function watchHandlers(): void {
-  if (watching) return;
-  watching = true;
-  timerHook.enable();
-  watchRaces(recordTimeout);
-  containRejections();
 }

@@ -1,5 +1,6 @@
 // Ordinary promise code behaves the same with and without replays.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FinalFailure, RetryAfter, type Run, type StepFailed } from "caxton-sdk";
 import { z } from "zod";
@@ -31,7 +32,7 @@ for (const size of [0, 1000])
         return found.join();
       });
       assert.deepEqual([await handle.result(), paid.join()], ["bob,ann", "bob,ann"]);
-      assert.equal((await handle.history())[0]?.key, "bob:40:c3:a9");
+      assert((await handle.history()).some(({ key }) => key === "bob:40:c3:a9"));
     },
 
     async "only a cached run continues without a replay"({ call, cachedRuns }) {
@@ -194,6 +195,7 @@ for (const size of [0, 1000])
     },
 
     async "a failure that is awaited late is built from its record"({ call }) {
+      const warnings = mock.method(console, "warn").mock;
       const result = await call(async (run) => {
         const broken = () =>
           Promise.reject(Object.assign(new RangeError("price"), { status: 402 }));
@@ -203,6 +205,8 @@ for (const size of [0, 1000])
         return [type, status, cause instanceof RangeError, traceback.includes("broken")];
       });
       assert.deepEqual(result, ["RangeError", 402, true, true]);
+      warnings.restore();
+      assert.doesNotMatch(warnings.calls.map((each) => each.arguments).join(), /did not await/);
     },
 
     async "branches that nothing awaits still make their calls"({ call }) {

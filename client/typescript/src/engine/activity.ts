@@ -1,10 +1,8 @@
-// Tells when a handler's code has finished reacting to an outcome, and whether it has plain timers.
-import { createHook } from "node:async_hooks";
-import { current, outside, type Scope } from "./scope.js";
+// Tells when a handler's code has finished reacting to an outcome.
+import { outside } from "./scope.js";
 
 // A longer replay lets I/O and other runs proceed in between.
 const TURNS_MAX = 256;
-const TIMERS_PRUNED_AT = 256;
 
 /**
  * Node.js drains the microtask and nextTick queues before each immediate. Immediates that are set
@@ -41,24 +39,4 @@ export class Activity {
       activity.onIdle(Activity.#running);
     }
   };
-}
-
-const callbacks = {
-  trackPromises: false,
-  init(_id: number, type: string, _trigger: number, timer: object) {
-    const scope = type === "Timeout" && current.getStore();
-    if (!scope || scope.owner || scope.closed) return;
-    if ((scope.timers ??= []).push(timer as NodeJS.Timeout) % TIMERS_PRUNED_AT === 0)
-      hasTimers(scope);
-  },
-};
-
-/** Unwinding would decide a race between a wait and a plain timer, so timers must be known. */
-export const timerHook = createHook(callbacks);
-
-export function hasTimers(scope: Scope): boolean {
-  scope.timers &&= scope.timers.filter(
-    (timer) => !Reflect.get(timer, "_destroyed") && !Reflect.get(timer, "_repeat"),
-  );
-  return Boolean(scope.timers?.length);
 }

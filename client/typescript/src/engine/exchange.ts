@@ -70,7 +70,7 @@ export class Exchange {
     const count = this.stall ? 0 : batchSize(this.#queued);
     const items = this.#queued.slice(0, count).map(({ item }) => item);
     const [first] = items;
-    const waits = !first || (listed && this.#queued.length === 1 && !first.spending);
+    const waits = !first || (listed && this.#queued.length === 1 && !first.spending && !first.step);
     if (waits) items[0] = { ...first, awaits: this.#wait(first?.key, listed, suspend) };
     let rejected = -1;
     try {

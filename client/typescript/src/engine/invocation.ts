@@ -92,6 +92,8 @@ export class Invocation {
     scheduler.holds++;
     if (!journal.held.done) await this.holding(() => journal.held.wait());
     if (output.written) await output.written.wait();
+    // Node.js reports that a rejection has been handled only after the current microtasks.
+    if (this.unhandled?.size) await new Promise((resolve) => setImmediate(resolve));
     if (!this.ended.done) {
       for (const reason of this.unhandled?.values() ?? [])
         warn(`run ${this.grant.taskId} did not await a promise that was rejected:`, reason);
@@ -103,6 +105,7 @@ export class Invocation {
   async #load(): Promise<void> {
     const [summary, entries] = await this.journal.readAll();
     this.history.load(entries, summary.outcomes);
+    this.scheduler.timers.load();
     if (summary.parts && !this.journal.olderCluster)
       this.output.load(await this.journal.readParts(summary.parts));
   }
@@ -227,6 +230,7 @@ export class Invocation {
       problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the changed operation a new key`;
     if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
     if (scope.queue.overtaken?.has(key)) this.#replayAgain(scope, key);
+    if (!scope.owner) this.scheduler.timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);

@@ -6,6 +6,7 @@ import { now } from "../time.js";
 import type { Invocation } from "./invocation.js";
 import type { Item } from "./journal.js";
 import { findLostSignal, watchSignal } from "./races.js";
+import { containRejections } from "./rejections.js";
 import { current, type Operation, type Scope, type Waiter } from "./scope.js";
 
 /** The operation ends without an outcome, because nothing would read it. */
@@ -114,6 +115,8 @@ class Observer<T> implements Waiter {
     this.#watch(false);
     const { delivered, failure } = operation;
     if (delivered && !(failure && this.reads)) return this.#resolve(operation.value as T);
+    // Libraries such as signal-exit put back the `process.emit` that they found when they loaded.
+    containRejections();
     void handled(this.promise);
     if (delivered && failure)
       this.#reject(failure instanceof OperationFailed ? failure : this.live.fail(failure, scope));

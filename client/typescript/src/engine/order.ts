@@ -70,6 +70,11 @@ export class DeliveryQueue<T extends Ticket> {
     return this.#expected.length + this.#settled.length;
   }
 
+  /** Whether a replay is in progress and is not waiting for a branch. */
+  get isReplaying(): boolean {
+    return this.#replaying && !this.deadline;
+  }
+
   add(ticket: T): void {
     this.open.add(ticket);
     this.begun.add(ticket.key);

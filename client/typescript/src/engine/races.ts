@@ -11,8 +11,6 @@ class Interest {
   read = false;
   /** It was fulfilled after losing, and has not been looked at since. */
   missed = false;
-  /** It was in a race that a plain timer won. */
-  timedOut = false;
   changed?: () => void;
 
   get lost(): boolean {
@@ -30,7 +28,7 @@ const interests = new WeakMap<object, Interest>();
 const waits = new WeakMap<Scope, Map<string, Waits>>();
 let subscribing = false;
 
-export function watchRaces(onTimerWon: (scope: Scope) => void): void {
+export function watchRaces(): void {
   for (const name of ["race", "any"] as const) {
     const wrapped = new Proxy(
       Reflect.get(Promise, name) as (members: unknown) => Promise<unknown>,
@@ -42,7 +40,7 @@ export function watchRaces(onTimerWon: (scope: Scope) => void): void {
           const members = [...given];
           subscribing = true;
           try {
-            return follow(scope, members, plain.call(self, members), onTimerWon);
+            return follow(scope, members, plain.call(self, members));
           } finally {
             subscribing = false;
           }
@@ -87,12 +85,7 @@ function waitsFor(scope: Scope, { signal }: Operation): Waits {
   return named;
 }
 
-function follow(
-  scope: Scope,
-  members: unknown[],
-  race: Promise<unknown>,
-  onTimerWon: (scope: Scope) => void,
-): Promise<unknown> {
+function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promise<unknown> {
   const entered = members
     .filter(isPlainPromise)
     .map((each) => interests.get(each) ?? trackBranch(scope, each));
@@ -103,13 +96,7 @@ function follow(
       interest.changed?.();
     }
   };
-  const decided = () => {
-    count(-1);
-    // A loop that races one promise against a timer again and again counts once.
-    if (scope.queue.reacting || !scope.timers || entered.some(({ timedOut }) => timedOut)) return;
-    for (const interest of entered) interest.timedOut = true;
-    onTimerWon(scope);
-  };
+  const decided = () => count(-1);
   count(1);
   race.then(decided, decided);
   return race;

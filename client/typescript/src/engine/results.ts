@@ -78,6 +78,8 @@ export async function write(
   scheduler.writes++;
   if (!journal.held.done) scheduler.advance();
   try {
+    const marker = scheduler.timers.written;
+    if (marker?.done === false && !item.end) await marker.wait(Infinity, scheduler.closed);
     // A replay skips a recorded operation, so what it said must be durable.
     const result = await (item.begin
       ? journal.send(item)

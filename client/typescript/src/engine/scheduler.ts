@@ -2,13 +2,14 @@ import { asError } from "../failures.js";
 import { Latch } from "../latch.js";
 import { type Init, pb } from "../protocol/index.js";
 import { now } from "../time.js";
-import { Activity, hasTimers } from "./activity.js";
+import { Activity } from "./activity.js";
 import { Exchange } from "./exchange.js";
 import { type Entry, type History, isSettled } from "./history.js";
 import type { Journal } from "./journal.js";
 import { Stall } from "./order.js";
 import { type Operation, outside, type Scope } from "./scope.js";
 import { hasRunningCode, type Host, type Pause, Pin, terms } from "./suspension.js";
+import { Timers } from "./timers.js";
 
 // A worker that is stopping or reconnecting has no stream on which the cluster reports changes.
 const UNNOTIFIED_MILLIS = 200;
@@ -18,6 +19,7 @@ const ROOM_MILLIS = 500;
 export class Scheduler {
   readonly activity = new Activity((mayWake) => this.#onIdle(mayWake));
   readonly exchange: Exchange;
+  readonly timers: Timers;
   /** The operations whose outcomes have not been delivered. */
   readonly operations = new Map<string, Operation>();
   /** Holds the error that ends the attempt. */
@@ -45,11 +47,22 @@ export class Scheduler {
     private readonly host: Host,
   ) {
     this.exchange = new Exchange(journal, history, (entry) => this.learn(entry));
+    this.timers = new Timers(history, {
+      hasOpenOperations: () => root.used && root.queue.open.size > 0,
+      hasBegun: (key) => root.queue.begun.has(key),
+      isCatchingUp: () => !root.closed && this.#unsettled.has(root) && root.queue.isReplaying,
+      advance: () => this.advance(root),
+      write: (item) => {
+        if (journal.olderCluster || root.returned) return undefined;
+        this.exchange.queue(item);
+        return this.exchange.written;
+      },
+    });
   }
 
   get pin(): Pin {
     if (this.pauses.length || hasRunningCode(this.root)) return Pin.CALL;
-    return this.host.isRestless || hasTimers(this.root) ? Pin.BRANCH : Pin.NOTHING;
+    return this.host.isRestless || this.timers.hasPending() ? Pin.BRANCH : Pin.NOTHING;
   }
 
   learn(entry: Entry): void {
@@ -143,6 +156,7 @@ export class Scheduler {
     for (const scope of this.#unsettled) {
       const over = scope.closed || (this.ended.done && !scope.owner);
       if (!over && !mayWake && scope.queue.backlog) return this.advance(scope);
+      if (!over && !scope.owner && this.timers.replayNext()) return this.advance(scope);
       const next = over ? Stall.IDLE : scope.queue.next(!scope.returned);
       if (typeof next === "object") return this.#deliver(next);
       if (next === Stall.IDLE) this.#unsettled.delete(scope);
@@ -158,6 +172,7 @@ export class Scheduler {
   #deliver(operation: Operation): void {
     this.advance(operation.scope);
     if (this.unread(operation)) return;
+    if (!operation.scope.owner) this.timers.before("delivered", operation.key);
     this.beforeDelivery?.(operation);
     operation.delivered = true;
     operation.scope.delivering = operation;

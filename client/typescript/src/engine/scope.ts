@@ -33,10 +33,6 @@ export class Scope {
   said = 0;
   /** When its code, or code inside it, last stopped waiting for the cluster. */
   waitedUntil = 0;
-  /** The plain timers that the handler has set. */
-  timers?: NodeJS.Timeout[];
-  /** Counts the races that those timers have won. */
-  timeouts = 0;
   /** The outcome to which its code is reacting. */
   delivering?: Operation;
   // These are created on demand, because most steps need none of them.

@@ -9,6 +9,9 @@ const CENTURY_MILLIS = 100 * 365 * 86_400_000;
 const PROVISIONAL_MILLIS = 600_000;
 const RECHECK_MILLIS_MIN = 10_000;
 const REASON_CHARACTERS_MAX = 240;
+const RECHECKS_REMEMBERED = 1000;
+
+const rechecks: string[] = [];
 
 /** A wait that only the worker knows. */
 export interface Pause {
@@ -49,7 +52,14 @@ export function hasRunningCode(root: Scope): boolean {
 
 /** When to replay an unwound handler that could have advanced. It doubles without progress. */
 export function recheckMillis(history: History): number {
-  return Math.max(RECHECK_MILLIS_MIN, Date.now() - (history.latestWallMillis || Infinity));
+  // The count matters if the cluster's clock is ahead of the worker's, as in a test.
+  const place = `${history.runId} ${history.seen}`;
+  const count = Math.min(20, rechecks.filter((each) => each === place).length);
+  if (rechecks.push(place) > RECHECKS_REMEMBERED) rechecks.shift();
+  return Math.max(
+    RECHECK_MILLIS_MIN * 2 ** count,
+    Date.now() - (history.latestWallMillis || Infinity),
+  );
 }
 
 export function terms(cacheSize: number | undefined, pin: Pin, pauses: Pause[]): Init<pb.Suspend> {

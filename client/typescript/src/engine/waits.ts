@@ -3,10 +3,9 @@ import { createHash } from "node:crypto";
 import { decode, type Schema, withGeneratedDefaults } from "../codec.js";
 import { pb } from "../protocol/index.js";
 import type { Invocation } from "./invocation.js";
-import { startLocal, startRemote } from "./operations.js";
+import { startRemote } from "./operations.js";
 import { write } from "./results.js";
-import { Operation, type Scope } from "./scope.js";
-import * as steps from "./steps.js";
+import { Operation } from "./scope.js";
 
 /** The cluster decides among its own entries and the local ones that have finished. */
 export function race(live: Invocation, operation: Operation, members: Operation[]): void {
@@ -43,16 +42,6 @@ export function join(live: Invocation, operation: Operation, members: Operation[
   const item = { join: { keys: members.map(({ key }) => key), all: true } };
   for (const member of members) member.abandoned = false;
   startRemote(live, operation, live.history.settled(operation.key) ? undefined : item);
-}
-
-/** A replay waits for this entry's turn, even if the handler begins nothing after its timer won. */
-export function recordTimeout(scope: Scope): void {
-  const live = scope.invocation as Invocation;
-  if (!scope.queue.open.size) return;
-  void live.enter(() => {
-    const operation = live.begin("", `caxton-timeout-${++scope.timeouts}`, pb.EntryKind.VALUE);
-    return Promise.resolve(startLocal(live, operation, () => steps.value(live, operation, String)));
-  });
 }
 
 /** Decodes a value, and records the defaults that its schema generates, such as a new id. */

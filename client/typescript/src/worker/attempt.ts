@@ -1,4 +1,3 @@
-import { hasTimers } from "../engine/activity.js";
 import { Invocation } from "../engine/invocation.js";
 import { outside } from "../engine/scope.js";
 import { type Host, Pin, recheckMillis } from "../engine/suspension.js";
@@ -85,7 +84,7 @@ export class Attempt implements Host, Cached {
   }
 
   get hasTimers(): boolean {
-    return hasTimers(this.live.root);
+    return this.live.scheduler.timers.hasPending();
   }
 
   get pin(): Pin {
