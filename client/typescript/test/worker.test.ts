@@ -94,3 +94,16 @@ test("tenants take turns, and the worker keeps their limit", async (t) => {
   const queue = await server.http("tasks/get-queue", { name: "f" });
   assert.match(JSON.stringify(queue), /"running_max_per_key":2/);
 });
+
+test("runs behind a lock do not keep its holder from a slot", async (t) => {
+  const app = new App();
+  let lock: Promise<unknown> = Promise.resolve();
+  const f = app.task("f", { concurrency: 2 }, (run, n: number) => {
+    const held = lock.then(() => run.sleep("pause", 50));
+    lock = held.catch(() => undefined);
+    return held.then(() => n);
+  });
+  await (await testServer(t)).serve(app);
+  const inputs = [0, 1, 2, 3, 4, 5];
+  assert.deepEqual(await Promise.all(inputs.map((n) => f.call(n, { timeout: "30s" }))), inputs);
+});

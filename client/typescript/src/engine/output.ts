@@ -33,6 +33,8 @@ export class OutputWriter {
       this.#append("", body.subarray(at));
     }
     this.#sent = this.#text.length;
+    // The cluster keeps the text of an earlier release only after a part with spans.
+    if (parts.at(-1)?.spans.length === 0) this.#flush();
   }
 
   hasText(prefix: string): boolean {

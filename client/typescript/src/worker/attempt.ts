@@ -41,9 +41,9 @@ export class Attempt implements Host, Cached {
         try {
           // The intake registers a whole batch of grants before any of their handlers starts.
           // A call in progress must not time out while it waits for a slot.
-          await slots.take(outcomes !== undefined && this.pin === Pin.CALL);
           if (outcomes) await live.scheduler.resumed(outcomes);
           else {
+            await slots.take();
             // A redelivered grant may have ended while it was on its way.
             const { taskId, fence } = grant;
             if (redelivered) await lease.retry(() => lease.extensions.add({ taskId, fence }));
@@ -152,11 +152,18 @@ export class Attempt implements Host, Cached {
     try {
       while (!(await this.#evicted.wait(Infinity, this.#woken, live.scheduler.closed))) {
         if (live.root.closed) return undefined;
+        // A handler that queued for a slot could hold a lock that the running ones wait for.
+        const inCall = this.pin === Pin.CALL;
+        if (!inCall && !slots.free) break;
         this.#woken = new Latch();
-        const claim = slots.free > 0 || this.pin === Pin.CALL || this.nextGrant !== undefined;
-        const resuming = this.#resume({ claim, seen: live.history.seen });
-        const { outcomes } = await (claim ? slots.reserveFor(resuming) : resuming);
-        if (outcomes.grant.fence) return this.#adopt(outcomes);
+        slots.reserve();
+        try {
+          const { outcomes } = await this.#resume({ claim: true, seen: live.history.seen });
+          if (outcomes.grant.fence) return this.#adopt(outcomes);
+        } finally {
+          if (this.isParked) slots.release();
+        }
+        if (!inCall) break;
       }
     } finally {
       slots.cache.remove(this);

@@ -14,7 +14,7 @@ export interface Served {
 export class Slots {
   draining = false;
   streaming = false;
-  #claims = 0;
+
   readonly #waiting: (() => void)[] = [];
 
   constructor(
@@ -24,24 +24,18 @@ export class Slots {
   ) {}
 
   get free(): number {
-    return Math.max(0, this.unused - this.#claims);
+    return Math.max(0, this.unused);
   }
 
-  /** Counts a slot as taken while a cached run is being claimed. */
-  reserveFor<T>(claim: Promise<T>): Promise<T> {
-    this.#claims++;
+  /** Takes a slot for a cached run without waiting, even if that exceeds the limit. */
+  reserve(): void {
+    this.unused--;
     this.onChange();
-    return claim.finally(() => {
-      this.#claims--;
-      this.onChange();
-    });
   }
 
-  /** Returns a promise if no slot is free. An `urgent` handler exceeds the limit instead. */
-  take(urgent: boolean): Promise<void> | undefined {
-    return this.unused-- > 0 || urgent
-      ? undefined
-      : new Promise((resolve) => this.#waiting.push(resolve));
+  /** Returns a promise if no slot is free. */
+  take(): Promise<void> | undefined {
+    return this.unused-- > 0 ? undefined : new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   release(): void {

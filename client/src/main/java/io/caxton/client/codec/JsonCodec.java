@@ -52,7 +52,7 @@ public final class JsonCodec implements Codec {
     Object read;
     try {
       read = tolerant.decode(json, ResolvedType.of(type), "$");
-    } catch (DecodeException e) {
+    } catch (RuntimeException e) {
       // The reader reports this. It may also have another type, which accepts the JSON.
       return;
     }

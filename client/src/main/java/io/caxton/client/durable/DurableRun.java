@@ -1,6 +1,5 @@
 package io.caxton.client.durable;
 
-import dev.langchain4j.agent.tool.P;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;

@@ -104,7 +104,11 @@ public final class Worker implements AutoCloseable {
 
     final CaxtonClient client;
     private final Map<String, Served> queues = new LinkedHashMap<>();
-    private int cachedRuns = CachedHandler.CACHED_RUNS_DEFAULT;
+
+    // Before JDK 24, a handler that waits inside a synchronized block would keep its carrier
+    // thread.
+    private int cachedRuns =
+        Runtime.version().feature() < 24 ? 0 : CachedHandler.CACHED_RUNS_DEFAULT;
     private Consumer<AgentBuilder> options =
         agent -> agent.concurrency(64).onAttemptEnd(Worker::logFailure);
 
@@ -169,8 +173,9 @@ public final class Worker implements AutoCloseable {
 
     /**
      * Sets how many suspended runs of each workflow keep their handlers in memory for a minute,
-     * which saves a replay; 1,000 by default. Use 0 in tests to replay after every wait. A handler
-     * that waits inside a step or effect, or that has other threads, is kept even then.
+     * which saves a replay; 1,000 by default, or 0 before JDK 24. Use 0 in tests to replay after
+     * every wait. A handler that waits inside a step or effect, or that has other threads, is kept
+     * even then.
      */
     public Builder cachedRuns(int runs) {
       if (runs < 0) {

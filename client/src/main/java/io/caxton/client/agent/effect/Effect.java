@@ -306,7 +306,9 @@ final class Effect {
       failed(
           one,
           thrown,
-          triesMax() > 1 && (verdict.kind() == Kind.FINAL || tries.isFinal(thrown))
+          triesMax() > 1
+                  && (verdict.kind() == Kind.FINAL
+                      || policy.retryIf().filter(test -> !test.test(thrown)).isPresent())
               ? FAILED_BY + "the handler: "
               : "");
     }

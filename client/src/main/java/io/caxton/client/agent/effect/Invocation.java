@@ -136,7 +136,17 @@ final class Invocation {
           return;
         }
         if (first) {
-          for (Operation loser : scope.running.stream().filter(each -> each.racing).toList()) {
+          // After a final failure, the handler can no longer cancel a step that it has started.
+          boolean failed = scheduler.ended.getNow(null) instanceof FinalFailure;
+          for (Operation loser :
+              scope.running.stream()
+                  .filter(
+                      each ->
+                          each.racing
+                              || (failed
+                                  && each.kind == EntryKind.ENTRY_KIND_STEP
+                                  && each.caller == null))
+                  .toList()) {
             loser.abandoned = true;
             loser.cancel();
           }

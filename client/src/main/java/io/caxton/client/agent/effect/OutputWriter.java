@@ -64,6 +64,7 @@ final class OutputWriter {
                     .or(
                         () ->
                             root.tries()
+                                .filter(each -> each.caller == null || each.caller.isVirtual())
                                 .findFirst()
                                 .filter(each -> !root.activity.isOutside(Thread.currentThread())))
                     .map(each -> each.inner)

@@ -64,15 +64,18 @@ final class Suspension {
       return Optional.empty();
     }
     if (!root.isIdle(exchange.stall.isPresent())) {
-      if (root.running.isEmpty() && !root.waiters.isEmpty()) {
-        live.scheduler.wakeIn(THREAD_MILLIS);
+      if (!root.waiters.isEmpty()) {
+        live.scheduler.wakeIn(root.running.isEmpty() ? THREAD_MILLIS : LOCK_MILLIS);
       }
       return Optional.empty();
     }
     boolean inBody = root.running.stream().anyMatch(each -> each.inner != null || each.racing);
     pin = root.activity.mayAdvance() ? Pin.BRANCH : Pin.NOTHING;
     pin = inBody || !pauses.isEmpty() ? Pin.CALL : pin;
-    OptionalInt cacheSize = live.host.cacheSize();
+    OptionalInt cacheSize =
+        pin != Pin.CALL && root.waiters.stream().anyMatch(each -> each.pooled)
+            ? OptionalInt.empty()
+            : live.host.cacheSize();
     Suspend.Builder terms = Suspend.newBuilder();
     long wake = pause.map(each -> Math.max(1, each.leftMillis())).orElse(Threads.FOREVER);
     if (cacheSize.isEmpty()) {

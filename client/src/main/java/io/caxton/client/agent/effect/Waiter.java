@@ -6,6 +6,10 @@ import java.util.concurrent.CompletableFuture;
 final class Waiter {
   private final Scope scope;
   private final Runnable onWake;
+
+  /** Other runs may need a platform thread, so a cached handler must not keep one. */
+  final boolean pooled = !Thread.currentThread().isVirtual();
+
   private final CompletableFuture<Void> gate = new CompletableFuture<>();
 
   Waiter(Scope scope, Runnable onWake) {
