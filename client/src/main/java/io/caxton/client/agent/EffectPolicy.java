@@ -72,7 +72,7 @@ public final class EffectPolicy {
   }
 
   /**
-   * Retries only the failures that pass this test, such as {@link Failures#isTransient}. Unless
+   * Retries only the failures that pass this test, such as {@link CallFailures#isTransient}. Unless
    * tries are set, there are five, and the first pause is 0.5 s. Unknown outcomes are not tested.
    */
   public EffectPolicy retryIf(Predicate<? super Exception> test) {

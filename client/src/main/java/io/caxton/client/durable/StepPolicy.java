@@ -28,7 +28,7 @@ public final class StepPolicy {
 
   /**
    * Retries only the exceptions that pass this test, such as {@link
-   * io.caxton.client.agent.Failures#isTransient}.
+   * io.caxton.client.agent.CallFailures#isTransient}.
    */
   public StepPolicy retryIf(Predicate<? super Exception> test) {
     return new StepPolicy(policy.retryIf(test));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.AgentEpoch;
 import io.caxton.client.agent.Agent;
+import io.caxton.client.agent.CallFailures;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
-import io.caxton.client.agent.Failures;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.RetryAfter;
@@ -98,12 +98,12 @@ class PaidCallsTest extends WorkflowTestBase {
                     ? run.step(
                         "model",
                         String.class,
-                        StepPolicy.DEFAULT.retryIf(Failures::isTransient),
+                        StepPolicy.DEFAULT.retryIf(CallFailures::isTransient),
                         body)
                     : run.effect(
                         "model",
                         String.class,
-                        EffectPolicy.REPEAT.retryIf(Failures::isTransient),
+                        EffectPolicy.REPEAT.retryIf(CallFailures::isTransient),
                         call -> body.call());
               } catch (OperationFailed failed) {
                 note(

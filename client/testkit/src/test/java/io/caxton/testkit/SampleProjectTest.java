@@ -53,7 +53,7 @@ class SampleProjectTest {
 
   @Test
   void shouldPassItsTestsWithTheArtifactsOfThisBuild() throws Exception {
-    test("java", Map.of("ReportAgentTest", 1, "SubmitReportTest", 1, "TrialTest", 2));
+    test("java", Map.of("ReportAgentTest", 1, "SubmitReportTest", 1, "TrialTest", 3));
   }
 
   @Test

@@ -95,7 +95,7 @@ record Delegations(Invocation live) {
 
   /** Returns the id of the question or group once it is decided. */
   private String decided(Operation operation, RunItem.Builder item) {
-    Pauses pauses = new Pauses(live, operation);
+    TryPauses pauses = new TryPauses(live, operation);
     live.scheduler.advance(operation.scope);
     pauses.await(operation.after, Threads.FOREVER);
     return pauses

@@ -43,7 +43,7 @@ final class Effect {
   private final EffectPolicy policy;
   private final EffectCall<ByteString> call;
   private final Tries tries;
-  private final Pauses pauses;
+  private final TryPauses pauses;
 
   /** Distinguishes these intents from those of an earlier try of an enclosing step. */
   private final long token = Journal.newToken();
@@ -62,7 +62,7 @@ final class Effect {
     this.policy = policy;
     this.call = call;
     tries = new Tries(operation, policy);
-    pauses = new Pauses(live, operation);
+    pauses = new TryPauses(live, operation);
     operation.says = policy.says();
   }
 

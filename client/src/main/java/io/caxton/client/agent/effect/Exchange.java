@@ -52,7 +52,7 @@ final class Exchange {
   CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
   /** Present while a quota rejects the first queued item. */
-  Optional<Pauses.Pause> stall = Optional.empty();
+  Optional<TryPauses.Pause> stall = Optional.empty();
 
   /** Is completed and replaced when items that waited for a budget or a person may succeed. */
   volatile CompletableFuture<Void> unblocked = new CompletableFuture<>();
@@ -190,7 +190,7 @@ final class Exchange {
       return outcomes.getSuspended();
     } catch (QuotaExceeded full) {
       synchronized (live.lock) {
-        stall = Optional.of(Pauses.Pause.after(full, 0));
+        stall = Optional.of(TryPauses.Pause.after(full, 0));
         stale = true;
       }
       return false;

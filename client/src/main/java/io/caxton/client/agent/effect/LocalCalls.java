@@ -22,12 +22,12 @@ public final class LocalCalls {
 
   public RecordedEffect step(String key, EffectPolicy policy, Callable<ByteString> body) {
     Operation operation = live.begin(key, EntryKind.ENTRY_KIND_STEP);
-    return operations.call(operation, new Step(operation, policy, body, false)::run);
+    return operations.call(operation, new StepTries(operation, policy, body, false)::run);
   }
 
   public Operation startStep(String key, EffectPolicy policy, Callable<ByteString> body) {
     Operation operation = live.begin(key, EntryKind.ENTRY_KIND_STEP);
-    return operations.start(operation, new Step(operation, policy, body, true)::run);
+    return operations.start(operation, new StepTries(operation, policy, body, true)::run);
   }
 
   public Operation startEffect(String key, EffectPolicy policy, EffectCall<ByteString> call) {
@@ -60,7 +60,7 @@ public final class LocalCalls {
         operation,
         () -> {
           if (live.history.find(operation.key).filter(History::isDone).isEmpty()) {
-            new Pauses(live, operation).admit();
+            new TryPauses(live, operation).admit();
             Results.write(
                 operation,
                 RunItem.newBuilder()

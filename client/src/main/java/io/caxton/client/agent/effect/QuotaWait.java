@@ -37,7 +37,7 @@ record QuotaWait(Scope scope) implements QuotaRetry {
                       && Threads.millis() < endMillis) {
                     Threads.start(
                         () -> {
-                          scope.live.until(scope, Pauses.Pause.after(full, 0).start(scope.live));
+                          scope.live.until(scope, TryPauses.Pause.after(full, 0).start(scope.live));
                           if (scope.live.holding(0, () -> scope.closed || result.isDone())) {
                             result.completeExceptionally(full);
                           } else {

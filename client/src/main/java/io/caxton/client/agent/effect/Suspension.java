@@ -28,7 +28,7 @@ final class Suspension {
   private static final long TIMER_MILLIS = 60_000;
 
   /** The waits that only the worker knows. */
-  final List<Pauses.Pause> pauses = new ArrayList<>();
+  final List<TryPauses.Pause> pauses = new ArrayList<>();
 
   long idleSinceMillis;
 
@@ -49,17 +49,17 @@ final class Suspension {
     this.exchange = exchange;
   }
 
-  Optional<Pauses.Pause> firstPause() {
+  Optional<TryPauses.Pause> firstPause() {
     return pauses.isEmpty()
         ? exchange.stall
         : Stream.concat(pauses.stream(), exchange.stall.stream())
-            .min(Comparator.comparingLong(Pauses.Pause::endMillis));
+            .min(Comparator.comparingLong(TryPauses.Pause::endMillis));
   }
 
   /** Returns nothing while the run must keep its grant. */
   Optional<Suspend> terms() {
     Scope root = live.root;
-    Optional<Pauses.Pause> pause = firstPause();
+    Optional<TryPauses.Pause> pause = firstPause();
     if (pause.isEmpty() && !exchange.isWaiting()) {
       return Optional.empty();
     }

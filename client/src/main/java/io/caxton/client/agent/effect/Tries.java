@@ -29,7 +29,7 @@ final class Tries {
   private final Invocation live;
   private final Operation operation;
   private final EffectPolicy policy;
-  private final Pauses pauses;
+  private final TryPauses pauses;
   private int attempts;
   private int rejections;
 
@@ -37,7 +37,7 @@ final class Tries {
     live = operation.scope.live;
     this.operation = operation;
     this.policy = policy;
-    pauses = new Pauses(live, operation);
+    pauses = new TryPauses(live, operation);
   }
 
   static long doubled(long first, int times, long max) {
@@ -76,14 +76,14 @@ final class Tries {
   /** Ends the attempt, or acts as if it had if that would interrupt other steps or effects. */
   void postpone(RuntimeException error) {
     if (error instanceof QuotaExceeded full) {
-      pauses.idle(Pauses.Pause.after(full, rejections++).start(live));
+      pauses.idle(TryPauses.Pause.after(full, rejections++).start(live));
       return;
     }
     // Without a cache, a long pause would unwind the other operations too.
     boolean unwinds =
         !live.host.hasCache()
             && error instanceof RetryAfter later
-            && later.delay().toMillis() > Pauses.BACKOFF_IN_WORKER_MILLIS;
+            && later.delay().toMillis() > TryPauses.BACKOFF_IN_WORKER_MILLIS;
     synchronized (live.lock) {
       if (unwinds || (attempts == 0 && live.root.running.equals(Set.of(operation)))) {
         throw error;

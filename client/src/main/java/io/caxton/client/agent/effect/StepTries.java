@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 
 /** Tries one step until it has an outcome, and records that outcome in one write. */
-final class Step {
+final class StepTries {
   private static final String CANCELLED = "cancelled by the handler";
 
   private final Invocation live;
@@ -29,7 +29,7 @@ final class Step {
   private final RecordStep.Builder record = RecordStep.newBuilder();
   private ByteString given = ByteString.EMPTY;
 
-  Step(Operation operation, EffectPolicy policy, Callable<ByteString> body, boolean started) {
+  StepTries(Operation operation, EffectPolicy policy, Callable<ByteString> body, boolean started) {
     live = operation.scope.live;
     this.operation = operation;
     this.policy = policy;
@@ -106,7 +106,7 @@ final class Step {
             .setResult(ByteString.copyFrom(Failure.record(error)));
         return;
       } else {
-        new Pauses(live, operation)
+        new TryPauses(live, operation)
             .backOff(
                 redrivenTries + failures,
                 tries.pauseMillis(failures, Classifier.classify(error).retryAfter()));

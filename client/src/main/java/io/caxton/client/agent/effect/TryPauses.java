@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The waits of an operation before and between its tries. */
-record Pauses(Invocation live, Operation operation) {
+record TryPauses(Invocation live, Operation operation) {
   /** A longer backoff is recorded as a sleep, which frees the worker and survives a crash. */
   static final long BACKOFF_IN_WORKER_MILLIS = 5_000;
 
