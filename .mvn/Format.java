@@ -2,6 +2,7 @@ import com.google.googlejavaformat.java.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
  */
 class Format {
   private static final Path STAMP = Path.of("target/formatter/checked");
+  // Other tools create and delete files in these folders while the check runs.
+  private static final List<String> GENERATED =
+      List.of("target", "node_modules", ".git", "typescript/build", "typescript/dist");
 
   public static void main(String[] args) throws IOException {
     String mode = args[0];
@@ -64,26 +68,19 @@ class Format {
     return failed == 0;
   }
 
-  private static void addSources(Path root, FileTime newerThan, List<String> into)
+  private static void addSources(Path path, FileTime newerThan, List<String> into)
       throws IOException {
-    try (Stream<Path> found = Files.walk(root)) {
-      for (Path file : (Iterable<Path>) found::iterator) {
-        if (isSource(file) && Files.getLastModifiedTime(file).compareTo(newerThan) > 0) {
-          into.add(file.toString());
+    if (path.toString().endsWith(".java")) {
+      if (Files.getLastModifiedTime(path).compareTo(newerThan) > 0) {
+        into.add(path.toString());
+      }
+    } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+        && GENERATED.stream().noneMatch(path::endsWith)) {
+      try (Stream<Path> children = Files.list(path)) {
+        for (Path child : children.toList()) {
+          addSources(child, newerThan, into);
         }
       }
     }
-  }
-
-  private static boolean isSource(Path file) {
-    if (!file.toString().endsWith(".java")) {
-      return false;
-    }
-    for (Path part : file) {
-      if (part.toString().equals("target")) {
-        return false;
-      }
-    }
-    return true;
   }
 }
