@@ -15,6 +15,44 @@ def test_a_missing_idempotency_key_is_found(app, caxton_server):
 
     with pytest.raises(AssertionError, match="effect 'charge' of order ran twice"):
         caxton_server.check(order, setup=charges.clear, invariant=lambda _: len(charges) == 1)
+    with pytest.raises(AssertionError, match=r"'charge' of order ran twice.*did not read the key"):
+        caxton_server.check(order)
+
+
+def test_a_step_that_must_not_repeat_is_found(app, caxton_server):
+    charges = []
+
+    @app.task
+    def order(run: SyncRun):
+        run.step("charge", charges.append, 1)
+        run.step("think", int)
+
+    fakes = {"setup": charges.clear, "invariant": lambda _: charges == [1]}
+    with pytest.raises(AssertionError, match="result of step 'charge' of order was lost"):
+        caxton_server.check(order, **fakes)
+    caxton_server.check(order, **fakes, repeat_steps=False)
+
+
+def test_dependence_on_the_order_of_a_set_is_found(app, caxton_server):
+    def unique(names):
+        return list(set(names))
+
+    @app.task
+    async def numbered(run: Run, names: list[str]):
+        for i, name in enumerate(unique(names)):
+            await run.scope(i).step("greet", str, name)
+
+    @app.task
+    async def named(run: Run, names: list[str]):
+        await run.step("jitter", asyncio.sleep, random.random() / 1000)
+        keys = [run.effect(name, lambda call: call.idempotency_key) for name in set(names)]
+        return await asyncio.gather(*keys)
+
+    code = unique.__code__
+    with pytest.raises(AssertionError, match=r"use sorted.*greet' was given"):
+        caxton_server.check(numbered, ["ann", "bob"])
+    caxton_server.check(named, ["ann", "bob"])
+    assert unique.__code__ is code
 
 
 def test_an_unrecorded_random_branch_is_found(app, caxton_server):
@@ -72,4 +110,4 @@ async def test_a_correct_agent_passes(app, caxton_server):
     interruptions = await caxton_server.check_async(
         agent, setup=lambda: (ledger.clear(), wires.clear()), drive=approve, invariant=invariant
     )
-    assert interruptions == 20 + 1 + 3
+    assert interruptions == 20 + 1 + 3 + 13

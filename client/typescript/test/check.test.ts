@@ -10,6 +10,10 @@ const pay = (key: string = randomUUID()) => payments.add(key).size;
 const setup = () => payments.clear();
 
 const keyless = app.task("keyless", (run) => run.effect("pay", () => pay()));
+const payInStep = app.task("pay-in-step", async (run) => {
+  await run.step("pay", () => pay());
+  await run.step("think", () => 1);
+});
 const parent = app.task("parent", (run) => run.call("child", keyless));
 const random = app.task("random", (run) => run.step(Math.random() < 0.5 ? "a" : "b", () => 1));
 const echo = app.task("echo", (_, text: string) => text);
@@ -30,6 +34,11 @@ test("a check names the interruption and the operation", async (t) => {
     server.check(parent, undefined, { setup, invariant }),
     /lost response of effect 'pay' in 'keyless'.*invariant failed/,
   );
+  await assert.rejects(
+    server.check(payInStep, undefined, { setup, invariant }),
+    /lost result of step 'pay'.*make it an effect/,
+  );
+  await server.check(payInStep, undefined, { setup, invariant, repeatSteps: false });
   await assert.rejects(server.check(random), /began step '.', where an earlier pass began step/);
   await assert.rejects(server.check(randomInput), /began child 'child' of echo with the input/);
   await assert.rejects(server.check(addInStep.forKey("a"), true), /'add'.*stored \["a"\]/);
@@ -72,6 +81,6 @@ test(
     await (
       await testServer(t)
     ).check(agent, undefined, { setup, invariant: () => ++runs && payments.size === 10 });
-    assert.equal(runs, 32);
+    assert.equal(runs, 33);
   },
 );

@@ -10,12 +10,14 @@ import { pb } from "../protocol/index.js";
 import { type Duration, millis, now } from "../time.js";
 import { hasReason } from "../transport/status.js";
 import { isResting, millisToSkip, openEntries } from "./skipping.js";
-import { INTERRUPTIONS, Trial } from "./trial.js";
+import { type Interruption, INTERRUPTIONS, Trial } from "./trial.js";
 
 const STATES = "agents/";
 const LOOK_MILLIS = 10;
 // How long `drive` has for a signal or an answer before time is skipped. `question()` polls.
 const DRIVE_MILLIS = 2000;
+const REPEATED_STEP =
+  "the step ran twice. If it changes another system, make it an effect. If only your fake cannot answer twice, set repeatSteps to false. Cause: ";
 
 export interface CheckOptions<Out> {
   /** Resets your fakes before each run. */
@@ -26,6 +28,8 @@ export interface CheckOptions<Out> {
   invariant?: (result: Out) => unknown;
   /** Limits each run in real time. The default is 30 seconds. */
   timeout?: Duration;
+  /** Set this to false if a fake cannot answer a step twice. */
+  repeatSteps?: boolean;
 }
 
 /** A handler behaved differently after an interruption, or its run did not complete. */
@@ -42,7 +46,7 @@ export class Check<Out> {
     private readonly advance: (millis: number) => Promise<number>,
     private readonly options: CheckOptions<Out>,
   ) {
-    checkOptions(options, ["setup", "drive", "invariant", "timeout"]);
+    checkOptions(options, ["setup", "drive", "invariant", "timeout", "repeatSteps"]);
   }
 
   async run(): Promise<void> {
@@ -51,16 +55,22 @@ export class Check<Out> {
     const first = new Trial();
     probes.set(fleet, first.probe);
     try {
-      const states = [];
+      const states: { key: string; value: Buffer }[] = [];
       for await (const { key, data } of documents.scan(STATES)) states.push({ key, value: data });
       await this.#try(first);
       const keyed = [...first.tasks.values()].some(({ live }) => live.commit);
-      for (const kind of INTERRUPTIONS) {
-        for (const index of first.points[kind].keys()) {
-          if (keyed) await this.#restore(states);
-          await this.#try(new Trial(kind, index));
-        }
-      }
+      const interrupt = async (kind: Interruption, index?: number) => {
+        if (keyed) await this.#restore(states);
+        await this.#try(new Trial(kind, index));
+      };
+      for (const kind of INTERRUPTIONS)
+        for (const index of first.points[kind].keys()) await interrupt(kind, index);
+      if (this.options.repeatSteps === false || !first.points.result.length) return;
+      // One run repeats all steps. Separate runs are needed only to name the faulty one.
+      await interrupt("result").catch(async (error: unknown) => {
+        for (const index of first.points.result.keys()) await interrupt("result", index);
+        throw error;
+      });
     } finally {
       probes.delete(fleet);
     }
@@ -85,7 +95,10 @@ export class Check<Out> {
       await work;
     } catch (cause) {
       const twice = trial.lost?.repeated ? `'${trial.lost.key}' was called twice, and ` : "";
-      throw new CheckFailed(`${trial.description}: ${twice}${asError(cause).message}`, { cause });
+      const advice = trial.kind === "result" ? REPEATED_STEP : "";
+      throw new CheckFailed(`${trial.description}: ${advice}${twice}${asError(cause).message}`, {
+        cause,
+      });
     } finally {
       over.set();
       // A task that is left over must not act during the next run.

@@ -11,12 +11,17 @@ import { Passes } from "./passes.js";
 const FINAL_REPLAYS = 20;
 
 export const INTERRUPTIONS = ["end", "entry", "response"] as const;
-export type Interruption = (typeof INTERRUPTIONS)[number];
+export type Interruption = (typeof INTERRUPTIONS)[number] | "result";
 
 /** Watches one run of a check, with its children, and interrupts it at one point. */
 export class Trial {
   /** The points that the run has passed. They are chosen by number, because keys can be random. */
-  readonly points: Record<Interruption, string[]> = { end: [], entry: [], response: [] };
+  readonly points: Record<Interruption, string[]> = {
+    end: [],
+    entry: [],
+    response: [],
+    result: [],
+  };
   /** The latest invocation of each task. */
   readonly tasks = new Map<string, { live: Invocation; passes: Passes }>();
   readonly diverged = new Latch<Error>();
@@ -32,9 +37,10 @@ export class Trial {
   };
   #interruptions = 0;
 
+  /** Without an index, the run is interrupted once at every point of the kind. */
   constructor(
-    private readonly kind?: Interruption,
-    private readonly index = 0,
+    readonly kind?: Interruption,
+    private readonly index?: number,
   ) {}
 
   readonly probe = (live: Invocation): Probe => {
@@ -56,8 +62,14 @@ export class Trial {
       if (!isInEffect(operation) && this.#reach("entry", live, `a replay after '${key}'`))
         live.fail(retry(), scope);
     };
+    const steps = new Set<string>();
+    this.#loseResults(live, steps);
     return {
-      began: (operation, item) => operation.scope.owner ?? report(passes.began(operation, item)),
+      began: (operation, item) => {
+        if (operation.kind === pb.EntryKind.STEP && !isInEffect(operation))
+          steps.add(operation.key);
+        if (!operation.scope.owner) report(passes.began(operation, item));
+      },
       effect: (key, body, call) => this.#effect(live, key, body, call),
       returned: (outcome) => {
         if (outcome instanceof Error && !((outcome as unknown) instanceof FinalFailure)) return;
@@ -74,6 +86,16 @@ export class Trial {
       },
     };
   };
+
+  #loseResults(live: Invocation, steps: Set<string>): void {
+    const send = live.journal.send.bind(live.journal);
+    live.journal.send = (item, ...rest) => {
+      const succeeded = item.step && !item.step.failure && steps.has(item.key ?? "");
+      return succeeded && this.#reach("result", live, `a lost result of step '${item.key}'`)
+        ? Promise.reject(retry())
+        : send(item, ...rest);
+    };
+  }
 
   async #effect(
     live: Invocation,
@@ -99,10 +121,11 @@ export class Trial {
   #reach(kind: Interruption, { grant }: Invocation, name: string): boolean {
     const points = this.points[kind];
     const point = `${grant.taskId} ${name}`;
-    if (!points.includes(point)) points.push(point);
-    if (kind !== this.kind || points[this.index] !== point) return false;
+    const first = !points.includes(point);
+    if (first) points.push(point);
+    if (kind !== this.kind || points.at(this.index ?? -1) !== point) return false;
     this.description = `with ${name} in '${grant.queue}'`;
-    return this.#interruptions++ < (kind === "end" ? FINAL_REPLAYS : 1);
+    return kind === "end" ? this.#interruptions++ < FINAL_REPLAYS : first;
   }
 }
 

@@ -12,6 +12,8 @@ from caxton import Function, Handle
 from caxton._protocol import Message, pb
 from caxton._runtime import Job, in_thread, invoke, spawn
 from caxton.errors import CaxtonError, RunFailed
+from caxton.testing._key_use import watch_keys
+from caxton.testing._set_order import reordering_sets
 from caxton.testing._trial import Trial
 
 if TYPE_CHECKING:
@@ -32,8 +34,10 @@ class Check:
     drive: Callable[[Handle[Any]], Any] | None
     invariant: Callable[[Any], Any] | None
     timeout: float
+    repeat_steps: bool
 
     async def run(self) -> int:
+        watch_keys()
         app = self.function._app
         queues, self._trial = app._queues, Trial()
         app._queues = {
@@ -41,18 +45,30 @@ class Check:
             for name, served in queues.items()
         }
         try:
-            async with self.server.serve(app, grace=0):
-                await self._try(first := Trial())
-                trials = [
-                    *(Trial(replay_after=n) for n in range(len(first.outcomes))),
-                    Trial(final_replays=_FINAL_REPLAYS),
-                    *(Trial(lose_response=n) for n in range(len(first.effects))),
-                ]
-                for trial in trials:
-                    await self._try(trial)
-                return len(trials)
+            with reordering_sets(served.handler for served in queues.values()):
+                async with self.server.serve(app, grace=0):
+                    return await self._try_all()
         finally:
             app._queues = queues
+
+    async def _try_all(self) -> int:
+        await self._try(first := Trial())
+        trials = [
+            *(Trial(replay_after=n) for n in range(len(first.outcomes))),
+            Trial(final_replays=_FINAL_REPLAYS),
+            *(Trial(lose_response=n) for n in range(len(first.effects))),
+        ]
+        for trial in trials:
+            await self._try(trial)
+        if steps := range(len(first.steps) if self.repeat_steps else 0):
+            # One run repeats all steps. Separate runs are needed only to name the faulty one.
+            try:
+                await self._try(Trial(lose_results=steps))
+            except AssertionError:
+                for n in steps:
+                    await self._try(Trial(lose_results=[n]))
+                raise
+        return len(trials) + len(steps)
 
     async def _try(self, trial: Trial) -> None:
         if self.setup:
@@ -65,6 +81,10 @@ class Check:
                 raise AssertionError(trial.divergence)
             if self.invariant and await invoke(self.invariant, result) is False:
                 raise AssertionError("the invariant returned False")
+            if not self.invariant and trial.repeated_without_key:
+                raise AssertionError(
+                    "it did not read the key. If a repeat is harmless, give the check an invariant"
+                )
         except Exception as error:
             # A function with one attempt prefers an operator to a repeated call.
             gave_up = isinstance(error, RunFailed) and "the check discarded" in error.failure
@@ -76,8 +96,15 @@ class Check:
 
     def _describe(self, trial: Trial, error: Exception) -> str:
         text = f"{self.function.name} failed {trial.interruption}: "
+        if trial.reversed_set:
+            text += "a set had another order, as it has in another process, so use sorted(). "
         if trial.divergence:
             return text + trial.divergence
+        if trial.lose_results:
+            text += (
+                "the step ran twice. If it changes another system, make it an effect. If only "
+                "your fake cannot answer twice, pass repeat_steps=False. "
+            )
         if trial.repeated:
             text += (
                 f"effect {trial.repeated} ran twice, so it must pass call.idempotency_key to the "

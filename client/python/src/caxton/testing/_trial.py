@@ -1,10 +1,11 @@
-"""One run of a handler with at most one interruption, and the comparison of its passes."""
+"""One run of a handler with one kind of interruption, and the comparison of its passes."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import dataclass, field
+from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -13,6 +14,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
 from caxton._protocol import Message, pb
 from caxton.errors import EffectUnknown, FinalFailure, PayloadError, RetryAfter
+from caxton.testing._key_use import read_keys
 
 _SHOWN_CHARACTERS = 200
 _ADVICE = (
@@ -26,14 +28,19 @@ class Trial:
     # The number of the outcome after which to replay, or of the effect whose response is lost.
     replay_after: int = -1
     lose_response: int = -1
+    # The numbers of the steps whose first result is lost.
+    lose_results: Container[int] = ()
     final_replays: int = 0
     interruption: str = "without an interruption"
     divergence: str = ""
     repeated: str = ""
+    repeated_without_key: bool = False
+    reversed_set: bool = False
     # How a person would settle the effect whose response was lost.
     settlement: Message | None = None
     outcomes: set[tuple[str, str]] = field(default_factory=set)
     effects: set[tuple[str, str]] = field(default_factory=set)
+    steps: set[tuple[str, str]] = field(default_factory=set)
     passes: dict[str, Pass] = field(default_factory=dict)
     last_event: float = field(default_factory=time.monotonic)
 
@@ -50,9 +57,32 @@ class Pass:
         self._begun: dict[str, list[tuple[Any, bytes | None]]] = {}
         self._result: object = None
         self._returns: int = earlier._returns if earlier else 0
+        self._number: int = earlier._number + 1 if earlier else 0
+        # An adapter's effects include model calls, which have no use for a key.
+        self._adapted: set[str] = set()
+        self._report = live.journal.report
+        live.journal.report = self._report_or_lose  # type: ignore[method-assign]
+
+    def reverses_sets(self) -> bool:
+        reverses = self._number % 2 == 1
+        self._trial.reversed_set |= reverses
+        return reverses
+
+    async def _report_or_lose(self, item: Message, after: Any) -> Message:
+        trial, id = self._trial, (self.live.grant.task_id, item.key)
+        succeeded = item.HasField("step") and not (item.step.value or item.step.failure)
+        operation = self.live.scheduler.operations.get(item.key)
+        if succeeded and operation and id not in trial.steps and not _is_in_effect(operation):
+            trial.steps.add(id)
+            if len(trial.steps) - 1 in trial.lose_results:
+                trial.interruption = f"when the result of step {self._name(operation)} was lost"
+                raise RetryAfter(0, charged=False)
+        return await self._report(item, after)
 
     def began(self, operation: Operation, arguments: tuple[Any, ...]) -> None:
         self._trial.last_event = time.monotonic()
+        if arguments and str(getattr(arguments[0], "__module__", "")).startswith("caxton."):
+            self._adapted.add(operation.key)
         # A replay skips the code inside finished steps, and a framework skips finished nodes.
         if operation.scope.owner or self.live.framework_keys:
             return
@@ -62,6 +92,9 @@ class Pass:
             self._diverge(f"the replay began '{key}', but the pass before it did not")
         before = earlier._begun.get(key, []) if earlier else []
         for (old, was), (new, now) in zip(before, self._begun[key], strict=False):
+            # A step may be given a jittered delay or a deadline.
+            if operation.kind == pb.ENTRY_KIND_STEP and isinstance(new, float | datetime):
+                continue
             # An object that both passes share, such as a fake, is not the handler's state.
             if old is not new and was != now:
                 self._diverge(f"'{key}' was given {_difference(was, now)}")
@@ -77,6 +110,8 @@ class Pass:
         trial, id = self._trial, (self.live.grant.task_id, operation.key)
         if id in trial.effects:
             trial.repeated = self._name(operation)
+            if f"{self.live.history.run_id}/{operation.key}" not in read_keys:
+                trial.repeated_without_key |= operation.key not in self._adapted
             return
         trial.effects.add(id)
         if len(trial.effects) - 1 == trial.lose_response:
@@ -93,7 +128,9 @@ class Pass:
         for key in earlier._begun if earlier else ():
             if key not in self._begun:
                 self._diverge(f"the replay did not begin '{key}', but the pass before it did")
-        if earlier and earlier._result not in (None, result):
+        # A result may list the members of a set in any order.
+        form: Any = sorted if self._trial.reversed_set else bytes
+        if earlier and earlier._result is not None and form(earlier._result) != form(result or b""):
             self._diverge(f"the handler returned {_difference(earlier._result, result)}")
         if self._returns < self._trial.final_replays:
             self._returns += 1
@@ -109,6 +146,12 @@ class Pass:
     def _diverge(self, problem: str) -> None:
         self._trial.divergence = self._trial.divergence or f"{problem}. {_ADVICE}"
         raise self.live.fail(FinalFailure(problem))
+
+
+def _is_in_effect(operation: Operation) -> bool:
+    """An interruption there would leave the effect without a true result to settle it with."""
+    owner = operation.scope.owner
+    return owner is not None and (owner.kind == pb.ENTRY_KIND_EFFECT or _is_in_effect(owner))
 
 
 def _flattened(arguments: tuple[Any, ...]) -> Iterator[Any]:

@@ -75,6 +75,7 @@ class TestServer:
         drive: Callable[[Handle[Out]], Any] | None = None,
         invariant: Callable[[Out], Any] | None = None,
         timeout: float = 30,
+        repeat_steps: bool = True,
     ) -> int:
         """Serves the function's app, and runs it once for each point that can be interrupted.
 
@@ -82,7 +83,9 @@ class TestServer:
         `invariant(result)`. Raises `AssertionError` for the first interruption that changes the
         run's behaviour, and otherwise returns the number of interruptions.
         """
-        return await Check(self, function, input, setup, drive, invariant, timeout).run()
+        return await Check(
+            self, function, input, setup, drive, invariant, timeout, repeat_steps
+        ).run()
 
     check = blocking(check_async)
 
