@@ -19,6 +19,7 @@ from pydantic import (
     AnyUrl,
     BaseModel,
     Field,
+    PrivateAttr,
     RootModel,
     SecretStr,
     create_model,
@@ -164,8 +165,9 @@ def combine(shape, first, second, key):
     if shape == "dataclass":
         cls = make_dataclass(name, [("a", a), ("b", b)])
         return cls, st.builds(cls, left, right)
-    if shape == "model":
-        cls = create_model(name, a=(a, Field(serialization_alias="A")), b=(b | None, None))
+    if shape in ("model", "aliased"):
+        alias = "A" if shape == "aliased" else None
+        cls = create_model(name, a=(a, Field(serialization_alias=alias)), b=(b | None, None))
         given = st.fixed_dictionaries({"a": left}, optional={"b": right})
         return cls, given.map(lambda fields: cls.model_construct(**fields))
     return {
@@ -177,7 +179,7 @@ def combine(shape, first, second, key):
     }[shape]
 
 
-SHAPES = st.sampled_from(["dataclass", "model", "list", "tuple", "set", "dict", "union"])
+SHAPES = st.sampled_from(["dataclass", "model", "aliased", "list", "tuple", "set", "dict", "union"])
 TYPES = st.recursive(
     st.sampled_from(LEAVES),
     lambda inner: st.builds(combine, SHAPES, inner, inner, st.sampled_from(KEYS)),
@@ -234,11 +236,88 @@ def test_a_serializer_permits_a_secret():
     assert decode(encode(Revealed(key="abc"), Login), Login).key.get_secret_value() == "abc"
 
 
+class Session(Order):
+    password: str = Field("", exclude=True)
+    pin: int = Field(0, exclude=True)
+    client: Any = Field(default_factory=threading.Event, exclude=True)
+    _lock = PrivateAttr(default_factory=threading.Lock)
+    _headers: dict
+
+    def model_post_init(self, context):
+        self._headers = {"token": "hunter2"}
+
+
+@dataclass
+class Connection(Price):
+    def __post_init__(self):
+        super().__post_init__()
+        self._lock, self._headers = threading.Lock(), {"token": "hunter2"}
+
+
+@pytest.mark.parametrize("sent", [False, True])
+@pytest.mark.parametrize("cents", [0, 5])
+def test_resources_and_credentials_are_created_again(cents, sent):
+    session = Session(cents=cents, password="hunter2", pin=4711)
+    for value, hint in [(session, Session), (session, Patch), (Connection(cents), Connection)]:
+        data = encode(value, hint, sent=sent)
+        pinned = with_generated_defaults(data, hint, decode(data, hint, sent=sent)) or data
+        assert not re.search(b"hunter2|4711", data + pinned + encode(value, sent=True))
+        read = decode(pinned, hint)
+        assert (read.cents, read._headers) == (value.cents, value._headers)
+        assert not read._lock.locked()
+
+
+def test_an_input_keeps_its_excluded_fields_and_parents():
+    class Child(BaseModel):
+        _parent = None
+
+    class Parent(BaseModel):
+        child: Child
+
+        def model_post_init(self, context):
+            self.child._parent = self
+
+    def received(data, hint):
+        return decode(with_generated_defaults(data, hint, decode(data, hint)) or data, hint)
+
+    assert received(b'{"password":"given"}', Session).password == "given"
+    assert (parent := received(b'{"child":{}}', Parent)).child._parent is parent
+
+
+def test_a_dropped_or_unmasked_text_is_reported(caplog):
+    class Card(BaseModel):
+        number: str
+        code: str = Field(exclude=True)
+
+        @field_serializer("number")
+        def mask(self, number):
+            return number[-1:]
+
+    assert b"hunter2" not in encode(Card(number="4711", code="hunter2"), Card)
+    assert "Card.code is not stored" in caplog.text
+    assert "Card.number is stored in clear text" in caplog.text
+
+
+def test_a_conversion_to_plain_json_is_reported_once(caplog, monkeypatch):
+    for value, hint, count in [
+        *(([each], Any, 1) for each in (Decimal(1), b"", (), {1}, datetime.min, math.nan)),
+        ({1: 2}, dict, 1),
+        (Box({"a": (1,)}), Box[dict], 1),
+        ({1: (2,)}, dict[int, tuple], 0),
+        ({"a": [1.5, None]}, Any, 0),
+    ]:
+        monkeypatch.setattr("caxton._codec.untyped._warned", {})
+        caplog.clear()
+        for key in ("step-1", "step-2"):
+            encode(value, hint, key, sort=False)
+        assert caplog.text.count("changes at $") == count, value
+
+
 def test_impossible_types_are_rejected_in_advance():
     for hint in (None, Any, Order, tuple[int, ...], Box[Size], Annotated[int, []], Login | None):
         check_type(hint, "it")
     for hint, message in {
-        list[Login]: "key: a secret",
+        list[Login]: "did not make the call.*key: a secret",
         Box[threading.Thread]: "item: Thread",
     }.items():
         with pytest.raises(PayloadError, match=message):

@@ -8,6 +8,7 @@ import { isRounded, LongDecimal } from "./long-decimal.js";
 const UNDEFINED = "null \t ";
 const NOT_A_BUFFER = '"Buffer" \t ';
 const HIDDEN = '" \t\t :';
+const UNSET = '" \t :';
 const PYTHON_NOTE = '"$python" \t :';
 // The model clients attach these without listing them, which keeps them out of the next request.
 const HIDDEN_NAMES = ["_request_id", "parsed_output"];
@@ -15,6 +16,7 @@ const HIDDEN_NAMES = ["_request_id", "parsed_output"];
 // The built-in functions see a special value as a string with this prefix, and a hidden member as a
 // key with this suffix.
 const MARK = randomUUID();
+const UNSET_SUFFIX = randomUUID();
 const MARKED = new RegExp(`"${MARK}([^"]+)"`, "g");
 const TOKENS: Record<string, string> = {
   undefined: UNDEFINED,
@@ -24,6 +26,9 @@ const MAYBE_LONG = /(?<![\w."])\d(?:[\d.]{15,}(?:e[+-]?\d+)?|[\d.]*e[+-]?\d{3,}\
 const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const SCALARS = new RegExp(String.raw`${STRING}|-?\d[\d.eE+-]*`, "g");
 const KEYS = new RegExp(String.raw`(${STRING})(\s*:)?|[{}]`, "g");
+
+/** What a Python sender knew about an object beyond its members. */
+export const senderHints = new WeakMap<object, { className?: string; unset: string[] }>();
 
 export function writeJson(value: unknown, sort: boolean): string {
   const text = JSON.stringify(value, lossless);
@@ -43,6 +48,7 @@ export function readJson(text: string): unknown {
       !token.startsWith('"') && isLong(token) ? `"${MARK}${token}"` : token,
     )
     .replaceAll(PYTHON_NOTE, `"${MARK}":`)
+    .replaceAll(UNSET, `${UNSET_SUFFIX}":`)
     .replaceAll(HIDDEN, `${MARK}":`)
     .replaceAll(UNDEFINED, `"${MARK}undefined"`)
     .replaceAll(`":${NOT_A_BUFFER}`, `":"${MARK}Buffer"`);
@@ -77,6 +83,22 @@ function revive(value: unknown): unknown {
     };
     return Object.defineProperties(Buffer.from(value.data as number[]), members);
   }
+  return reviveMembers(withHints(value));
+}
+
+function withHints(marked: Record<string, unknown>): Record<string, unknown> {
+  const note = marked[MARK] as { name?: string; class?: string } | undefined;
+  const name = (key: string) => key.replace(UNSET_SUFFIX, "");
+  const unset = Object.keys(marked)
+    .filter((key) => key.endsWith(UNSET_SUFFIX))
+    .map(name);
+  if (!note && !unset.length) return marked;
+  const value = Object.fromEntries(Object.entries(marked).map(([key, item]) => [name(key), item]));
+  senderHints.set(value, { className: note?.name ?? note?.class?.split(/[:.]/).at(-1), unset });
+  return value;
+}
+
+function reviveMembers(value: Record<string, unknown>): unknown {
   for (const [key, field] of Object.entries(value)) {
     if (!key.endsWith(MARK)) value[key] = revive(field);
     else if (Reflect.deleteProperty(value, key) && key !== MARK) {

@@ -187,3 +187,17 @@ test("the official model clients send the same next request", async (t) => {
     count: 1,
   });
 });
+
+test("a schema can ask for the class and the unset fields of a Python value", async () => {
+  const signal = '{"why" \t :null,"limit" \t :10,"by":null,"$python" \t :{"name":"Reject"}}';
+  const fields = { why: z.string().optional(), limit: z.number(), by: z.string().nullable() };
+  const [approve, reject] = [
+    z.object({ type: z.literal("Approve") }),
+    z.object({ type: z.literal("Reject"), ...fields }),
+  ];
+  assert.equal(JSON.stringify(await read(signal)), '{"why":null,"limit":10,"by":null}');
+  assert.deepEqual(await read(signal, z.strictObject(fields)), { limit: 10, by: null });
+  for (const union of [z.union([approve, reject]), z.discriminatedUnion("type", [approve, reject])])
+    assert.deepEqual(await read(signal, union), { type: "Reject", limit: 10, by: null });
+  await assert.rejects(async () => read(signal, z.object({ by: z.string().optional() })), /\$.by/);
+});

@@ -10,8 +10,10 @@ from caxton._codec.declarations import is_plain, obstacle
 from caxton._codec.decoder import Checks, convert
 from caxton._codec.encoder import Style, write
 from caxton._codec.faithful import write_faithfully
+from caxton._codec.plain_models import write_plain_model
 from caxton._codec.syntax import parse
 from caxton._codec.types import NONE, SCALARS, Mismatch, hints, return_type
+from caxton._codec.untyped import warn_if_converted
 from caxton.errors import PayloadError
 
 __all__ = [
@@ -47,8 +49,15 @@ def encode(
         return b""
     try:
         if (not sent or value.__class__ in SCALARS) if type is Any else is_plain(type):
-            return _utf8(write(value, type, 0, _SORTED if sort else _ORDERED))
-        return _utf8(write_faithfully(value, type, sort, sent, named))
+            text = write(value, type, 0, _SORTED if sort else _ORDERED)
+        elif plain := write_plain_model(value, type):
+            return plain.encode()
+        else:
+            text = write_faithfully(value, type, sort, sent, named)
+        # The reader of an untyped input, signal, message or document declares the type.
+        if type is not Any or not sort:
+            warn_if_converted(value, type, what)
+        return _utf8(text)
     except Exception as error:
         raise PayloadError(f"{what} cannot be encoded: {_describe(error)}") from None
 
@@ -82,7 +91,9 @@ def decode(
 def check_type(type: Any, what: str) -> None:
     """Raises PayloadError if no value of this type can be stored and read back."""
     if error := obstacle(type):
-        raise PayloadError(f"{what} cannot be encoded: {_describe(error)}")
+        raise PayloadError(
+            f"{what} cannot be encoded, so this attempt did not make the call: {_describe(error)}"
+        )
 
 
 def with_generated_defaults(data: bytes, type: Any, value: Any) -> bytes | None:
@@ -91,9 +102,10 @@ def with_generated_defaults(data: bytes, type: Any, value: Any) -> bytes | None:
         return None
     with contextlib.suppress(Mismatch, PayloadError, RecursionError):
         if (pinned := _utf8(defaults.pin(value, type, text))) != data:
-            compare(value, decode(pinned, type), [type])
+            defaults.check_recreated(value, read := decode(pinned, type), text)
+            compare(value, read, [type])
             return pinned
-    # The value has a part that no note can describe, such as a lock or a set of records.
+    # The value has a part that no note can describe, such as a parent or a set of records.
     complete = encode(value, type, "the value with its defaults", sort=False)
     return None if complete == data else complete
 

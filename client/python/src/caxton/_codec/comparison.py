@@ -19,6 +19,7 @@ from caxton._codec.records import (
 )
 from caxton._codec.text import zone_of
 from caxton._codec.types import SCALARS, Mismatch, alternatives, at, is_instance
+from caxton._codec.withheld import is_withheld, warn_lost
 
 # The types that are declared for a value. None means that no conversion is acceptable.
 Hints = list[Any] | None
@@ -77,15 +78,32 @@ def _record(value: Any, read: Any, args: tuple[Any, ...], exact: bool) -> None:
     cls: Any = type(read)
     exact = exact or is_response(cls)
     types, others = field_types(cls, args), attributes(read)
+    withheld = {}
     for name, item in attributes(value).items():
-        # An undeclared attribute may hold a resource or a parent, which is not part of the value.
-        if name in types or _is_data(item):
+        if is_withheld(cls, name, item):
+            withheld[name] = item
+        elif name in types or _is_data(item):
             hints = None if exact or name not in types else [types[name]]
             at(name, compare, item, others.get(name, MISSING), hints)
     if is_model(cls):
-        compare(value.model_extra or {}, read.model_extra or {}, None if exact else [])
-        if changed := (value.model_fields_set ^ read.model_fields_set) & types.keys():
+        if value.model_extra or read.model_extra:
+            compare(value.model_extra or {}, read.model_extra or {}, None if exact else [])
+        stored = types.keys() - withheld.keys()
+        if changed := (value.model_fields_set ^ read.model_fields_set) & stored:
             raise Mismatch(f"whether {min(changed)} is set would be lost. Set it explicitly")
+    for name, item in withheld.items():
+        if not _is_recreated(item, others.get(name, MISSING)):
+            warn_lost(cls, name)
+
+
+def _is_recreated(value: Any, read: Any) -> bool:
+    """A resource or a parent has no value to compare, so another of its class is as good."""
+    try:
+        if _is_data(value):
+            return matches(value, read, None)
+        return type(value) is type(read) and bool(value) == bool(read)
+    except Exception:
+        return False
 
 
 def _is_data(value: Any) -> bool:
@@ -143,7 +161,7 @@ def _equal(value: Any, read: Any) -> bool:
 
 
 def _changed(value: Any, read: Any) -> Mismatch:
-    if is_secret(value):
+    if is_secret(class_of(value)):
         return Mismatch(SECRET_ADVICE)
     return Mismatch(
         f"{value!r:.120} would be read back as {'nothing' if read is MISSING else repr(read):.120}."

@@ -175,8 +175,8 @@ def _reject_ambiguous(fitting: list[Any]) -> None:
     for other in filter(is_record, others):
         if other is not first and len(field_types(other)) <= len(field_types(first)):
             raise Rejected(
-                f"the object fits both {first.__name__} and {other.__name__}. Add a field such as"
-                f' "type": "{other.__name__}", or declare the union in app.remote(input=...)'
+                f"the object fits both {first.__name__} and {other.__name__}. The sender must"
+                f' name the class with a field such as "type": "{other.__name__}"'
             )
 
 

@@ -8,6 +8,7 @@ from caxton._codec import notes
 from caxton._codec.declarations import runs_code
 from caxton._codec.records import (
     MISSING,
+    attributes,
     class_of,
     default_of,
     field_types,
@@ -40,6 +41,16 @@ def pin(value: Any, hint: Any, text: str) -> str:
             tree.note = notes.describe(record, tree, hint)
             inside = (f"{path}.", f"{path}[")
     return unparse(root)
+
+
+def check_recreated(value: Any, read: Any, text: str) -> None:
+    """A record cannot recreate an attribute that its parent's constructor gave it."""
+    tree = parse(text)
+    for (one, _, _), (other, _, _) in zip(walk(value, tree), walk(read, tree), strict=False):
+        if is_record(class_of(one)):
+            for name, item in attributes(one).items():
+                if item is not None and getattr(other, name, None) is None:
+                    raise Mismatch(f"{name} would be lost")
 
 
 @functools.lru_cache(maxsize=1024)

@@ -114,7 +114,7 @@ def mark_unset(value: Any, tree: Any) -> bool:
 
 def reject_masked(value: Any, tree: Any) -> None:
     for item, part, path in walk(value, tree):
-        if is_secret(item) and part in (str(item), "*" * 10) and part:
+        if is_secret(class_of(item)) and part in (str(item), "*" * 10) and part:
             if part == item.get_secret_value():
                 continue
             mismatch = Mismatch(SECRET_ADVICE)

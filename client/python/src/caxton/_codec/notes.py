@@ -1,13 +1,15 @@
 """Describes and restores a record that its JSON alone would not restore.
 
 A note holds only what the JSON lacks, so an empty note stands for the JSON itself. Restoring
-imports no module and calls no record's constructor, which may convert its arguments again.
+imports no module. A constructor may convert its arguments again, so it supplies only the attributes
+that were withheld.
 """
 
 import contextlib
 import copy
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable
+from dataclasses import fields
 from datetime import datetime
 from decimal import Decimal
 from enum import Enum
@@ -29,7 +31,8 @@ from caxton._codec.records import (
 )
 from caxton._codec.syntax import plain
 from caxton._codec.text import FORMATS, write_zoned
-from caxton._codec.types import NONE, SCALARS, Mismatch, alternatives, at
+from caxton._codec.types import NONE, SCALARS, Mismatch, alternatives, at, pydantic_adapter
+from caxton._codec.withheld import is_withheld, warn_if_unmasked
 
 Note = dict[str, Any]
 
@@ -71,9 +74,12 @@ def describe(value: Any, tree: Any, hint: Any) -> Note:
 
 def _describe_record(value: Any, tree: Any, declared: Any) -> Note:
     cls: Any = type(value)
-    types, described = _types(cls, declared), {}
+    types, described, withheld = _types(cls, declared), {}, []
     for name, item in attributes(value).items():
         part, hint = json_of(cls, name, tree), types.get(name, Any)
+        if is_withheld(cls, name, item):
+            withheld.append(name)
+            continue
         try:
             note = at(name, describe, item, part, hint)
         except Mismatch:
@@ -85,7 +91,11 @@ def _describe_record(value: Any, tree: Any, declared: Any) -> Note:
         untyped = name in types and _is_untyped(cls, name)
         if (note or name not in types) and not (untyped and part not in (MISSING, None)):
             described[name] = note
+            if isinstance(item, str | bytes | dict | list):
+                warn_if_unmasked(cls, name)
     result: Note = {"fields": described}
+    if withheld:
+        result["withheld"] = withheld
     if is_model(cls):
         if unset := [name for name in types if name not in value.model_fields_set]:
             result["unset"] = unset
@@ -161,14 +171,18 @@ def restore(note: Note, tree: Any, hint: Any) -> Any:
     return mapping
 
 
-def _restore_record(note: Note, tree: Any, cls: Any, hint: Any) -> Any:
+def _restore_fields(note: Note, tree: Any, cls: Any, hint: Any) -> tuple[dict[str, Any], set[str]]:
+    """Returns the stored attributes, and the names of the unset fields."""
     types, unset = _types(cls, hint), set(note.get("unset", ()))
     values: dict[str, Any] = {}
     for name in {**types, **note["fields"]}:
         part, described = json_of(cls, name, tree), note["fields"].get(name, {})
         if name not in types and (name.startswith("__") or callable(getattr(cls, name, None))):
             raise Mismatch(f"{name} is not a field of {cls.__name__}")
-        if "validate" in described:
+        if name in note.get("withheld", ()):
+            with contextlib.suppress(Mismatch):
+                values[name] = _default(cls, name, values)
+        elif "validate" in described:
             if name in types:
                 dumped = restore(described["validate"], part, Any)
                 values[name] = at(name, models.validate_field, cls, name, dumped)
@@ -177,6 +191,26 @@ def _restore_record(note: Note, tree: Any, cls: Any, hint: Any) -> Any:
         else:
             values[name] = at(name, _default, cls, name, values)
             unset.add(name)
+    return values, unset
+
+
+def _recreate(note: Note, tree: Any, cls: Any, hint: Any) -> dict[str, Any]:
+    """Returns the attributes of a new instance, or only its defaults if it rejects the value."""
+    try:
+        if adapter := pydantic_adapter(cls):
+            return attributes(models.validate(tree, adapter))
+        values, _ = _restore_fields(note, tree, cls, hint)
+        return attributes(cls(**{f.name: values[f.name] for f in fields(cls) if f.init}))
+    except Exception:
+        if not is_model(cls):
+            return {}
+        return attributes(cls.model_construct(**_restore_fields(note, tree, cls, hint)[0]))
+
+
+def _restore_record(note: Note, tree: Any, cls: Any, hint: Any) -> Any:
+    types, (values, unset) = field_types(cls), _restore_fields(note, tree, cls, hint)
+    if withheld := note.get("withheld"):
+        values |= {k: v for k, v in _recreate(note, tree, cls, hint).items() if k in withheld}
     if issubclass(cls, tuple):
         return tuple.__new__(cls, [values[name] for name in types])
     if is_model(cls):

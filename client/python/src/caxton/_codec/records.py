@@ -5,7 +5,7 @@ import functools
 from collections import abc, deque
 from typing import Any
 
-from caxton._codec.types import fields
+from caxton._codec.types import SCALARS, fields
 
 MISSING: Any = dataclasses.MISSING
 
@@ -35,6 +35,7 @@ def is_response(cls: Any) -> bool:
     return str(cls.__module__).startswith(("openai.", "anthropic."))
 
 
+@functools.lru_cache(maxsize=1024)
 def is_secret(cls: Any) -> bool:
     return hasattr(cls, "get_secret_value")
 
@@ -48,11 +49,16 @@ def field_types(cls: Any, args: tuple[Any, ...] = ()) -> dict[str, Any]:
     return {name: hint for name, (hint, _) in (fields(cls, args) or {}).items()}
 
 
+@functools.lru_cache(maxsize=1024)
+def pydantic_fields(cls: Any) -> dict[str, Any]:
+    return getattr(cls, "__pydantic_fields__", {}) if field_types(cls) else {}
+
+
 def attributes(record: Any) -> dict[str, Any]:
     """Returns the fields and all other instance attributes, except caches."""
     cls = class_of(record)
-    found = {} if is_model(cls) else {name: getattr(record, name) for name in field_types(cls)}
     declared = field_types(cls)
+    found = {} if is_model(cls) else {name: getattr(record, name, MISSING) for name in declared}
     for name, item in getattr(record, "__dict__", {}).items():
         if name in declared or not (
             name.startswith("__") or isinstance(getattr(cls, name, None), functools.cached_property)
@@ -63,7 +69,7 @@ def attributes(record: Any) -> dict[str, Any]:
 
 def default_of(cls: Any, name: str) -> tuple[Any, Any]:
     """Returns a field's default value and default factory, either of which may be MISSING."""
-    if field := getattr(cls, "__pydantic_fields__", {}).get(name):
+    if field := pydantic_fields(cls).get(name):
         if field.default_factory:
             return MISSING, field.default_factory
         return MISSING if field.is_required() else field.default, MISSING
@@ -73,7 +79,8 @@ def default_of(cls: Any, name: str) -> tuple[Any, Any]:
 
 
 def json_name(cls: Any, name: str, tree: dict[str, Any]) -> str:
-    if field := getattr(cls, "__pydantic_fields__", {}).get(name):
+    field = pydantic_fields(cls).get(name)
+    if field and (field.serialization_alias or field.validation_alias):
         for alias in (field.serialization_alias, field.validation_alias):
             for choice in getattr(alias, "choices", (alias,)):
                 if isinstance(choice, str) and choice in tree:
@@ -92,15 +99,14 @@ def json_of(cls: Any, name: str, tree: Any) -> Any:
 
 def walk(value: Any, tree: Any, path: str = "") -> abc.Iterator[tuple[Any, Any, str]]:
     """Yields each part of a value, outermost first, with its JSON or MISSING, and its path."""
-    if value is None or type(value) in (str, int, float, bool):
+    if type(value) in SCALARS:
         return
     yield value, tree, path
     if is_record(cls := class_of(value)):
         extra = getattr(value, "__pydantic_extra__", None) or {}
         for name, item in (attributes(value) | extra).items():
-            part = json_of(cls, name, tree)
             # A field without JSON may refer back to its parent.
-            if part is not MISSING:
+            if type(item) not in SCALARS and (part := json_of(cls, name, tree)) is not MISSING:
                 yield from walk(item, part, f"{path}.{name}")
     elif isinstance(value, abc.Mapping) and isinstance(tree, dict):
         for (key, item), part in zip(value.items(), tree.values(), strict=False):

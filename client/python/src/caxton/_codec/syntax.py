@@ -91,6 +91,8 @@ def parse(text: str, editable: bool = False) -> Any:
 def unparse(tree: Any) -> str:
     if isinstance(tree, str):
         return quote(tree)
+    if tree is None or type(tree) is int:
+        return "null" if tree is None else str(tree)
     if isinstance(tree, Marked):
         members = [f"{quote(k)}{tree.marks.get(k, '')}:{unparse(v)}" for k, v in tree.items()]
         if tree.note:

@@ -14,6 +14,9 @@ NONE = type(None)
 UNION = types.UnionType
 SCALARS = (str, int, float, bool, NONE)
 
+_SPLITS_MAX = 4096
+_splits: dict[int, tuple[Any, tuple[Any, tuple[Any, ...]]]] = {}
+
 
 class Mismatch(Exception):
     """A value does not fit its type. The path grows as the exception propagates."""
@@ -67,8 +70,17 @@ def split(hint: Any) -> tuple[Any, tuple[Any, ...]]:
     """Returns a hint's class and arguments, looking through aliases and qualifiers."""
     if hint is Any or hint is object or isinstance(hint, TypeVar):
         return Any, ()
-    if type(hint) is type:
+    if issubclass(type(hint), type):
         return hint, ()
+    # Unions that differ in order are equal, so only identity finds a hint.
+    if not (known := _splits.get(id(hint))):
+        if len(_splits) >= _SPLITS_MAX:
+            _splits.clear()
+        known = _splits[id(hint)] = hint, _split(hint)
+    return known[1]
+
+
+def _split(hint: Any) -> tuple[Any, tuple[Any, ...]]:
     origin: Any = get_origin(hint) or hint or NONE
     args = get_args(hint)
     if origin is Annotated or getattr(origin, "_name", "") in (
@@ -92,6 +104,8 @@ def alternatives(hint: Any) -> list[tuple[Any, tuple[Any, ...]]]:
 
 
 def is_instance(value: Any, cls: Any) -> bool:
+    if type(value) is cls:
+        return True
     if hasattr(cls, "__required_keys__"):
         cls = dict
     return cls is not Any and isinstance(cls, type) and isinstance(value, cls)

@@ -1,0 +1,52 @@
+"""Decides which attributes stay out of a payload, because they may be credentials or resources."""
+
+import functools
+from datetime import date, time, timedelta
+from decimal import Decimal
+from enum import Enum
+from typing import Any
+
+from caxton._codec.records import field_types, is_response, pydantic_fields
+from caxton._log import log
+
+_HARMLESS = (type(None), bool, float, Enum, date, time, timedelta)
+
+
+def is_withheld(cls: Any, name: str, value: Any) -> bool:
+    field = pydantic_fields(cls).get(name)
+    if (name in field_types(cls) and not (field and field.exclude)) or is_response(cls):
+        return False
+    # A number that a class hides on purpose may be a PIN.
+    if type(value) in (int, Decimal):
+        return field is not None or name.startswith("_")
+    return not isinstance(value, _HARMLESS)
+
+
+@functools.lru_cache(maxsize=1024)
+def warn_lost(cls: Any, name: str) -> None:
+    log.warning(
+        "%s.%s is not stored, because it is excluded or is not a field, so it is read back with "
+        "the value that a new instance has. To store it in clear text, make it an ordinary field",
+        cls.__name__,
+        name,
+    )
+
+
+@functools.lru_cache(maxsize=1024)
+def warn_if_unmasked(cls: Any, name: str) -> None:
+    """A serializer that masks a text cannot be told from one that only formats it."""
+    if not (field := pydantic_fields(cls).get(name)):
+        return
+    custom = cls.__pydantic_decorators__
+    if (
+        custom.model_serializers
+        or any({name, "*"} & {*each.info.fields} for each in custom.field_serializers.values())
+        or any(hasattr(each, "when_used") for each in field.metadata)
+        or getattr(field, "exclude_if", None)
+    ):
+        log.warning(
+            "%s.%s is stored in clear text, because its serialized form would not restore it. "
+            "If it is a secret, declare it with Field(exclude=True)",
+            cls.__name__,
+            name,
+        )
