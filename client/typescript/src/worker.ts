@@ -52,7 +52,7 @@ export class Worker {
     await transport.call("GetRun", { taskId: "caxton-worker-probe" }).catch((error: unknown) => {
       if (!(error instanceof NotFound)) throw error;
     });
-    watchHandlers();
+    await watchHandlers();
     const workerData = {
       ...transport.settings,
       addresses: [...transport.leader.addresses],

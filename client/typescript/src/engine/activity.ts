@@ -25,7 +25,7 @@ export class Activity {
     this.#requested = true;
     while (!Activity.#running && Activity.#scheduled <= Math.min(deliveries, TURNS_MAX)) {
       Activity.#scheduled++;
-      setImmediate(outside, Activity.#idle);
+      outside(() => setImmediate(Activity.#idle));
     }
   }
 

@@ -16,6 +16,7 @@ import { type EffectCall, spender } from "./effect-call.js";
 import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
 import { newToken } from "./journal.js";
+import { checkNotMoved } from "./lost-context.js";
 import { backOff, untilAccepted } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import type { Operation } from "./scope.js";
@@ -73,6 +74,10 @@ export class Effect {
     let entry = history.entries.get(this.#key);
     if (entry && history.pausedTries?.get(this.#key) === entry.tries)
       this.#unknowns = Math.min(entry.unknowns, this.#triesMax - 1);
+    if (!entry && history.effectsByName.size)
+      await checkNotMoved(history, this.operation, (key) =>
+        this.live.scheduler.operations.has(key),
+      );
     while (entry?.state !== DONE) {
       if (entry?.state === FAILED) await this.#afterFailure(entry);
       else {

@@ -11,6 +11,8 @@ export function isSettled(entry: Entry): boolean {
 export class History {
   readonly entries = new Map<string, Entry>();
   readonly reached = new Set<string>();
+  /** The effects of earlier passes, by their keys without those of enclosing steps. */
+  readonly effectsByName = new Map<string, Entry[]>();
   /** All outcomes up to this number are known. */
   seen = 0;
   /** The last try of each operation that was followed by a durable pause. */
@@ -31,6 +33,11 @@ export class History {
     for (const entry of entries) this.learn(entry);
     for (const entry of entries)
       if (!entry.origin.turn && !entry.key.includes(RETRY)) this.#withoutTurn.push(entry);
+    for (const entry of entries) {
+      if (entry.kind !== pb.EntryKind.EFFECT || !entry.origin.turn) continue;
+      const name = entry.key.slice(entry.origin.scopeLength);
+      if (!this.effectsByName.get(name)?.push(entry)) this.effectsByName.set(name, [entry]);
+    }
     const unnumbered = entries
       .filter((entry) => isSettled(entry) && !entry.outcome)
       .sort((a, b) => a.endedPosition - b.endedPosition || a.index - b.index);

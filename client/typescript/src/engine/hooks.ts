@@ -1,26 +1,28 @@
 import { createHook } from "node:async_hooks";
 import { currentInvocation } from "./invocation.js";
+import { bindJobQueues } from "./job-queues.js";
 import { watchRaces } from "./races.js";
 import { containRejections } from "./rejections.js";
 import type { Timeout } from "./timers.js";
 
-const timerCallbacks = {
+const resourceCallbacks = {
   trackPromises: false,
-  init(_id: number, type: string, _trigger: number, timer: Timeout) {
-    const live = type === "Timeout" && currentInvocation();
+  init(_id: number, type: string, _trigger: number, resource: Timeout) {
+    const live = type !== "PROMISE" && currentInvocation();
     if (!live || live.scope().owner || live.root.closed) return;
+    if (type !== "Timeout") live.scheduler.jobs.add(type, resource);
     // The idle timers of sockets are unreferenced from the start.
-    if (!timer._repeat && timer.hasRef()) live.scheduler.timers.add(timer);
+    else if (!resource._repeat && resource.hasRef()) live.scheduler.timers.add(resource);
   },
 };
 
-let watching = false;
+let installed: Promise<void> | undefined;
 
 /** These process-wide hooks stay installed, because a handler can outlive its worker. */
-export function watchHandlers(): void {
-  if (watching) return;
-  watching = true;
-  createHook(timerCallbacks).enable();
+export function watchHandlers(): Promise<void> {
+  if (installed) return installed;
+  createHook(resourceCallbacks).enable();
   watchRaces();
   containRejections();
+  return (installed = bindJobQueues());
 }

@@ -6,6 +6,7 @@ import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
 import { escape, KEY_CHARACTERS_MAX, kindName } from "./keys.js";
+import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
 import { Scheduler } from "./scheduler.js";
 import { current, Operation, outside, Scope } from "./scope.js";
@@ -83,7 +84,8 @@ export class Invocation {
       this.outcome = await current.run(root, handler);
       if (!this.ended.done) output.finish(root);
     } catch (error) {
-      this.outcome = asError(error);
+      this.outcome =
+        error instanceof StrayOperation ? new FinalFailure(error.message) : asError(error);
     }
     this.unwound.set();
     if (!(this.outcome instanceof HandlerExit)) this.#stir();
@@ -131,7 +133,12 @@ export class Invocation {
     for (const waiter of scope.waiters) if (waiter.operation?.isLocal === false) waiter.wake();
     this.scheduler.advance(scope);
     for (const operation of scope.running) if (operation.racing) operation.stop();
-    return this.until(scope, ...[...scope.running].map(({ ended }) => ended), written);
+    // No replay follows a handler's result, so nothing needs the steps that lost its races.
+    const completed = !scope.owner && this.outcome instanceof Buffer;
+    const needed = [...scope.running].filter(
+      (each) => !completed || !each.lost || each.inner?.used,
+    );
+    return this.until(scope, ...needed.map(({ ended }) => ended), written);
   }
 
   /** Lets the run suspend while the scope's code waits for these. */
@@ -179,12 +186,20 @@ export class Invocation {
   }
 
   say(text: string): void {
-    const scope = this.scope();
+    const scope = this.#speaker();
     this.#stir();
     // Late text is dropped, because an error in a stream's listener would end the process.
     if (scope.returned) return;
     if (scope.closed || (!scope.owner && this.ended.done)) scope.incomplete = true;
     else this.output.say(scope, text);
+  }
+
+  /** A listener of a shared connection has the context in which that connection was opened. */
+  #speaker(): Scope {
+    const scope = this.scope();
+    if (scope === current.getStore() && !scope.succeeded) return scope;
+    if (!scope.owner && scope.queue.reacting) return scope;
+    return [...this.root.running].findLast(({ inner }) => inner)?.inner ?? scope;
   }
 
   stop(why: string): void {
@@ -217,6 +232,7 @@ export class Invocation {
     if (scope.returned) {
       if (!this.ended.done && (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD))
         this.#warnDropped(`start '${key}'`);
+      if (scope.owner) throw new StrayOperation(key);
       throw new HandlerExit("the handler or step that started this operation has returned");
     }
     this.check(scope);
@@ -232,6 +248,7 @@ export class Invocation {
     if (scope.queue.overtaken?.has(key)) this.#replayAgain(scope, key);
     if (!scope.owner) this.scheduler.timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
+    operation.lostContext = scope !== current.getStore();
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);

@@ -1,6 +1,7 @@
 // Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
 // not tell a promise that it lost, so both functions are wrapped. Their results do not change.
 import { FinalFailure } from "../errors.js";
+import { pb } from "../protocol/index.js";
 import { current, type Operation, type Scope } from "./scope.js";
 
 /** Who would see the value of a promise. */
@@ -96,7 +97,12 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
       interest.changed?.();
     }
   };
-  const decided = () => count(-1);
+  const decided = () => {
+    count(-1);
+    const promises = new Set(members);
+    for (const each of scope.running)
+      each.lost ||= each.kind === pb.EntryKind.STEP && promises.has(each.waiters[0]?.promise);
+  };
   count(1);
   race.then(decided, decided);
   return race;

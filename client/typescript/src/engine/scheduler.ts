@@ -6,6 +6,7 @@ import { Activity } from "./activity.js";
 import { Exchange } from "./exchange.js";
 import { type Entry, type History, isSettled } from "./history.js";
 import type { Journal } from "./journal.js";
+import { NativeJobs } from "./native-jobs.js";
 import { Stall } from "./order.js";
 import { type Operation, outside, type Scope } from "./scope.js";
 import { hasRunningCode, type Host, type Pause, Pin, terms } from "./suspension.js";
@@ -20,6 +21,7 @@ export class Scheduler {
   readonly activity = new Activity((mayWake) => this.#onIdle(mayWake));
   readonly exchange: Exchange;
   readonly timers: Timers;
+  readonly jobs = new NativeJobs();
   /** The operations whose outcomes have not been delivered. */
   readonly operations = new Map<string, Operation>();
   /** Holds the error that ends the attempt. */
@@ -148,6 +150,8 @@ export class Scheduler {
     if (this.root.closed) return;
     // The missing numbers belong to outcomes that have been replaced.
     if (!this.writes) this.history.completeThrough(this.exchange.through);
+    // Node.js does not report the end of such a job.
+    if (this.jobs.isBusy()) return this.#wakeAt(now() + 1);
     let stalls = 0;
     for (const scope of this.#unsettled) {
       scope.queue.reacting = false;
@@ -173,6 +177,7 @@ export class Scheduler {
     this.advance(operation.scope);
     if (this.unread(operation)) return;
     if (!operation.scope.owner) this.timers.before("delivered", operation.key);
+    this.jobs.reset();
     this.beforeDelivery?.(operation);
     operation.delivered = true;
     operation.scope.delivering = operation;

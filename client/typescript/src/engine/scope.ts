@@ -18,6 +18,7 @@ export interface Waiter {
   readonly operation?: Operation;
   /** The value of `Activity.turn` when the wait began. */
   readonly turn: number;
+  readonly promise?: Promise<unknown>;
   wake(): void;
 }
 
@@ -26,6 +27,8 @@ export class Scope {
   readonly prefix: string;
   /** The scope's code has returned, so stray promises must start nothing more. */
   returned = false;
+  /** Its code returned a result in time. */
+  succeeded = false;
   closed = false;
   /** The scope's code was interrupted, so what it returns is not its outcome. */
   incomplete = false;
@@ -112,7 +115,7 @@ export class Scope {
 }
 
 export class Operation implements Ticket {
-  origin = { turn: 0, scopeLength: 0, lagMillis: 0, insertedAt: 0 };
+  origin = { turn: 0, scopeLength: 0, lagMillis: 0, insertedAt: 0, argumentsDigest: 0 };
   number?: number;
   ready = false;
   admitted?: Latch;
@@ -130,6 +133,10 @@ export class Operation implements Ticket {
   signal?: { name: string; timed: boolean; turn: number };
   /** A wait for a signal that lost a race, so that nothing would read its outcome. */
   abandoned = false;
+  /** A step whose promise lost `Promise.race` or `Promise.any`. */
+  lost = false;
+  /** It began in an async context that does not belong to its run. */
+  lostContext = false;
   delivered = false;
   /** Decodes an outcome that the cluster produces. */
   read?: (entry: Entry) => unknown;

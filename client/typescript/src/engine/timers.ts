@@ -19,11 +19,20 @@ export interface Timeout extends NodeJS.Timeout {
   _timerArgs?: unknown[];
 }
 
+/** The last operation event before a timer was set, its index and its peers since then, and its length. */
+type Name = [event: string, index: number, peers: number, millis: number];
+
+interface Watched {
+  timer: Timeout;
+  millis: number;
+  end: () => void;
+}
+
 /** The timers that ended, in order, while these were the last operations delivered and begun. */
 interface Marker {
   delivered: string;
   begun: string;
-  names: string[];
+  names: Name[];
 }
 
 interface Engine {
@@ -42,8 +51,10 @@ interface Engine {
 export class Timers {
   /** The write of the last marker, on which later entries may depend. */
   written?: Latch;
-  readonly #pending = new Map<string, { timer: Timeout; end: () => void }>();
-  readonly #countByDuration = new Map<number, number>();
+  readonly #pending = new Set<Timeout>();
+  // A replay keeps the timers of the events that its markers name.
+  readonly #byEvent = new Map<string, Watched[]>();
+  #peers = { count: 0 };
   #recorded?: Map<string, Marker[]>;
   #markers = 0;
   #next: Marker = { delivered: "", begun: "", names: [] };
@@ -60,6 +71,7 @@ export class Timers {
       const marker = JSON.parse(result.toString()) as Marker;
       const recorded = (this.#recorded ??= new Map<string, Marker[]>());
       if (!recorded.get(marker.delivered)?.push(marker)) recorded.set(marker.delivered, [marker]);
+      for (const [event] of marker.names) this.#byEvent.set(event, []);
       this.#markers++;
     }
   }
@@ -67,10 +79,9 @@ export class Timers {
   add(timer: Timeout): void {
     const millis = timer._idleTimeout;
     const callback = Reflect.get(timer, "_onTimeout");
-    // A library may set a timer in only one pass, which must not rename the others.
-    const count = (this.#countByDuration.get(millis) ?? 0) + 1;
-    this.#countByDuration.set(millis, count);
-    const name = `${this.#lastEvent} ${millis} ${count}`;
+    const event = this.#lastEvent;
+    const peers = this.#peers;
+    const index = peers.count++;
     const call = () => {
       // Its owner can still refresh it.
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis });
@@ -79,18 +90,18 @@ export class Timers {
     timer._onTimeout = () => {
       if (this.engine.isCatchingUp()) return void timer.refresh();
       this.#contested ||= this.engine.hasOpenOperations() || this.hasPending(timer);
-      if (this.#next.names.length < NAMES_MAX) this.#next.names.push(name);
+      if (this.#next.names.push([event, index, peers.count, millis]) === NAMES_MAX) this.#flush();
       call();
     };
-    this.#pending.set(name, { timer, end: this.#recorded ? AsyncResource.bind(call) : call });
-    if (this.#pending.size % PRUNED_AT === 0)
-      for (const [key, each] of this.#pending) if (each.timer._destroyed) this.#pending.delete(key);
+    this.#byEvent.get(event)?.push({ timer, millis, end: AsyncResource.bind(call) });
+    if (this.#pending.add(timer).size % PRUNED_AT === 0)
+      for (const each of this.#pending) if (each._destroyed) this.#pending.delete(each);
     if (this.#recorded) this.engine.advance();
   }
 
   hasPending(except?: Timeout): boolean {
-    for (const [name, { timer }] of this.#pending) {
-      if (timer._destroyed) this.#pending.delete(name);
+    for (const timer of this.#pending) {
+      if (timer._destroyed) this.#pending.delete(timer);
       else if (timer !== except) return true;
     }
     return false;
@@ -98,22 +109,20 @@ export class Timers {
 
   /** Call this before the handler begins an operation or observes an outcome. */
   before(event: "begun" | "delivered", key: string): void {
-    if (this.#contested) this.#record();
-    this.#contested = false;
-    this.#next.names.length = 0;
+    this.#flush();
     this.#next[event] = key;
     this.#lastEvent = `${event} ${key}`;
-    if (this.#countByDuration.size) this.#countByDuration.clear();
+    if (this.#peers.count) this.#peers = { count: 0 };
   }
 
   /** Ends the next timer that an earlier pass saw end here, and returns whether there was one. */
   replayNext(): boolean {
     for (const { begun, names } of this.#recorded?.get(this.#next.delivered) ?? []) {
       if (begun && !this.engine.hasBegun(begun)) continue;
-      for (const name of names) {
-        const found = this.#pending.get(name);
+      for (const [at, name] of names.entries()) {
+        const found = this.#find(name);
         if (!found || found.timer._destroyed) continue;
-        this.#pending.delete(name);
+        names.splice(at, 1);
         clearTimeout(found.timer);
         // An error in the callback must not interrupt the scheduler.
         process.nextTick(found.end);
@@ -121,6 +130,19 @@ export class Timers {
       }
     }
     return false;
+  }
+
+  /** A length may be random. An index shifts if a library sets a timer in only one of the passes. */
+  #find([event, index, peers, millis]: Name): Watched | undefined {
+    const timers = this.#byEvent.get(event)!;
+    if (timers.length === peers) return timers[index];
+    return timers.find((each) => each.millis === millis && !each.timer._destroyed);
+  }
+
+  #flush(): void {
+    if (this.#contested) this.#record();
+    this.#contested = false;
+    this.#next.names.length = 0;
   }
 
   #record(): void {

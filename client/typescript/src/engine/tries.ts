@@ -118,7 +118,8 @@ export class Tries {
         if (interruption) throw interruption;
       }
       const value = await work;
-      if (!scope.incomplete) return value;
+      scope.succeeded = !scope.incomplete;
+      if (scope.succeeded) return value;
     } catch (error) {
       if (!scope.incomplete && !operation.stopped.done) throw error;
     } finally {

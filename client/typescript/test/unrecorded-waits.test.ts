@@ -1,0 +1,137 @@
+// Handlers also wait for job queues, native work and timers, which Caxton does not start.
+import assert from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
+import { pbkdf2, randomBytes } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import Bottleneck from "bottleneck";
+import { RetryAfter, type Run } from "caxton-sdk";
+import PQueue from "p-queue";
+import { cases, gate } from "./serving.js";
+
+type Limit = (job: () => Promise<unknown>) => Promise<unknown>;
+
+function replay(run: Run) {
+  if (run.attempt === 1) throw new RetryAfter(0);
+}
+
+/** Starts each job in the context of the one before it. */
+function leakyQueue(): Limit {
+  const jobs: (() => void)[] = [];
+  const next = () => jobs.shift() && jobs[0]?.();
+  return (job) =>
+    new Promise((resolve, reject) => {
+      if (jobs.push(() => void job().then(resolve, reject).finally(next)) === 1) jobs[0]!();
+    });
+}
+
+/** Uses one queue both inside a step and around an effect. */
+function mixing(limit: Limit, keys: string[], modelCalls: number) {
+  return async (run: Run) => {
+    await Promise.all([
+      run.step("model", async () => {
+        for (let i = 0; i < modelCalls; i++) await limit(() => sleep(5));
+      }),
+      limit(() => run.effect("pay", (call) => keys.push(call.idempotencyKey))),
+    ]);
+    replay(run);
+  };
+}
+
+cases(0, {
+  async "a library's job belongs to the scope that added it"({ call }) {
+    const queue = new PQueue({ concurrency: 1 });
+    const bottleneck = new Bottleneck({ maxConcurrent: 1 });
+    const limits: Limit[] = [(job) => queue.add(job), (job) => bottleneck.schedule(job)];
+    for (const limit of limits) {
+      const keys: string[] = [];
+      await call(mixing(limit, keys, 2));
+      assert.match(keys.join(), /^[^/]+\/pay$/);
+    }
+  },
+
+  async "a queue that loses the context is rejected with a remedy that works"({ call }) {
+    for (const modelCalls of [1, 2]) {
+      const keys: string[] = [];
+      const limit = leakyQueue();
+      await assert.rejects(call(mixing(limit, keys, modelCalls)), /AsyncResource.bind/);
+      assert(keys.splice(0).length <= 1);
+      await call(mixing((job) => limit(AsyncResource.bind(job)), keys, modelCalls));
+      assert.equal(keys.length, 1);
+    }
+  },
+
+  async "the handler and its steps can use the same key"({ call }) {
+    let calls = 0;
+    await call(async (run) => {
+      const pay = () => run.effect("pay", () => ++calls);
+      await run.step("a", pay);
+      replay(run);
+      await pay();
+      await run.sleep("pause", 20);
+      await run.step("b", pay);
+    });
+    assert.equal(calls, 3);
+  },
+
+  async "no outcome overtakes native work or a jittered timer in a replay"({ call }) {
+    const detours: ((run: Run) => Promise<unknown>)[] = [
+      () => promisify(gzip)(randomBytes(200_000)),
+      () => promisify(pbkdf2)("a", "b", 20_000, 8, "sha256"),
+      () => readFile(new URL(import.meta.url)),
+      () => setImmediate(),
+      (run) => sleep(20 * run.attempt),
+    ];
+    for (const detour of detours) {
+      const first = gate();
+      const result = await call(async (run) => {
+        const found: string[] = [];
+        const ann = async () => {
+          await run.step("ann", () => 1);
+          await detour(run);
+          found.push("ann");
+          first.open();
+        };
+        await Promise.all([
+          ann(),
+          run.step("bob", () => first.opened).then(() => found.push("bob")),
+        ]);
+        replay(run);
+        return found.join();
+      });
+      assert.equal(result, "ann,bob", String(detour));
+    }
+  },
+
+  async "a loop of immediates sees the outcome that it polls for"({ call }) {
+    const result = await call(async (run) => {
+      const seen: number[] = [];
+      void run.step("s", () => 7).then((n) => seen.push(n));
+      while (!seen.length) await setImmediate();
+      replay(run);
+      return seen;
+    });
+    assert.deepEqual(result, [7]);
+  },
+
+  async "a hung step that lost a race does not hold up the result"({ call }) {
+    const result = await call((run) =>
+      Promise.race([run.step("hung", () => gate().opened), run.step("quick", () => 1)]),
+    );
+    assert.equal(result, 1);
+  },
+
+  async "a shared listener speaks for the running step"({ submit }) {
+    const listen = AsyncResource.bind((listener: () => void) => listener());
+    const handle = await submit(async (run) => {
+      await run.step("draft", () => sleep(20).then(() => listen(() => run.say("Draft."))));
+      replay(run);
+      run.say(" Sent.");
+    });
+    let whole = "";
+    for await (const { text, replaces } of handle.follow()) whole = replaces ? text : whole + text;
+    assert.equal(whole, "Draft. Sent.");
+  },
+});
