@@ -1,12 +1,14 @@
 """Ordinary asyncio code behaves the same with and without replays."""
 
 import asyncio
+import queue
+import threading
 from concurrent.futures import ThreadPoolExecutor, as_completed
 
 import pytest
 from waiting import until, until_suspended
 
-from caxton import Charge, Run, StepFailed, SyncRun
+from caxton import Charge, RetryAfter, Run, RunFailed, StepFailed, SyncRun
 
 
 @pytest.fixture(params=[0, 1000], ids=["replayed", "cached"])
@@ -378,3 +380,68 @@ async def test_streamed_text_survives_waits_and_the_retry_of_a_sibling(app, work
         async for output in (await chat.submit()).follow():
             text = output.text if output.replaces else text + output.text
     assert text == "> Draft. Try 2. Sent."
+
+
+@pytest.mark.parametrize("way", ["pool", "thread", "listener"])
+async def test_what_a_step_says_on_another_thread_stays(app, way):
+    jobs = queue.Queue()
+    listener = threading.Thread(target=lambda: jobs.get()(), daemon=True)
+    listener.start()
+    start = {
+        "pool": ThreadPoolExecutor().submit,
+        "thread": lambda job: threading.Thread(target=job).start(),
+        "listener": jobs.put,
+    }[way]
+
+    @app.task
+    def write(run: SyncRun):
+        def draft():
+            said = threading.Event()
+            start(lambda: (run.say("Draft."), said.set()))
+            said.wait()
+
+        run.step("draft", draft)
+        run.sleep("pause", 0.05)
+        run.say(" Sent.")
+
+    async with app.worker(cached_runs=0):
+        parts = [part async for part in (await write.submit()).follow()]
+    jobs.put(list)
+    assert not any(part.replaces for part in parts)
+    assert "".join(part.text for part in parts) == "Draft. Sent."
+
+
+def test_a_pool_job_behind_a_shared_lock_keeps_its_handler(app, caxton_server):
+    slot, passes = threading.Semaphore(0), []
+
+    @app.task
+    def ask(run: SyncRun):
+        def request():
+            if slot.acquire(timeout=60):
+                run.effect("send", lambda call: handle.signal_sync("reply", "pong"))
+
+        passes.append(ThreadPoolExecutor().submit(request))
+        return run.signal("reply")
+
+    with app.worker(cached_runs=0):
+        until_suspended(caxton_server, handle := ask.submit_sync())
+        slot.release()
+        assert (handle.result_sync(30), len(passes)) == ("pong", 1)
+
+
+async def test_a_call_that_moves_to_another_key_is_not_repeated(app, caplog):
+    paid, orders = [], iter([["ann", "bob"], ["bob", "ann"], ["t1", "t2"], ["t3", "t4"]])
+
+    @app.task
+    async def pay_all(run: Run):
+        for i, name in enumerate(next(orders)):
+            await run.scope(i).effect("pay", lambda call, name: paid.append(name), name)
+            if run.attempt == 1:
+                raise RetryAfter(0)
+
+    async with app.worker():
+        with pytest.raises(RunFailed, match=r"'1/pay' would repeat the call .* '0/pay'"):
+            await pay_all.call()
+        await pay_all.call()
+    assert paid == ["ann", "t1", "t4"]
+    assert "gave effect '0/pay' another function or arguments" in caplog.text

@@ -311,7 +311,8 @@ def test_generated_defaults_are_the_same_in_every_pass(app):
 
 
 @pytest.mark.long
-def test_results_survive_an_outage_that_outlasts_the_lease(cluster):
+@pytest.mark.parametrize("late", [False, True])
+def test_results_survive_an_outage_that_outlasts_the_lease(cluster, late):
     calls, answer = [], threading.Event()
     with caxton.Client(timeout=2) as client:
         app = caxton.App(client)
@@ -330,6 +331,7 @@ def test_results_survive_an_outage_that_outlasts_the_lease(cluster):
             lease = worker._stops[0].__self__._lease
             for node in cluster.nodes:
                 node.kill()
+            until(lambda: not late or lease.ended.done)
             answer.set()
             until(lambda: lease.ended.done)
             cluster.start()

@@ -13,7 +13,7 @@ from typing import Any
 
 from caxton._engine.blocked import ThreadWatch, waits_only_for
 from caxton._engine.loop_hooks import Defer, watch
-from caxton._runtime import Promise, is_blocking, post
+from caxton._runtime import Job, Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
 # Python cannot see every wait of a thread, so this has a limit.
@@ -32,7 +32,8 @@ class Activity:
         self.on_detour: Callable[[], Defer | None] = lambda: None
         self.tasks: set[asyncio.Task[Any]] = set()
         # The threads and tasks that work for this code, and that can outlive its timeout.
-        self.jobs: list[Promise[Any]] = []
+        self.jobs: set[Promise[Any]] = set()
+        self.started: list[threading.Thread] = []
         self._on_quiet = on_quiet
         # The loops that have a probe queued, and whether a callback was queued behind it.
         self._probes: dict[Any, bool] = {}
@@ -108,9 +109,16 @@ class Activity:
         """Whether anything but these futures, such as a lock or a timer, can continue the code."""
         if self._threads and (len(self._threads) > 1 or not self._blocked):
             return True
+        self.started[:] = [thread for thread in self.started if thread.is_alive()]
+        # The job of an async caller's blocking step is the code itself.
+        if self.started or any(not isinstance(job, Job) for job in list(self.jobs)):
+            return True
         self.tasks.difference_update([task for task in list(self.tasks) if task.done()])
         own = waits | self.tasks
         return self.has_timers() or not all(waits_only_for(task, own) for task in list(self.tasks))
+
+    def has_calling_thread(self) -> bool:
+        return threading.get_ident() in self._threads
 
     def has_one_task(self) -> bool:
         unfinished = (task for task in list(self.tasks) if not task.done())

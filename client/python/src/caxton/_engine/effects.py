@@ -205,6 +205,7 @@ class Effect:
         """Makes the call if the cluster lets this try begin."""
         live, operation = self.live, self.operation
         _codec.check_type(self._type.type, self._type.what)
+        live.arguments.check(operation)
         begin = pb.BeginEffect(number=number, settled=settled, charges=_messages(self.charges))
         item = pb.RunItem(token=self._token, begin=begin)
         intent = await pauses.until_accepted(

@@ -12,6 +12,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextvars import ContextVar, Token
 from typing import Any, TypeVar
 
+from caxton._engine.arguments import ArgumentGuard
 from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
@@ -20,6 +21,7 @@ from caxton._engine.output import OutputWriter
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.suspension import Host
+from caxton._engine.thread_hooks import starter, watch_threads
 from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, start_io, worker_loop
@@ -36,6 +38,7 @@ current_invocation: ContextVar[Invocation | None] = ContextVar("caxton_run", def
 
 class Invocation:
     def __init__(self, agent: Agent, subject: Message, grant: Message, host: Host) -> None:
+        watch_threads()
         self.agent = agent
         self.grant = grant
         # Where the async steps of a blocking handler run.
@@ -59,6 +62,7 @@ class Invocation:
         self.spent: list[Message] = []
         # Describes state that only the handler itself may change, and gives the error otherwise.
         self.guarded_state: tuple[Callable[[], str], str] | None = None
+        self.arguments = ArgumentGuard(self.history)
         self.observer = host.observer(self)
 
     async def load(self) -> None:
@@ -189,6 +193,21 @@ class Invocation:
         except Exception as error:
             self.scheduler.fail(error)
 
+    def say(self, data: bytes) -> None:
+        scope = self.scope()
+        if current_invocation.get() is not self or scope.succeeded:
+            context = None if current_invocation.get() else starter()
+            if context and context.get(current_invocation):
+                return context.copy().run(self.say, data)
+            # The listener of a shared connection speaks for the call that is in progress.
+            with self.lock:
+                calls = [each.inner for each in self.root.running if each.inner]
+            if calls and not self.root.activity.has_calling_thread():
+                scope = min(calls, key=lambda call: call.prefix)
+        self.check(scope)
+        if not scope.returned:
+            self.output.say(scope if scope.owner else self.key_space(), data)
+
     def stop(self, why: str) -> None:
         self.scheduler.close(LeaseLost(why, "LEASE_LOST"))
 
@@ -235,6 +254,8 @@ class Invocation:
             else:
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
+                if kind == pb.ENTRY_KIND_EFFECT and not scope.owner and not self.framework_keys:
+                    self.arguments.note(operation, arguments)
                 if self.observer:
                     self.observer.began(operation, arguments)
                 return operation

@@ -5,9 +5,9 @@ Outside a handler's context they only pass the call on.
 """
 
 import asyncio
+import threading
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
-from contextvars import Context, ContextVar, copy_context
+from contextvars import ContextVar
 from functools import partial
 from typing import Any, Protocol
 
@@ -21,7 +21,8 @@ Defer = Callable[[Callable[[], None]], None]
 class Watcher(Protocol):
     watched: bool
     task_count: int
-    jobs: list[Promise[Any]]
+    jobs: set[Promise[Any]]
+    started: list[threading.Thread]
     # Called when a timer or job starts.
     on_detour: Callable[[], Defer | None]
 
@@ -30,8 +31,6 @@ class Watcher(Protocol):
 
 
 current_activity: ContextVar[Watcher | None] = ContextVar("caxton_activity", default=None)
-# The context that submitted the executor job of this thread, which does not inherit it.
-submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
 
 
 def watch(loop: Any) -> None:
@@ -92,23 +91,8 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
 
 
 def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any) -> Any:
-    if not (activity := current_activity.get()):
-        return plain(executor, func, *args)
-    context = copy_context()
-
-    def run() -> Any:
-        activity.jobs.append(job := Promise[None]())
-        token = submitter.set(context)
-        try:
-            return func(*args)
-        finally:
-            submitter.reset(token)
-            activity.jobs.remove(job)
-            job.set(None)
-
-    in_process = executor is None or type(executor) is ThreadPoolExecutor
-    future = plain(executor, run) if in_process else plain(executor, func, *args)
-    if not activity.watched or not (defer := activity.on_detour()):
+    activity, future = current_activity.get(), plain(executor, func, *args)
+    if not activity or not activity.watched or not (defer := activity.on_detour()):
         return future
     deferred = loop.create_future()
 

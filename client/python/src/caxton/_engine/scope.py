@@ -30,6 +30,8 @@ class Scope(KeySpace):
     # The scope's code has returned, so stray tasks must start nothing more.
     returned = False
     closed = False
+    # Its code returned a result in time.
+    succeeded = False
     # The attempt ended inside this scope, so what its code returns is not its outcome.
     incomplete = False
     # Whether another branch was waiting at the last delivery.

@@ -178,14 +178,30 @@ async def _inside(
     live: Invocation, scope: Scope, function: Callable[..., Any], args: tuple[Any, ...]
 ) -> Any:
     finished = False
+    threads: list[Job[Any]] = []
+
+    def on_job(job: Job[Any]) -> None:
+        threads.append(job)
+        scope.activity.jobs.add(job)
+
+    def cancel(task: asyncio.Task[Any]) -> None:
+        # A thread continues after a lost lease, so its result may still be recorded.
+        if threads and live.root.closed:
+            if not (thread := threads[0]).done:
+                return thread.on_done(lambda: post(task.get_loop(), cancel, task))
+            if thread.error or not inspect.isawaitable(thread.result()):
+                return None
+        if not finished:
+            task.cancel()
+
     if scope.owner and not is_blocking() and (task := asyncio.current_task()):
-        scope.owner.stopped.on_done(
-            lambda: post(task.get_loop(), lambda: finished or task.cancel())
-        )
+        scope.owner.stopped.on_done(lambda: post(task.get_loop(), cancel, task))
     handled = sys.exc_info()[1]
     with live.inside(scope):
         try:
-            return await invoke(function, *args, on_job=scope.activity.jobs.append)
+            result = await invoke(function, *args, on_job=on_job)
+            scope.succeeded = not scope.closed
+            return result
         except HandlerExit:
             scope.incomplete = True
             raise

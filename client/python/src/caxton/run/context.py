@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from caxton._engine.invocation import Invocation, current_invocation
-from caxton._engine.loop_hooks import submitter
+from caxton._engine.invocation import Invocation
 from caxton._protocol import Message, pb
 from caxton.errors import HandlerExit
 
@@ -68,12 +67,7 @@ class RunContext:
         """Appends to the text that `Handle.follow` streams. A replay does not repeat it."""
         if not self.id:
             raise RuntimeError("only a task handler can stream output")
-        if not current_invocation.get() and (context := submitter.get()):
-            return context.copy().run(self.say, text)
-        live = self._live
-        live.check()
-        if not live.scope().returned:
-            live.output.say(live.key_space(), text.encode(errors="replace"))
+        self._live.say(text.encode(errors="replace"))
 
     def _commit(self, **fields: Any) -> None:
         """Adds fields to a Commit that also completes the task."""

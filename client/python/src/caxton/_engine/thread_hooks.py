@@ -1,0 +1,71 @@
+"""Attributes threads and the jobs of thread pools to the scopes that started them.
+
+They inherit no context. Outside a handler's context, the wrappers only pass the call on.
+"""
+
+import threading
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextvars import Context, ContextVar, copy_context
+from functools import cache, wraps
+from typing import Any
+
+from caxton._engine.loop_hooks import current_activity
+from caxton._runtime import Promise
+
+_submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
+
+
+def starter() -> Context | None:
+    """Returns the context that submitted the calling thread's job, or started the thread."""
+    return _submitter.get() or getattr(threading.current_thread(), "_caxton_starter", None)
+
+
+def _context() -> Context | None:
+    return copy_context() if current_activity.get() else starter()
+
+
+@cache
+def watch_threads() -> None:
+    plain_submit: Callable[..., Future[Any]] = ThreadPoolExecutor.submit
+    plain_start = threading.Thread.start
+
+    @wraps(plain_submit)
+    def submit(pool: Any, function: Callable[..., Any], /, *args: Any, **options: Any) -> Any:
+        context = _context()
+        activity = context.get(current_activity) if context else None
+        # An interpreter pool pickles its jobs.
+        if not activity or type(pool).__name__ == "InterpreterPoolExecutor":
+            return plain_submit(pool, function, *args, **options)
+
+        def run() -> Any:
+            token = _submitter.set(context)
+            try:
+                return function(*args, **options)
+            finally:
+                _submitter.reset(token)
+                end()
+
+        def end(_: Future[Any] | None = None) -> None:
+            activity.jobs.discard(job)
+            job.set(None)
+
+        job: Promise[None] = Promise()
+        future = plain_submit(pool, run)
+        activity.jobs.add(job)
+        future.add_done_callback(end)
+        return future
+
+    @wraps(plain_start)
+    def start(thread: Any) -> None:
+        # The threads of a pool outlive the scope that made the pool grow.
+        module = getattr(getattr(thread, "_target", None), "__module__", None)
+        pooled = module == ThreadPoolExecutor.__module__ or thread.name.startswith("caxton-")
+        if not pooled and (context := _context()):
+            thread._caxton_starter = context
+            if activity := context.get(current_activity):
+                activity.started.append(thread)
+        plain_start(thread)
+
+    ThreadPoolExecutor.submit = submit  # type: ignore[method-assign]
+    threading.Thread.start = start  # type: ignore[method-assign, assignment]
