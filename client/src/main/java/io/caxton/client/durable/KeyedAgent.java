@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.codec.Codec;
+import io.caxton.client.codec.JsonCodec;
 import io.caxton.client.codec.TypeRef;
 import io.caxton.client.store.References;
 import io.caxton.v1.Document;
@@ -122,6 +123,11 @@ public final class KeyedAgent<S> {
     // A state that cannot be read back would fail every later call.
     Payloads.decodeInput(codec, bytes, stateType, false, what);
     return bytes;
+  }
+
+  /** Encodes a state only to compare it, without reading it back. */
+  ByteString snapshot(S state) {
+    return ByteString.copyFrom(codec.encode(state, codec instanceof JsonCodec ? null : stateType));
   }
 
   boolean isInitial(ByteString state) {

@@ -62,7 +62,7 @@ final class KeyedDispatcher implements TaskHandler {
         new KeyedState<>(agent, key, reader.read(agent.documentKey(key)), (LiveRun) run.untyped());
     ((LiveRun) run.untyped())
         .guardState(
-            state::toWrite,
+            () -> agent.snapshot(state.get()),
             "the state was changed inside '%s', which a replay skips. Return the value from the"
                 + " step or effect, and change the state after it");
     O result = HeldKeys.during(client, task, () -> handler.handle(run, state, input));

@@ -7,7 +7,6 @@ import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.effect.Operation;
 import io.caxton.client.agent.effect.Results;
-import io.caxton.client.agent.effect.UnusableResult;
 import io.caxton.client.codec.Codec;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.RecordedEffect;
@@ -26,7 +25,8 @@ record TypedCalls(LiveRun run, Codec codec, String prefix) {
         run,
         () ->
             stepResult(
-                run.calls().step(prefix + key, policy.policy, () -> encode(key, body.call(), type)),
+                run.calls()
+                    .step(prefix + key, policy.policy, encoded(key, type, one -> body.call())),
                 type));
   }
 
@@ -36,7 +36,8 @@ record TypedCalls(LiveRun run, Codec codec, String prefix) {
             run,
             () ->
                 run.calls()
-                    .startStep(prefix + key, policy.policy, () -> encode(key, body.call(), type)));
+                    .startStep(
+                        prefix + key, policy.policy, encoded(key, type, one -> body.call())));
     return new Pending<>(run, started, entry -> stepResult(entry, type));
   }
 
@@ -46,7 +47,7 @@ record TypedCalls(LiveRun run, Codec codec, String prefix) {
         () ->
             effectResult(
                 prefix + key,
-                run.effect(prefix + key, checked(policy), one -> encode(key, call.call(one), type)),
+                run.effect(prefix + key, checked(policy), encoded(key, type, call)),
                 type));
   }
 
@@ -54,10 +55,7 @@ record TypedCalls(LiveRun run, Codec codec, String prefix) {
     Operation started =
         HandlerExit.guard(
             run,
-            () ->
-                run.calls()
-                    .startEffect(
-                        prefix + key, checked(policy), one -> encode(key, call.call(one), type)));
+            () -> run.calls().startEffect(prefix + key, checked(policy), encoded(key, type, call)));
     return new Pending<>(
         run, started, entry -> effectResult(entry.getKey(), entry.getResult(), type));
   }
@@ -76,16 +74,8 @@ record TypedCalls(LiveRun run, Codec codec, String prefix) {
     return policy;
   }
 
-  /**
-   * The call has succeeded, so a result that cannot be stored must not be recorded as its failure.
-   */
-  private ByteString encode(String key, Object value, Type type) {
-    try {
-      return Payloads.encode(
-          codec, value, type, run.references(), "the result of '" + prefix + key + "'");
-    } catch (FinalFailure unstorable) {
-      throw new UnusableResult(unstorable.getMessage(), value);
-    }
+  private EncodedCall encoded(String key, Type type, EffectCall<?> code) {
+    return new EncodedCall(run, codec, prefix + key, type, code);
   }
 
   private <T> T stepResult(RecordedEffect entry, Type type) {

@@ -4,21 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectPolicy;
-import io.caxton.client.agent.RetryAfter;
-import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.HistoryEntry;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.StepPolicy;
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.WorkflowHandler;
-import io.caxton.v1.ReadPartsRequest;
+import io.caxton.v1.NewQuestion;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -32,12 +33,6 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
 
   private String find(String name) throws Exception {
     return name.equals("ann") ? gate.get() : name;
-  }
-
-  private static void replayOnce(DurableRun run) {
-    if (run.task().attempt() == 1) {
-      throw RetryAfter.failure(Duration.ZERO, "replay");
-    }
   }
 
   @ParameterizedTest
@@ -182,15 +177,68 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
               run.say(" Sent.");
               return "";
             });
-    StringBuilder text = new StringBuilder();
-    client
-        .runs()
-        .follow(
-            ReadPartsRequest.newBuilder().setTaskId(handle.id()).build(),
-            part ->
-                text.replace(
-                    (int) part.getOffsetBytes(), text.length(), part.getBody().toStringUtf8()))
-        .get(30, TimeUnit.SECONDS);
-    assertThat(text).hasToString("> Draft. Sent.");
+    assertThat(output(handle)).isEqualTo("> Draft. Sent.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  void shouldKeepTheOrderOfBranchesThatPause(boolean sleeps) throws Exception {
+    start(
+            (run, input) -> {
+              try (var pool = Executors.newVirtualThreadPerTaskExecutor()) {
+                pool.invokeAll(
+                    List.<Callable<Object>>of(
+                        () -> note(run.step("ann", String.class, gate::get)),
+                        () -> {
+                          run.step("bob", () -> {});
+                          if (sleeps) {
+                            Thread.sleep(400);
+                          } else {
+                            try {
+                              new CompletableFuture<String>().get(400, TimeUnit.MILLISECONDS);
+                            } catch (TimeoutException expected) {
+                              // The branch continues without the value.
+                            }
+                          }
+                          note("bob");
+                          return gate.completeOnTimeout("ann", 200, TimeUnit.MILLISECONDS);
+                        }));
+              }
+              replayOnce(run);
+              return "";
+            })
+        .result(PATIENCE);
+    assertThat(calls).containsExactly("bob", "ann", "bob", "ann");
+  }
+
+  @Test
+  void shouldOrderTheAnswersOfTheByteLevelApi() throws Exception {
+    var handle =
+        start(
+            (run, input) -> {
+              List<String> order = new CopyOnWriteArrayList<>();
+              var effects =
+                  run.untyped()
+                      .effectAsync("first", EffectPolicy.REPEAT, call -> bytes(""))
+                      .thenRun(
+                          () -> {
+                            for (int i = 0; i < 5; i++) {
+                              run.scope(i).step("more", () -> {});
+                            }
+                            order.add("steps");
+                          });
+              run.untyped()
+                  .ask("ok", NewQuestion.newBuilder().setText("Pay?").addChoices("yes").build());
+              order.add("answer");
+              effects.join();
+              note(order.toString());
+              replayOnce(run);
+              return "";
+            });
+    awaitSuspended(handle, "ok");
+    client.questions().answer(openQuestion().getId(), "yes", "ops").join();
+    handle.result(PATIENCE);
+    assertThat(calls).containsExactly("[steps, answer]", "[steps, answer]");
   }
 }

@@ -10,6 +10,7 @@ import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.HistoryEntry;
 import io.caxton.client.durable.KeyedAgent;
 import io.caxton.client.durable.Pending;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -237,5 +239,36 @@ class PaidCallsTest extends WorkflowTestBase {
                     })),
         "declined");
     assertThat(budget().getSpent()).isEqualTo(320);
+  }
+
+  record Price(int cents) {
+    Price {
+      cents *= 100;
+    }
+  }
+
+  record CorrectedPrice(int cents) {}
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldGiveAKeptResultToCorrectedCode(boolean effect) throws Exception {
+    AtomicBoolean corrected = new AtomicBoolean();
+    var handle =
+        start(
+            (run, input) ->
+                corrected.get()
+                    ? "" + quote(run, effect, CorrectedPrice.class, new CorrectedPrice(0)).cents()
+                    : "" + quote(run, effect, Price.class, new Price(5)).cents());
+    var redrive = ChangeTasksRequest.newBuilder().setChange(TaskChange.TASK_CHANGE_REDRIVE).build();
+    assertFailsOnce(handle, "the call was made");
+    client.tasks().change(redrive).join();
+    assertFailsOnce(handle, "the call was made");
+    corrected.set(true);
+    client.tasks().change(redrive).join();
+    assertThat(handle.result(PATIENCE)).isEqualTo("500");
+  }
+
+  private static <T> T quote(DurableRun run, boolean effect, Class<T> type, T value) {
+    return effect ? run.effect("quote", type, call -> value) : run.step("quote", type, () -> value);
   }
 }

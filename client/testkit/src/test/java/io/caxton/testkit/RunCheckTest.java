@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -102,5 +103,18 @@ class RunCheckTest extends WorkflowTestBase {
                     }))
         .drive(run -> run.awaitQuestion("ok", PATIENCE).answer("yes", "ops"))
         .verify(result -> assertThat(result + calls).isEqualTo("intruefalsepaid[paid]"));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldReplayAHandlerThatWouldHaveCancelledAHungStep() {
+    check(
+            (run, input) -> {
+              var hung = run.startStep("hung", String.class, new CompletableFuture<String>()::get);
+              run.step("work", () -> {});
+              hung.cancel();
+              return input;
+            })
+        .verify(result -> assertThat(result).isEqualTo("in"));
   }
 }

@@ -3,13 +3,17 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunFailed;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.Workflow;
 import io.caxton.client.durable.WorkflowHandler;
+import io.caxton.v1.ReadPartsRequest;
 import io.caxton.v1.TaskState;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** Starts workers and runs for tests of the typed API. */
 abstract class WorkflowTestBase extends RunTestBase {
@@ -46,5 +50,24 @@ abstract class WorkflowTestBase extends RunTestBase {
         .isInstanceOf(RunFailed.class)
         .hasMessageContainingAll(words);
     assertThat(ended(handle.id()).getFailuresCount()).isOne();
+  }
+
+  static void replayOnce(DurableRun run) {
+    if (run.task().attempt() == 1) {
+      throw RetryAfter.failure(Duration.ZERO, "replay");
+    }
+  }
+
+  final String output(RunHandle<?> handle) throws Exception {
+    StringBuilder text = new StringBuilder();
+    client
+        .runs()
+        .follow(
+            ReadPartsRequest.newBuilder().setTaskId(handle.id()).build(),
+            part ->
+                text.replace(
+                    (int) part.getOffsetBytes(), text.length(), part.getBody().toStringUtf8()))
+        .get(30, TimeUnit.SECONDS);
+    return text.toString();
   }
 }

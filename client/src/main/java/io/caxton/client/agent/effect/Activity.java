@@ -1,10 +1,13 @@
 package io.caxton.client.agent.effect;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Tells when the threads of a scope have finished reacting to an outcome. */
 final class Activity {
@@ -16,6 +19,14 @@ final class Activity {
 
   private static final Pattern JOIN =
       Pattern.compile("Future|CountDownLatch|ForkJoin|Condition|Queue|Flock");
+  private static final Set<String> POOL_WAITS = Set.of("getTask", "awaitWork", "awaitTermination");
+  private static final ClassValue<Boolean> LOCKS =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> blocker) {
+          return blocker.getName().contains("Reentrant");
+        }
+      };
 
   /** The threads that the code has created, and that have not begun an operation. */
   final AtomicInteger unseenThreads = new AtomicInteger();
@@ -26,17 +37,61 @@ final class Activity {
   /** The threads that wait for an outcome which has no number. */
   int unordered;
 
+  /** A thread's time between two operations. */
+  private static final class Reaction {
+    final Thread thread;
+    final long begunMillis = Threads.millis();
+
+    /** Since when the thread is busy; 0 if it was seen waiting. */
+    long busyMillis = begunMillis;
+
+    /** A platform thread that has waited without a timeout may now do other work of its pool. */
+    boolean over;
+
+    boolean doubtful;
+
+    Reaction(Thread thread) {
+      this.thread = thread;
+    }
+  }
+
   /**
-   * The threads that are outside operations, and since when each is busy; 0 if it was seen waiting.
+   * The threads that are outside operations. The latest is first, because it is most likely busy.
    */
-  private final Map<Thread, Long> outside = new HashMap<>();
+  private final SequencedMap<Thread, Reaction> outside = new LinkedHashMap<>();
 
   void enter(Thread thread) {
-    outside.put(thread, Threads.millis());
+    outside.putFirst(thread, new Reaction(thread));
   }
 
   void leave(Thread thread) {
     outside.remove(thread);
+  }
+
+  boolean isReacting(Thread thread) {
+    return isOutside(thread) && !outside.get(thread).over;
+  }
+
+  /**
+   * Whether a thread that left an operation within this time waits for a timer, and passes the
+   * test.
+   */
+  boolean isPausing(long millis, Predicate<Thread> test) {
+    long since = Threads.millis() - millis;
+    return outside.values().stream()
+        .takeWhile(each -> each.begunMillis > since)
+        .anyMatch(
+            each ->
+                !each.over
+                    && each.thread.getState() == Thread.State.TIMED_WAITING
+                    && test.test(each.thread)
+                    && !waitsForPool(each.thread));
+  }
+
+  private static boolean waitsForPool(Thread thread) {
+    return LockSupport.getBlocker(thread) != null
+        && Stream.of(thread.getStackTrace())
+            .anyMatch(frame -> POOL_WAITS.contains(frame.getMethodName()));
   }
 
   boolean isOutside(Thread thread) {
@@ -49,34 +104,55 @@ final class Activity {
     }
     // A thread can wake one that the first scan has passed, and then wait itself.
     for (int scan = 0; scan < 2 && !outside.isEmpty(); scan++) {
-      if (outside.entrySet().stream().anyMatch(Activity::isBusy)) {
-        return true;
+      for (var each = outside.values().iterator(); each.hasNext(); ) {
+        Reaction reaction = each.next();
+        if (reaction.thread.getState() == Thread.State.TERMINATED) {
+          each.remove();
+        } else if (isBusy(reaction)) {
+          return true;
+        }
       }
-      outside.keySet().removeIf(thread -> !thread.isAlive());
     }
     return false;
   }
 
-  private static boolean isBusy(Map.Entry<Thread, Long> since) {
-    Thread thread = since.getKey();
+  private static boolean isBusy(Reaction reaction) {
+    if (reaction.over) {
+      return false;
+    }
+    Thread thread = reaction.thread;
     long limit = limitMillis(thread);
     if (limit == 0) {
-      since.setValue(0L);
-    } else if (since.getValue() == 0 && thread.isVirtual()) {
-      // A platform thread that has waited may now be doing other work of its pool.
-      since.setValue(Threads.millis());
+      reaction.over =
+          !thread.isVirtual()
+              && (thread.getState() == Thread.State.WAITING
+                  || (reaction.busyMillis != 0 && waitsForPool(thread)));
+      reaction.busyMillis = 0;
+      return false;
     }
-    return since.getValue() != 0 && Threads.millis() - since.getValue() < limit;
+    if (reaction.busyMillis == 0) {
+      // After a timer, a pool's thread may already be doing other work.
+      reaction.busyMillis = Threads.millis();
+      reaction.doubtful = !thread.isVirtual();
+    }
+    if (reaction.doubtful && Threads.millis() - reaction.busyMillis >= LOCKED_MILLIS_MAX) {
+      reaction.over = true;
+    }
+    return Threads.millis() - reaction.busyMillis < limit;
+  }
+
+  private static boolean isLocked(Thread thread) {
+    Object blocker = LockSupport.getBlocker(thread);
+    return blocker != null && LOCKS.get(blocker.getClass());
   }
 
   private static long limitMillis(Thread thread) {
     // The blocker is read on both sides, because the thread may be about to get or miss its lock.
-    boolean locked = blocker(thread).contains("Reentrant");
+    boolean locked = isLocked(thread);
     return switch (thread.getState()) {
       case NEW, RUNNABLE -> RUNNING_MILLIS_MAX;
       case BLOCKED -> LOCKED_MILLIS_MAX;
-      case WAITING, TIMED_WAITING ->
-          locked || blocker(thread).contains("Reentrant") ? LOCKED_MILLIS_MAX : 0;
+      case WAITING, TIMED_WAITING -> locked || isLocked(thread) ? LOCKED_MILLIS_MAX : 0;
       case TERMINATED -> 0;
     };
   }
@@ -84,6 +160,10 @@ final class Activity {
   /** Whether something other than an outcome might continue the code. */
   boolean mayAdvance() {
     return !outside.isEmpty() || unseenThreads.get() > 0;
+  }
+
+  boolean hasOtherThreads() {
+    return outside.size() > 1 || waking > 0 || unseenThreads.get() > 0;
   }
 
   /** Whether a thread sleeps, does I/O or needs a permit, instead of waiting for other threads. */

@@ -16,7 +16,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The questions and groups of the byte-level API, whose outcomes have no place in the order. */
+/** The questions and groups of the byte-level API, whose outcomes the cluster does not number. */
 record Delegations(Invocation live) {
   Question ask(String given, NewQuestion question) {
     Operation operation = live.claim(given, EntryKind.ENTRY_KIND_QUESTION);
@@ -37,7 +37,30 @@ record Delegations(Invocation live) {
                 .toList());
   }
 
+  /** Beside other branches, a recorded value gives the outcome a place in the order. */
   private <T> T call(Operation operation, Supplier<T> work) {
+    boolean concurrent = isConcurrent(operation.scope);
+    T outcome = unordered(operation, work);
+    String marker = "caxton-order-" + Keys.digest(operation.key);
+    String key = live.keySpace().prefix + marker;
+    if (live.history.entries.containsKey(key)
+        || ((concurrent || isConcurrent(operation.scope))
+            && key.length() <= Keys.CHARACTERS_MAX
+            && !live.journal.log.isOlder())) {
+      new LocalCalls(live).value(marker, () -> "0");
+    }
+    return outcome;
+  }
+
+  private boolean isConcurrent(Scope scope) {
+    synchronized (live.lock) {
+      return !Thread.currentThread().equals(scope.main)
+          || !scope.waiters.isEmpty()
+          || scope.activity.hasOtherThreads();
+    }
+  }
+
+  private <T> T unordered(Operation operation, Supplier<T> work) {
     Scope scope = operation.scope;
     Waiter waiter;
     synchronized (live.lock) {
@@ -48,6 +71,7 @@ record Delegations(Invocation live) {
       waiter = new Waiter(scope, () -> {});
       scope.activity.leave(operation.caller);
       scope.activity.unordered++;
+      live.foreignWaits.add(waiter);
     }
     try {
       return work.get();

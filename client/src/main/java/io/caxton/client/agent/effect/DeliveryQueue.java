@@ -24,6 +24,9 @@ final class DeliveryQueue {
    */
   private static final long PATIENCE_MILLIS = 5_000;
 
+  /** The same for an operation that a step or effect may have begun on a pool's thread. */
+  private static final long NESTED_PATIENCE_MILLIS = 250;
+
   private static final long LAG_MILLIS_MAX = 60_000;
 
   enum Status {
@@ -35,6 +38,8 @@ final class DeliveryQueue {
     LOADING,
     /** The cluster has an earlier outcome that the worker has not seen. */
     GAP,
+    /** A plain timer may end before the next outcome. */
+    EARLY,
     /** The code may yet begin a recorded operation. */
     BEHIND
   }
@@ -50,6 +55,8 @@ final class DeliveryQueue {
   private final History history;
   private final String prefix;
   private final Activity activity;
+  private final Pace pace;
+  private final long nestedPatienceMillis;
   private final Deque<RecordedEffect> expected;
   private final Set<Operation> open = new HashSet<>();
   private final Set<Operation> inserted = new HashSet<>();
@@ -61,12 +68,23 @@ final class DeliveryQueue {
   private boolean patient = true;
   private boolean reacting = true;
   private int position;
+
+  /** The last outcome of the steps and effects that the code has begun. */
+  private int lastCall;
+
+  private int nestedMisses;
+
+  /** Since when the replay waits for the first missing operation, or 0. */
+  private long behindMillis;
+
   private long sinceMillis = Threads.millis();
 
-  DeliveryQueue(History history, String prefix, Activity activity) {
-    this.history = history;
-    this.prefix = prefix;
-    this.activity = activity;
+  DeliveryQueue(Scope scope) {
+    history = scope.live.history;
+    prefix = scope.prefix;
+    activity = scope.activity;
+    pace = new Pace(scope);
+    nestedPatienceMillis = scope.live.wasOvertaken() ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
     expected = new ArrayDeque<>(history.begunIn(prefix));
     replaying = prefix.isEmpty() ? !history.entries.isEmpty() : !expected.isEmpty();
   }
@@ -104,6 +122,7 @@ final class DeliveryQueue {
     if (operation.number != number && open.contains(operation)) {
       operation.number = number;
       heap.add(new Place(number, operation));
+      lastCall = operation.hasCode() ? Math.max(lastCall, number) : lastCall;
     }
   }
 
@@ -160,7 +179,7 @@ final class DeliveryQueue {
   private RecordedEffect missing() {
     while (!expected.isEmpty() && begun.contains(expected.peek().getKey())) {
       expected.remove();
-      deadlineMillis = 0;
+      behindMillis = 0;
     }
     return expected.peek();
   }
@@ -175,21 +194,41 @@ final class DeliveryQueue {
     if (!patient || !mayBegin(missing)) {
       return false;
     }
-    if (deadlineMillis == 0) {
-      deadlineMillis =
-          Threads.millis()
-              + PATIENCE_MILLIS
-              + Math.min(LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
+    long now = Threads.millis();
+    behindMillis = behindMillis == 0 ? now : behindMillis;
+    long lag = Math.min(LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
+    if (mayBeNested(missing)) {
+      // The wait shrinks, because each step of a loop may have such operations.
+      deadlineMillis = behindMillis + ((nestedPatienceMillis + lag) >> Math.min(30, nestedMisses));
+      if (now >= deadlineMillis) {
+        behindMillis = 0;
+        nestedMisses += held.isEmpty() ? 1 : 0;
+      }
+      return now < deadlineMillis;
     }
+    deadlineMillis = behindMillis + PATIENCE_MILLIS + lag;
     // After a code change, the same operation may be missing from each turn of a loop.
     patient = Threads.millis() < deadlineMillis;
     return patient;
   }
 
+  /** Whether the code has no thread in sight, and a step or effect was running at the time. */
+  private boolean mayBeNested(RecordedEffect missing) {
+    return !activity.mayAdvance()
+        && activity.unordered == 0
+        && ((missing.getOutcome() > 0 && missing.getOutcome() < lastCall)
+            || held.stream()
+                .anyMatch(each -> each.hasCode() && each.scope.main.equals(each.caller)));
+  }
+
   private void skipUpTo(Operation head) {
     int began = history.entries.get(head.key).getOrigin().getTurn();
-    while (missing() != null && expected.peek().getOrigin().getTurn() <= head.number) {
+    boolean onlyNested = patient && mayBeNested(missing());
+    while (missing() != null
+        && expected.peek().getOrigin().getTurn() <= head.number
+        && (!onlyNested || mayBeNested(expected.peek()))) {
       RecordedEffect skipped = expected.remove();
+      behindMillis = 0;
       if (mayBegin(skipped)
           && began <= skipped.getOutcome()
           && skipped.getOutcome() < head.number) {
@@ -218,7 +257,11 @@ final class DeliveryQueue {
     if (!operation.ready) {
       return Status.LOADING;
     }
+    if (pace.isEarly(operation)) {
+      return Status.EARLY;
+    }
     if (inOrder) {
+      pace.delivered(operation.outcome);
       heap.remove();
       position = Math.max(position, operation.number);
     }

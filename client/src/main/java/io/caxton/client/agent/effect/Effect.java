@@ -131,7 +131,10 @@ final class Effect {
   private void afterUnknown(RecordedEffect entry) {
     int number = entry.getTries();
     if (entry.getFailure().startsWith(UnusableResult.PREFIX)) {
-      if (!isFound(number)) {
+      Optional<ByteString> kept = UnusableResult.recover(call, entry);
+      if (kept.isPresent()) {
+        done(new EffectTry(operation, number), kept.get(), "done, says the kept result");
+      } else if (!isFound(number)) {
         throw unusable(entry.getFailure());
       }
     } else if (policy.hold().isPresent()) {
@@ -345,6 +348,6 @@ final class Effect {
         key,
         failure
             + ". The call will not be repeated. Correct the handler, give the effect its result"
-            + " with 'caxton effect settle', and redrive the run");
+            + " with 'caxton effect settle' if the kept one does not fit, and redrive the run");
   }
 }

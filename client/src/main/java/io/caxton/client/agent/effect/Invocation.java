@@ -3,6 +3,7 @@ package io.caxton.client.agent.effect;
 import com.google.common.cache.CacheBuilder;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.agent.Suspended;
 import io.caxton.client.store.References;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EntryKind;
@@ -26,6 +27,8 @@ import java.util.function.Supplier;
 final class Invocation {
   static final System.Logger LOG = System.getLogger("io.caxton.client.agent");
   private static final int REPLAYS_MAX = 3;
+  private static final long STEP_GRACE_MILLIS = 60_000;
+  private static final long CHECK_GRACE_MILLIS = 2_000;
 
   /** Counts the replays of each run that were given up because a thread fell behind. */
   private static final Map<String, Integer> REPLAYS =
@@ -39,6 +42,8 @@ final class Invocation {
   final Scheduler scheduler = new Scheduler(this);
   final OutputWriter output = new OutputWriter(this);
   final AdapterOutcomes adapters = new AdapterOutcomes();
+  final ForeignWaits foreignWaits = new ForeignWaits(this);
+  final Rechecks rechecks = new Rechecks(this);
 
   /** The last of the effects that wait for a budget, by their charges. */
   final Map<Object, CompletableFuture<Void>> budgetLines = new ConcurrentHashMap<>();
@@ -103,6 +108,7 @@ final class Invocation {
     if (succeeded && !history.runId.isEmpty()) {
       load();
     }
+    leaveSteps(succeeded);
     finish(root);
     synchronized (lock) {
       if (succeeded && !scheduler.ended.isDone()) {
@@ -124,6 +130,36 @@ final class Invocation {
     }
   }
 
+  /** Keeps a step that hangs from blocking the end of the attempt. */
+  private void leaveSteps(boolean succeeded) {
+    synchronized (lock) {
+      if (root.running.isEmpty() || scheduler.ended.getNow(null) instanceof Suspended) {
+        return;
+      }
+      if (succeeded && !scheduler.ended.isDone()) {
+        // A thread that the handler has not joined continues without an interrupt, as it would
+        // without a run.
+        root.tries()
+            .filter(each -> each.scope.isRoot() && each.isStep() && each.caller != null)
+            .forEach(each -> each.inner.returned = true);
+        root.abandon(each -> each.isStep() && each.caller != null);
+      } else if (scheduler.ended.getNow(null) instanceof FinalFailure) {
+        root.abandon(each -> each.isStep() && each.caller == null);
+      }
+      if (!succeeded || scheduler.ended.isDone()) {
+        // The handler can no longer cancel its steps, but the next attempt can use their results.
+        Threads.after(
+            observer.skipsBackoffs() ? CHECK_GRACE_MILLIS : STEP_GRACE_MILLIS,
+            scheduler.closed,
+            () -> {
+              synchronized (lock) {
+                root.abandon(Operation::isStep);
+              }
+            });
+      }
+    }
+  }
+
   /** Waits for running steps and effects, because a replay might not reach them. */
   void finish(Scope scope) {
     for (boolean first = true; ; first = false) {
@@ -136,24 +172,12 @@ final class Invocation {
           return;
         }
         if (first) {
-          // After a final failure, the handler can no longer cancel a step that it has started.
-          boolean failed = scheduler.ended.getNow(null) instanceof FinalFailure;
-          for (Operation loser :
-              scope.running.stream()
-                  .filter(
-                      each ->
-                          each.racing
-                              || (failed
-                                  && each.kind == EntryKind.ENTRY_KIND_STEP
-                                  && each.caller == null))
-                  .toList()) {
-            loser.abandoned = true;
-            loser.cancel();
-          }
+          scope.abandon(each -> each.racing);
         }
         next =
             scope.running.stream()
-                .map(each -> each.ended)
+                .map(Operation::left)
+                .filter(left -> !left.isDone())
                 .findFirst()
                 .or(() -> scope.callbacks.stream().findFirst())
                 .or(
@@ -231,6 +255,9 @@ final class Invocation {
 
   void check(Scope scope) {
     if (isOver(scope)) {
+      if (scope.isRoot()) {
+        rechecks.calledLate();
+      }
       throw exit(scope);
     }
   }
@@ -242,10 +269,7 @@ final class Invocation {
       if (Thread.currentThread().equals(root.main)) {
         unwinding.complete(null);
       } else if (ThreadScope.current().in(this).isEmpty()) {
-        // A pool's thread may be working for the try that the handler waits for.
-        root.tries()
-            .filter(each -> root.main.equals(each.caller))
-            .forEach(each -> each.inner.incomplete = true);
+        foreignWaits.exit();
       }
       return scheduler.ended.isDone()
           ? scheduler.ended.join()
@@ -337,7 +361,7 @@ final class Invocation {
   private void replayAgain(Scope scope, String key) {
     String problem =
         "the handler reached '" + key + "' too late to observe it in its recorded order";
-    int count = REPLAYS.merge(history.runId, 1, Integer::sum);
+    int count = REPLAYS.merge(localId(), 1, Integer::sum);
     if (count <= REPLAYS_MAX) {
       throw fail(
           RetryAfter.release(
@@ -349,5 +373,14 @@ final class Invocation {
     LOG.log(
         Level.WARNING,
         "run " + history.runId + " continues as if its code had changed: " + problem);
+  }
+
+  boolean wasOvertaken() {
+    return REPLAYS.containsKey(localId());
+  }
+
+  /** Names the run in this process, whose fleets and clusters can have equal run ids. */
+  String localId() {
+    return System.identityHashCode(journal.log) + "/" + history.runId;
   }
 }

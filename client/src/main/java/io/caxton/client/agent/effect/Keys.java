@@ -1,5 +1,6 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.hash.Hashing;
 import io.caxton.v1.EntryKind;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -26,5 +27,10 @@ public final class Keys {
 
   static String name(EntryKind kind) {
     return kind.name().replace("ENTRY_KIND_", "");
+  }
+
+  /** Eight characters that stand for a key where it may not fit. */
+  static String digest(String key) {
+    return Hashing.murmur3_32_fixed().hashString(key, StandardCharsets.UTF_8).toString();
   }
 }

@@ -60,6 +60,9 @@ public final class Operation {
 
   volatile boolean says;
 
+  /** Its tries have a timeout. */
+  boolean timed;
+
   Operation(Scope scope, String key, EntryKind kind) {
     this.scope = scope;
     this.key = key;
@@ -75,6 +78,30 @@ public final class Operation {
     return kind == EntryKind.ENTRY_KIND_EFFECT
         || kind == EntryKind.ENTRY_KIND_STEP
         || kind == EntryKind.ENTRY_KIND_VALUE;
+  }
+
+  boolean isStep() {
+    return kind == EntryKind.ENTRY_KIND_STEP;
+  }
+
+  /** Completes when its scope may end. A stopped step on the code's own thread may never return. */
+  CompletableFuture<Void> left() {
+    if (!isStep() || caller == null) {
+      return ended;
+    }
+    CompletableFuture<Void> left = ended.copy();
+    var unused =
+        stopped.thenRun(
+            () -> {
+              if (abandoned && inner != null) {
+                left.complete(null);
+              }
+            });
+    return left;
+  }
+
+  boolean hasCode() {
+    return isLocal() && kind != EntryKind.ENTRY_KIND_VALUE;
   }
 
   boolean isIdle(boolean writesStalled) {

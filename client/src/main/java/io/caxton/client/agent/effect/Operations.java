@@ -150,6 +150,9 @@ record Operations(Invocation live) {
               }
             });
     exchange.watch(operation, 1);
+    if (!operation.isLocal()) {
+      live.foreignWaits.add(waiter);
+    }
     operation.waiters.add(waiter);
     scope.activity.leave(Thread.currentThread());
     live.scheduler.advance(scope);

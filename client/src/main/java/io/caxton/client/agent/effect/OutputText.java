@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A run's streamed text, with the speaker of each range. */
 final class OutputText {
@@ -35,6 +36,10 @@ final class OutputText {
 
   ByteString of(String speaker) {
     return said.getOrDefault(speaker, ByteString.EMPTY);
+  }
+
+  Set<String> speakers() {
+    return said.keySet();
   }
 
   boolean hasNested(String prefix) {

@@ -25,6 +25,7 @@ final class OutputWriter {
 
   private final Invocation live;
   private final OutputText text = new OutputText();
+  private final SharedText shared = new SharedText(text);
   private int percent;
   private long seq;
   private boolean changed;
@@ -36,6 +37,7 @@ final class OutputWriter {
 
   void load(List<Part> parts) {
     parts.forEach(text::load);
+    shared.load();
     if (!parts.isEmpty() && parts.getLast().getSpansCount() == 0) {
       // The cluster erases text without spans unless the last attempt writes a part.
       flush();
@@ -44,31 +46,49 @@ final class OutputWriter {
 
   void say(ByteString data) {
     synchronized (live.lock) {
-      Scope scope = speakingScope();
-      if (!live.isOver(scope)) {
-        add(scope.speaker, data);
+      Optional<Scope> scope =
+          ThreadScope.current()
+              .in(live)
+              .or(
+                  () ->
+                      live.root
+                          .tries()
+                          .filter(each -> each.says)
+                          .findFirst()
+                          .map(each -> each.inner));
+      if (scope.isEmpty()) {
+        sayOnForeignThread(data);
+      } else if (!live.isOver(scope.get())) {
+        add(scope.get().speaker, data);
       }
     }
   }
 
-  /** A streaming client calls back on its own threads, on behalf of a running step or effect. */
-  private Scope speakingScope() {
+  private void sayOnForeignThread(ByteString data) {
     Scope root = live.root;
-    return ThreadScope.current()
-        .in(live)
-        .orElseGet(
-            () ->
-                root.tries()
-                    .filter(each -> each.says)
-                    .findFirst()
-                    .or(
-                        () ->
-                            root.tries()
-                                .filter(each -> each.caller == null || each.caller.isVirtual())
-                                .findFirst()
-                                .filter(each -> !root.activity.isOutside(Thread.currentThread())))
-                    .map(each -> each.inner)
-                    .orElse(root));
+    List<Operation> tries =
+        root.tries().filter(each -> each.inner.tries().findAny().isEmpty()).toList();
+    if (data.isEmpty() || root.closed || (tries.isEmpty() && live.isOver(root))) {
+      return;
+    }
+    boolean branch = tries.isEmpty() || root.activity.isReacting(Thread.currentThread());
+    if (branch && text.of(root.prefix).substring(root.speaker.said).startsWith(data)) {
+      add(root.speaker, data);
+    } else if (!branch || !shared.claim(data)) {
+      if (tries.isEmpty()) {
+        add(root.speaker, data);
+      } else {
+        shared.append(branch ? List.of() : tries, data);
+        flush();
+      }
+    }
+  }
+
+  /** A try of this operation starts. Needs the lock. */
+  void restart(Operation operation) {
+    if (shared.restart(operation.key)) {
+      flush();
+    }
   }
 
   /** Makes an effect's result the text that it has said. */

@@ -32,6 +32,8 @@ public final class Scheduler {
   /** How long the handler may wait for threads that the end of the attempt has unwound. */
   private static final long UNWIND_MILLIS = 1_000;
 
+  private static final long PINNED_MILLIS_MIN = 3_600_000;
+
   final Exchange exchange;
   final Suspension suspension;
 
@@ -180,7 +182,18 @@ public final class Scheduler {
   public void resumeLater() {
     live.journal.send(
         RunItem.newBuilder()
-            .setResume(ResumeRun.newBuilder().setDelayMillis(suspension.recheckMillis())));
+            .setResume(ResumeRun.newBuilder().setDelayMillis(live.rechecks.delayMillis())));
+    live.rechecks.count();
+  }
+
+  /** Whether a pinned handler that has been suspended for this long should leave the cache. */
+  public boolean hasExpired(long parkedMillis) {
+    synchronized (live.lock) {
+      // A replay would restart a sleep or queue for a permit again. Other timers get more time with
+      // each recheck.
+      return !live.root.activity.isHeldUp()
+          && parkedMillis >= Math.max(PINNED_MILLIS_MIN, live.rechecks.delayMillis() / 2);
+    }
   }
 
   /**
@@ -213,6 +226,7 @@ public final class Scheduler {
   /** Unwinds the suspended handler. */
   public void evict() {
     giveUp(new Suspended("a replay"));
+    live.rechecks.suspended.complete(null);
   }
 
   private void giveUp(RuntimeException why) {
@@ -267,6 +281,8 @@ public final class Scheduler {
       Status status = queue.next(this::deliver);
       if (status == Status.BEHIND) {
         wakeIn(queue.deadlineMillis - Threads.millis());
+      } else if (status == Status.EARLY) {
+        wakeIn(THREAD_CHECK_MILLIS);
       }
       if (status != Status.DELIVERED) {
         return status;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The handler itself, or one try of a step or effect, whose key prefixes nested keys. */
@@ -57,7 +58,7 @@ final class Scope {
 
   DeliveryQueue queue() {
     if (queue == null) {
-      queue = new DeliveryQueue(live.history, prefix, activity);
+      queue = new DeliveryQueue(this);
     }
     return queue;
   }
@@ -83,6 +84,13 @@ final class Scope {
           .tries()
           .filter(each -> prefix.startsWith(each.inner.prefix))
           .forEach(each -> each.inner.waitedUntilMillis = Threads.millis());
+    }
+  }
+
+  void abandon(Predicate<Operation> unwanted) {
+    for (Operation step : running.stream().filter(unwanted).toList()) {
+      step.abandoned = true;
+      step.cancel();
     }
   }
 

@@ -86,9 +86,11 @@ final class StepTries {
     while (true) {
       tries.admit();
       record.setTries(failures + 1);
+      Optional<ByteString> kept =
+          live.history.find(operation.key).flatMap(entry -> UnusableResult.recover(body, entry));
       Exception error;
       try {
-        given = tries.once(body, started, true);
+        given = kept.isPresent() ? kept.get() : tries.once(body, started, true);
         record.setResult(Results.store(live, given));
         return;
       } catch (ExecutionException failed) {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class Suspension {
   private static final long CENTURY_MILLIS = 100 * 365 * 86_400_000L;
   private static final long UNSEEN_THREADS_MILLIS = 600_000;
-  private static final long RECHECK_MILLIS_MIN = 10_000;
+
   private static final int REASON_CHARACTERS_MAX = 240;
 
   // How long a handler that cannot be cached keeps its grant for a thread, a lock and a timer.
@@ -40,6 +40,9 @@ final class Suspension {
 
   /** The suspension has released the task. */
   boolean released;
+
+  /** The tries that the latest terms assume to be waiting for a pool's thread. */
+  private List<Operation> blockedTries = List.of();
 
   private final Invocation live;
   private final Exchange exchange;
@@ -63,17 +66,21 @@ final class Suspension {
     if (pause.isEmpty() && !exchange.isWaiting()) {
       return Optional.empty();
     }
-    if (!root.isIdle(exchange.stall.isPresent())) {
+    boolean idle = root.isIdle(exchange.stall.isPresent());
+    blockedTries = idle ? List.of() : live.foreignWaits.blockedTries();
+    if (!idle && blockedTries.isEmpty()) {
       if (!root.waiters.isEmpty()) {
         live.scheduler.wakeIn(root.running.isEmpty() ? THREAD_MILLIS : LOCK_MILLIS);
       }
       return Optional.empty();
     }
     boolean inBody = root.running.stream().anyMatch(each -> each.inner != null || each.racing);
-    pin = root.activity.mayAdvance() ? Pin.BRANCH : Pin.NOTHING;
+    pin = root.activity.mayAdvance() || live.rechecks.expectsThread() ? Pin.BRANCH : Pin.NOTHING;
     pin = inBody || !pauses.isEmpty() ? Pin.CALL : pin;
+    // Only unwinding tells whether a timeout applies to the time that a try is blocked.
     OptionalInt cacheSize =
-        pin != Pin.CALL && root.waiters.stream().anyMatch(each -> each.pooled)
+        (pin != Pin.CALL && root.waiters.stream().anyMatch(each -> each.pooled))
+                || blockedTries.stream().anyMatch(each -> each.timed)
             ? OptionalInt.empty()
             : live.host.cacheSize();
     Suspend.Builder terms = Suspend.newBuilder();
@@ -85,15 +92,18 @@ final class Suspension {
         live.scheduler.wakeIn(left);
         return Optional.empty();
       }
-      wake = isHeldUp() ? Math.min(wake, recheckMillis()) : wake;
+      wake = isHeldUp() ? Math.min(wake, live.rechecks.delayMillis()) : wake;
     } else if (pin == Pin.CALL && !live.host.hasRoomForCall()) {
       live.scheduler.wakeIn(LOCK_MILLIS);
       return Optional.empty();
     } else if (pin != Pin.NOTHING) {
       terms.setCached(true).setProvisionalMillis(CENTURY_MILLIS).setExclusive(pin == Pin.CALL);
-    } else if (cacheSize.getAsInt() > 0) {
+    } else {
+      terms.setCached(cacheSize.getAsInt() > 0);
+    }
+    if (terms.getProvisionalMillis() == 0 && !live.journal.subject.hasMessage()) {
       // The handler may have given work to a pool that it did not create.
-      terms.setCached(true).setProvisionalMillis(UNSEEN_THREADS_MILLIS);
+      terms.setProvisionalMillis(UNSEEN_THREADS_MILLIS);
     }
     pause.ifPresent(
         each ->
@@ -106,27 +116,23 @@ final class Suspension {
   private boolean isHeldUp() {
     Activity activity = live.root.activity;
     return activity.isHeldUp()
+        || live.rechecks.expectsThread()
         || (activity.unseenThreads.get() > 0 && activity.isOutside(live.root.main));
   }
 
   private long lingerMillis(boolean inBody) {
     long soon = live.history.latestWallMillis + TIMER_MILLIS;
     if (inBody
+        && blockedTries.stream().noneMatch(each -> each.timed)
         && exchange.awaits("").getKeysList().stream()
             .map(key -> live.history.entries.get(key).getDueWallMillis())
             .anyMatch(due -> due > 0 && due < soon)) {
       return TIMER_MILLIS;
     }
-    if (isHeldUp()) {
+    if (isHeldUp() || !blockedTries.isEmpty()) {
       return LOCK_MILLIS;
     }
     return live.root.activity.mayAdvance() ? THREAD_MILLIS : 0;
-  }
-
-  /** When to replay an unwound handler that could have advanced. It doubles without progress. */
-  long recheckMillis() {
-    long latest = live.history.latestWallMillis;
-    return Math.max(RECHECK_MILLIS_MIN, latest == 0 ? 0 : System.currentTimeMillis() - latest);
   }
 
   /** The handler keeps its grant while it unwinds, so its finally blocks overlap with no replay. */
@@ -134,11 +140,19 @@ final class Suspension {
     AwaitOutcomes.Builder awaits = exchange.awaits("");
     if (Exchange.canWake(awaits, terms)) {
       pending = Optional.of(awaits.setSuspend(terms).build());
-      live.scheduler.close(
+      if (terms.getWakeMillis() > 0 && isHeldUp()) {
+        live.rechecks.count();
+      }
+      Suspended why =
           new Suspended(
               Stream.concat(exchange.blocked.stream(), awaits.getKeysList().stream())
                   .findFirst()
-                  .orElse(terms.getReason())));
+                  .orElse(terms.getReason()));
+      if (blockedTries.isEmpty()) {
+        live.scheduler.close(why);
+      } else {
+        live.foreignWaits.unwind(blockedTries, why);
+      }
     }
   }
 
@@ -147,14 +161,24 @@ final class Suspension {
    */
   void complete() {
     if (pending.isPresent()) {
+      if (live.foreignWaits.advanced) {
+        throw runAgain();
+      }
       RunResult result =
           live.journal.send(
               RunItem.newBuilder().setAwaits(pending.get().toBuilder().setSeen(live.history.seen)));
       released = result.getOutcomes().getSuspended();
       if (!released && result.getWaitsFor().isEmpty()) {
-        // The cluster never takes a release with a delay for a suspension.
-        throw RetryAfter.release(Duration.ofMillis(1), "the run can already continue");
+        throw runAgain();
+      }
+      if (released) {
+        live.rechecks.suspended.complete(null);
       }
     }
+  }
+
+  /** The cluster never takes a release with a delay for a suspension. */
+  private static RetryAfter runAgain() {
+    return RetryAfter.release(Duration.ofMillis(1), "the run can already continue");
   }
 }

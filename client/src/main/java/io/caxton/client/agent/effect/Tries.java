@@ -124,6 +124,10 @@ final class Tries {
         throw new Dropped();
       }
       operation.inner = scope;
+      operation.timed = policy.timeout().isPresent();
+      if (speaks) {
+        live.output.restart(operation);
+      }
     }
     FutureTask<T> task = new FutureTask<>(() -> inside(scope, code));
     if (detached || policy.timeout().isPresent()) {
@@ -134,6 +138,9 @@ final class Tries {
     boolean timedOut;
     synchronized (live.lock) {
       timedOut = !task.isDone();
+      if (live.foreignWaits.hasEnded(operation, task)) {
+        scope.incomplete = true;
+      }
       operation.inner = null;
       if (speaks && !scope.incomplete && !scope.closed) {
         live.output.finish(scope.speaker);

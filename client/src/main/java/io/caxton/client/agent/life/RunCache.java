@@ -52,7 +52,7 @@ final class RunCache {
     }
   }
 
-  /** The handler has waited for a long time. Pinned ones do not expire. */
+  /** The handler has waited for a long time. A call in progress does not expire. */
   synchronized void age(RunHost host, Pin pin) {
     if (pin == Pin.NOTHING) {
       host.evict();

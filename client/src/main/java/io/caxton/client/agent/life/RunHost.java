@@ -150,6 +150,7 @@ final class RunHost implements Host {
 
   /** Returns the new outcomes once the task has a grant and a slot again. */
   private Optional<RunOutcomes> awaitGrant(Pin pin) {
+    long parkedNanos = agent.nanoTime();
 
     agent.cache().add(this, pin, task.cacheSize.orElseThrow());
     try {
@@ -159,6 +160,11 @@ final class RunHost implements Host {
       while (true) {
         if (!Uninterruptibles.tryAcquireUninterruptibly(events, IDLE_SECONDS, TimeUnit.SECONDS)) {
           agent.cache().age(this, pin);
+          if (pin == Pin.BRANCH
+              && scheduler.hasExpired(
+                  TimeUnit.NANOSECONDS.toMillis(agent.nanoTime() - parkedNanos))) {
+            evict();
+          }
         }
         events.drainPermits();
         if (evicted || scheduler.isClosed()) {

@@ -1,0 +1,61 @@
+package io.caxton.client.agent.effect;
+
+import io.caxton.v1.RecordedEffect;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Keeps the recorded time between outcomes while a thread waits for a plain timer, so that the
+ * timer ends between the same outcomes in every pass. Waiting for the timer itself would make
+ * concurrent sleeps consecutive.
+ */
+final class Pace {
+  /** Keeps equal timers from ending together. */
+  private static final long SPACING_MILLIS = 20;
+
+  private static final long SLEEP_MILLIS_MAX = 30_000;
+
+  /** For a thread that may be waiting for the very outcome that is held back. */
+  private static final long WAIT_MILLIS_MAX = 5_000;
+
+  private final Scope scope;
+  private RecordedEffect last;
+
+  /** Converts {@link Threads#millis} to the time of the history. */
+  private long offsetMillis = -Threads.FOREVER;
+
+  Pace(Scope scope) {
+    this.scope = scope;
+  }
+
+  void delivered(RecordedEffect entry) {
+    last = entry;
+    offsetMillis = Math.max(offsetMillis, entry.getEndedWallMillis() - Threads.millis());
+  }
+
+  boolean isEarly(Operation next) {
+    if (last == null) {
+      return false;
+    }
+    Activity activity = scope.activity;
+    if (activity.isPausing(SPACING_MILLIS, this::isBranch)) {
+      return true;
+    }
+    if (next.outcome.getEndedWallMillis() <= Threads.millis() + offsetMillis) {
+      return false;
+    }
+    // The time between two grants must not make a timeout expire.
+    boolean sameGrant =
+        next.isLocal() && last.getFence() != 0 && next.outcome.getFence() == last.getFence();
+    return activity.isPausing(SLEEP_MILLIS_MAX, thread -> isBranch(thread) && sleeps(thread))
+        || (sameGrant
+            && activity.isPausing(WAIT_MILLIS_MAX, thread -> isBranch(thread) || sleeps(thread)));
+  }
+
+  private boolean isBranch(Thread thread) {
+    return !thread.equals(scope.main);
+  }
+
+  private static boolean sleeps(Thread thread) {
+    return LockSupport.getBlocker(thread) == null;
+  }
+}
