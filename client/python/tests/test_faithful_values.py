@@ -404,3 +404,14 @@ async def test_values_pass_through_a_run(caxton_server):
         await review.call(Patch(name="n"), id="same")
         with pytest.raises(AlreadyExists):
             await review.submit(Patch(name="other"), id="same")
+
+
+def test_an_excluded_field_of_plain_data_keeps_its_value():
+    class Order(BaseModel):
+        discount: int = Field(0, exclude=True)
+        tags: list[str] = Field([], exclude=True)
+        remark: str = Field("", exclude=True, repr=False)
+
+    data = encode(Order(discount=5, tags=["gift"], remark="hunter2"), Order)
+    assert vars(decode(data, Order)) == {"discount": 5, "tags": ["gift"], "remark": ""}
+    assert b"hunter2" not in data

@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import { decode, encode, type Schema, withGeneratedDefaults } from "../codec.js";
 import type { OperationFailed } from "../errors.js";
 import { read } from "../failure/index.js";
-import { describe } from "../failures.js";
+import { describe, warn } from "../failures.js";
 import { EMPTY, pb } from "../protocol/index.js";
 import { type Entry, isSettled } from "./history.js";
 import type { Invocation } from "./invocation.js";
@@ -13,6 +13,7 @@ import type { Operation } from "./scope.js";
 /** Begins the failure of a call that succeeded. The entry's result has what could be kept. */
 export const UNUSABLE = "the call was made, but its result is unusable: ";
 const KEPT_CHARACTERS_MAX = 1 << 16;
+const convertedClasses = new Set<string>();
 
 /** What the cluster stores, and the value that a replay will decode from it. */
 export interface Stored {
@@ -38,7 +39,10 @@ export class ResultType {
   store(value: unknown): Stored | Promise<Stored> {
     try {
       const result = encode(value, this.#what, false);
-      return this.schema ? this.reuse(result) : { result, value: this.decode(result) };
+      if (this.schema) return this.reuse(result);
+      const decoded = this.decode(result);
+      warnIfConverted(value, decoded, this.#what, "$");
+      return { result, value: decoded };
     } catch (error) {
       // Nested objects are omitted, because an HTTP response refers to its request's credentials.
       const kept = `not JSON: ${inspect(value, { depth: 0 })}`.slice(0, KEPT_CHARACTERS_MAX);
@@ -57,6 +61,27 @@ export class ResultType {
       return { result, failure: describe(error, UNUSABLE) };
     }
   }
+}
+
+/** Programs rely on this conversion, so it can be neither undone nor rejected. */
+function warnIfConverted(value: unknown, read: unknown, what: string, path: string): void {
+  if (!isObject(value) || Buffer.isBuffer(value)) return;
+  const name = (Object.getPrototypeOf(value) as object | null)?.constructor?.name ?? "Object";
+  if (name === "Object" || name === "Array") {
+    if (isObject(read))
+      for (const key in read)
+        if (typeof value[key] === "object")
+          warnIfConverted(value[key], read[key], what, `${path}.${key}`);
+  } else if (read?.constructor !== value.constructor && !convertedClasses.has(name)) {
+    convertedClasses.add(name);
+    warn(
+      `${what} changes at ${path}: a ${name} is read back as plain JSON. Pass a schema as 'returns', or convert the value yourself`,
+    );
+  }
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
 }
 
 /** Builds the error from the record alone, so that it is the same in every pass. */

@@ -1,6 +1,7 @@
 """Decides which attributes stay out of a payload, because they may be credentials or resources."""
 
 import functools
+import re
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -10,16 +11,30 @@ from caxton._codec.records import field_types, is_response, pydantic_fields
 from caxton._log import log
 
 _HARMLESS = (type(None), bool, float, Enum, date, time, timedelta)
+_CONFIDENTIAL = re.compile(
+    "key|token|secret|pass|pwd|cred|auth|cookie|session|header|hash|pin|code|cvv|ssn|url|uri|dsn",
+    re.IGNORECASE,
+)
 
 
 def is_withheld(cls: Any, name: str, value: Any) -> bool:
     field = pydantic_fields(cls).get(name)
     if (name in field_types(cls) and not (field and field.exclude)) or is_response(cls):
         return False
+    if field and field.repr and _is_plain(value) and not _CONFIDENTIAL.search(name):
+        return False
     # A number that a class hides on purpose may be a PIN.
     if type(value) in (int, Decimal):
         return field is not None or name.startswith("_")
     return not isinstance(value, _HARMLESS)
+
+
+def _is_plain(value: Any) -> bool:
+    if type(value) is dict:
+        return not _CONFIDENTIAL.search(str([*value])) and all(map(_is_plain, value.values()))
+    if type(value) in (list, tuple, set):
+        return all(map(_is_plain, value))
+    return isinstance(value, (str, int, Decimal, *_HARMLESS))
 
 
 @functools.lru_cache(maxsize=1024)
@@ -39,14 +54,15 @@ def warn_if_unmasked(cls: Any, name: str) -> None:
         return
     custom = cls.__pydantic_decorators__
     if (
-        custom.model_serializers
+        field.exclude
+        or custom.model_serializers
         or any({name, "*"} & {*each.info.fields} for each in custom.field_serializers.values())
         or any(hasattr(each, "when_used") for each in field.metadata)
         or getattr(field, "exclude_if", None)
     ):
         log.warning(
             "%s.%s is stored in clear text, because its serialized form would not restore it. "
-            "If it is a secret, declare it with Field(exclude=True)",
+            "If it is a secret, declare it with Field(exclude=True, repr=False)",
             cls.__name__,
             name,
         )

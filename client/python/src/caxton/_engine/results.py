@@ -2,15 +2,12 @@
 
 import contextlib
 from collections.abc import Callable
-from dataclasses import is_dataclass
-from functools import cache
 from typing import Any, get_args
 
 from caxton import _codec, _failures
 from caxton._engine.history import is_settled
 from caxton._engine.invocation import Invocation
 from caxton._engine.scope import Operation
-from caxton._log import log
 from caxton._protocol import Message, pb
 from caxton.errors import OperationFailed, PayloadError
 
@@ -27,8 +24,7 @@ class Unusable(Exception):
 
 class ResultType:
     def __init__(self, function: Callable[..., Any], returns: Any, key: str) -> None:
-        self._inferred = returns is ...
-        self.type = _codec.return_type(function) if self._inferred else returns
+        self.type = _codec.return_type(function) if returns is ... else returns
         self.what = f"the result of '{key}'"
 
     def decode(self, data: bytes) -> Any:
@@ -39,9 +35,6 @@ class ResultType:
 
     async def store(self, live: Invocation, value: Any) -> tuple[bytes, Any]:
         """Returns what the cluster stores, and the value that a replay will decode from it."""
-        untyped = self._inferred and self.type is Any
-        if untyped and (is_dataclass(value) or hasattr(value, "model_dump")):
-            _warn_untyped(type(value).__name__)
         data = None
         try:
             data = _codec.encode(value, self.type, self.what, sort=False)
@@ -57,22 +50,21 @@ class ResultType:
             raise Unusable(error, (data or _printed(value))[:_KEPT_BYTES_MAX]) from None
 
 
+def _without_excluded(value: Any) -> Any:
+    """The printed form of a model shows the fields that its JSON omits."""
+    if isinstance(value, dict):
+        return {key: _without_excluded(item) for key, item in value.items()}
+    if isinstance(value, list | tuple):
+        return [_without_excluded(item) for item in value]
+    return value.model_dump() if hasattr(value, "model_dump") else value
+
+
 def _printed(value: Any) -> bytes:
     """The prefix keeps this from being decoded as JSON."""
     try:
-        return f"not JSON: {value!r}".encode(errors="replace")
+        return f"not JSON: {_without_excluded(value)!r}".encode(errors="replace")
     except Exception:
         return b"not JSON"
-
-
-@cache
-def _warn_untyped(name: str) -> None:
-    log.warning(
-        "a step or effect returned a %s, but has no return annotation, so the handler gets a dict. "
-        "Pass returns=%s",
-        name,
-        name,
-    )
 
 
 def failed(kind: type[OperationFailed], entry: Message) -> OperationFailed:
