@@ -108,6 +108,9 @@ final class RunHost implements Host {
   }
 
   boolean offer(Grant grant) {
+    if (grant.getFence() < task.fence()) {
+      return true; // This handler has already superseded it.
+    }
     if (!scheduler.isSuspended() || grant.getFence() <= task.fence()) {
       return false;
     }

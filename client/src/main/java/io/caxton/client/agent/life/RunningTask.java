@@ -38,7 +38,11 @@ public final class RunningTask implements TaskContext {
 
   private static final long STOP_WARNING_MILLIS = 30_000;
 
-  private final AgentLife agent;
+  final AgentLife agent;
+
+  /** The grant came in a response, and the stream may deliver it as well. */
+  volatile boolean resumed;
+
   private volatile Grant grant;
   private volatile GrantKey key;
   private volatile Lease lease;
@@ -93,6 +97,7 @@ public final class RunningTask implements TaskContext {
 
     lease = new Lease(sentNanos, next.getLeaseMillis());
     key = GrantKey.of(next);
+    resumed = true;
     if (!agent.runs().holdGrant(this)) {
       return false;
     }

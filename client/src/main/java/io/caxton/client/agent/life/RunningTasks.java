@@ -14,6 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The grants that an agent holds, and the slots that their handlers run in. */
 final class RunningTasks {
+  /** The stream can fall behind the renewals. */
+  private static final long STREAM_LAG_NANOS = Duration.ofMinutes(1).toNanos();
+
   private final AgentLife agent;
 
   /** Of the epoch before, if handlers of it did not heed their interrupt so far. */
@@ -183,7 +186,7 @@ final class RunningTasks {
   }
 
   void settled(RunningTask run) {
-    settled.put(run.key(), agent.nanoTime());
+    settled.put(run.key(), agent.nanoTime() + (run.resumed ? STREAM_LAG_NANOS : 0));
     held.remove(run.key());
     synchronized (this) {
       notifyAll();
