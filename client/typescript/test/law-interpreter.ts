@@ -1,6 +1,6 @@
 // Runs the generated programs of client/python/tests/laws with promises.
 
-import { setTimeout } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 
 import { type Answer, FinalFailure, type Pending, type Run } from "caxton-sdk";
 
@@ -34,11 +34,12 @@ async function observe(context: Context, node: Node, digest: string, outcome: Pr
 }
 
 async function single(context: Context, node: Node): Promise<void> {
-  // The digest is taken first, because what happens during a plain wait has no promised order.
-  const digest = context.ask(node.id);
-  if (node.pause) await setTimeout(node.pause);
+  if (node.pause)
+    await (node.pause % 4 ? setTimeout(1 + 2 * node.pause * Math.random()) : setImmediate());
   if (node.wait_for)
     await Promise.race([context.run.signal(`${node.id}w`), setTimeout(node.wait_for)]);
+  // What happens while other runs hold the limiter has no promised order.
+  const digest = context.ask(node.id);
   const { call } = operation(context, node, digest, sequence);
   const work = () => observe(context, node, digest, call!());
   await (node.shared ? shared(work) : work());

@@ -1,6 +1,7 @@
 """Runs programs with the async Python API and the constructs of asyncio."""
 
 import asyncio
+import random
 from contextlib import nullcontext, suppress
 from uuid import uuid4
 
@@ -34,13 +35,13 @@ def body(context, node, digest):
 
 
 async def operation(context, node):
-    # The digest is taken first, because what happens during a plain wait has no promised order.
-    digest = context.ask(node)
     if "pause" in node:
-        await asyncio.sleep(node["pause"] / 1000)
+        await asyncio.sleep(random.uniform(1, 2 * node["pause"]) / 1000)
     if "wait_for" in node:
         with suppress(asyncio.TimeoutError):
             await asyncio.wait_for(context.run.signal(node["id"] + "w"), node["wait_for"] / 1000)
+    # What happens while other runs hold the semaphore has no promised order.
+    digest = context.ask(node)
     async with shared if "shared" in node else nullcontext():
         with context.seeing_failure(node, digest):
             context.see_result(node, digest, await context.invoke(node, digest, body))

@@ -36,8 +36,8 @@ OPTIONS = {
     "audit": 0.7,
     "foreign_child": 0.1,
     "shared": 0.02,
-    "pause": 0.02,
-    "wait_for": 0.005,
+    "pause": 0.06,
+    "wait_for": 0.01,
 }
 FEATURES = {*OPERATIONS, *COMMON, *OPTIONS}.union(*NATIVE.values()) - {"seq", "step"}
 # Sequential programs with these features keep the laws in every release.
