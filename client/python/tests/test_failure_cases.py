@@ -237,6 +237,48 @@ def test_a_timeout_in_the_tls_handshake_sent_nothing(client):
     assert classify(error) == Classification(Kind.FAILED, transient=True)
 
 
+def stream_chat(url, timeout):
+    import openai
+
+    with (
+        openai.OpenAI(**model_options(openai, url, timeout)) as client,
+        client.chat.completions.stream(model="m", messages=[]) as stream,
+    ):
+        stream.get_final_completion()
+
+
+def stream_response(url, timeout):
+    import openai
+
+    with (
+        openai.OpenAI(**model_options(openai, url, timeout)) as client,
+        client.responses.stream(model="m", input="") as stream,
+    ):
+        stream.get_final_response()
+
+
+def stream_message(url, timeout):
+    import anthropic
+
+    with (
+        anthropic.Anthropic(**model_options(anthropic, url, timeout)) as client,
+        client.messages.stream(model="m", messages=[], max_tokens=1) as stream,
+    ):
+        stream.get_final_message()
+
+
+@pytest.mark.parametrize(
+    "client", [stream_chat, stream_response, pytest.param(stream_message, marks=pytest.mark.long)]
+)
+@pytest.mark.parametrize(
+    "events", ["", 'event: error\ndata: {"error":{"type":"overloaded_error"}}']
+)
+def test_a_stream_that_fails_after_status_200_is_unknown(client, events):
+    reply = f"HTTP/1.1 200 OK\r\ncontent-type: text/event-stream\r\n\r\n{events}\n\n"
+    with http_server({"reply": reply}) as url:
+        assert classify(error_of(client, url, 20)) == Classification(Kind.UNKNOWN, transient=True)
+
+
 def test_the_reference_shows_the_cases():
     def row(case):
         millis = case.get("retry_after_millis")

@@ -88,7 +88,7 @@ const grpcClient: Client = (url, timeout) => {
   ).finally(() => client.close());
 };
 
-async function httpServer(t: TestContext, { action, reply = "" }: Case): Promise<number> {
+async function httpServer(t: TestContext, { action, reply = "" }: Partial<Case>): Promise<number> {
   const server = http.createServer((request) =>
     request.resume().on("end", () => {
       if (action === "reset") request.socket.resetAndDestroy();
@@ -148,5 +148,29 @@ for (const each of cases) {
       assert.deepEqual(view(failure.cause), view(error));
       assert.ok(inspect(failure.cause));
     }
+  });
+}
+
+// Each client reads its own fields of this event.
+const firstEvent = JSON.stringify({
+  type: "message_start",
+  message: { role: "assistant", content: [] },
+  choices: [{ index: 0, delta: { role: "assistant" } }],
+});
+
+for (const [name, events] of Object.entries({
+  "is empty": "",
+  "ends early": `event: message_start\ndata: ${firstEvent}`,
+  "sends an error": 'event: error\ndata: {"error":{"type":"overloaded_error"}}',
+})) {
+  test(`the outcome of a stream that ${name} is unknown`, async (t) => {
+    const reply = `HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${events}\n\n`;
+    const options = { baseURL: `http://127.0.0.1:${await httpServer(t, { reply })}`, apiKey };
+    const request = { model: "m", messages: [], max_tokens: 1 };
+    const unknown = { kind: Kind.UNKNOWN, transient: true };
+    const chat = new OpenAI(options).chat.completions.stream(request);
+    assert.deepEqual(await chat.finalChatCompletion().catch(classify), unknown);
+    const message = new Anthropic(options).messages.stream(request);
+    assert.deepEqual(await message.finalMessage().catch(classify), unknown);
   });
 }

@@ -13,6 +13,8 @@ import { attempt, classNames, get, retryAfterOf, statusOf, text } from "./respon
 const UNREACHABLE = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|CONNECT_TIMEOUT|CERT_|_CERT|UNABLE_TO_VERIFY/;
 const LOST_RESPONSE =
   /timeout|AbortError|ERR_CANCELED|ETIMEDOUT|ECONNRESET|ECONNABORTED|EPIPE|UND_ERR_(SOCKET|RES_)|PREMATURE_CLOSE|ERR_HTTP2|HPE_|HTTPParserError|ConnectionError/i;
+const EARLY_END =
+  /^(request ended without|stream ended without producing a (Message|Chat)|missing finish_reason)/;
 const UNDECODABLE = /ERR_BAD_RESPONSE|SyntaxError|Z_(DATA|BUF)_ERROR/;
 
 const FAILED: Classification = { kind: Kind.FAILED, transient: false };
@@ -85,6 +87,12 @@ function judge(error: unknown): Classification | undefined {
     if (status >= 200 && status < 300 && unread) return UNKNOWN;
     return ofStatus(status, retryAfterOf(error), `${names}: ${message}`);
   }
+  // A model's stream sent an error event or ended early, after status 200.
+  if (
+    /OpenAIError|AnthropicError/.test(names) &&
+    (classNames(error)[0] === "APIError" || EARLY_END.test(message))
+  )
+    return UNKNOWN;
   const syscall = text(error, "syscall");
   if (UNREACHABLE.test(names) || syscall === "connect") return NOT_SENT;
   if (LOST_RESPONSE.test(names) || names.includes("ERR_BAD_RESPONSE")) return UNKNOWN;

@@ -1,6 +1,8 @@
 """Decides from an exception and its causes whether the service may have acted."""
 
+import re
 from dataclasses import replace
+from traceback import walk_tb
 
 from caxton._failures.classification import Classification, Kind, of_status
 from caxton._failures.responses import (
@@ -98,7 +100,7 @@ def _judge(error: BaseException) -> Classification | None:
     if is_a(error, "SSLWant(Read|Write)Error"):
         return None
     # aiohttp invents status 400 for a malformed response.
-    if is_a(error, "HttpProcessingError"):
+    if is_a(error, "HttpProcessingError") or _is_broken_stream(error):
         return _UNKNOWN
     undecodable = is_a(error, _UNDECODABLE)
     response = decoded_response(error) if undecodable else None
@@ -114,3 +116,16 @@ def _judge(error: BaseException) -> Classification | None:
     if is_a(error, _LOST_RESPONSE):
         return _UNKNOWN
     return _SUSPECT if undecodable or isinstance(error, OSError) else None
+
+
+def _is_broken_stream(error: BaseException) -> bool:
+    """Whether a model's stream sent an error event or ended early, after status 200."""
+    if is_a(error, "OpenAIError|AnthropicError"):
+        return type(error).__name__ == "APIError" or status_of(error) == 200
+    if isinstance(error, RuntimeError):
+        return "receive a `response.completed` event" in message_of(error)
+    # The clients only assert that a stream was not empty.
+    return isinstance(error, AssertionError) and any(
+        re.match(r"(openai|anthropic)\.lib\.streaming", frame.f_globals.get("__name__", ""))
+        for frame, _ in list(walk_tb(error.__traceback__))[-1:]
+    )
