@@ -3,6 +3,7 @@ package io.caxton.testkit;
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.TaskHandler;
+import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.life.TaskReport;
 import io.caxton.client.durable.WaitCancelled;
@@ -250,6 +251,7 @@ final class HistoryComparison {
         .filter(entry -> !entry.getDerived() && entry.getState() == EffectState.EFFECT_STATE_DONE)
         .forEach(entry -> ends.replace(entry.getKey(), entry.getEndedPosition()));
     return recorded.stream()
+        .filter(entry -> !entry.getKey().startsWith(Keys.TIMER))
         .filter(entry -> !reached.containsKey(entry.getKey()) && !isNested(entry, ends))
         .toList();
   }

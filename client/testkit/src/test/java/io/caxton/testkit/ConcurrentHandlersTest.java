@@ -241,4 +241,62 @@ class ConcurrentHandlersTest extends WorkflowTestBase {
     handle.result(PATIENCE);
     assertThat(calls).containsExactly("[steps, answer]", "[steps, answer]");
   }
+
+  @Test
+  void shouldLetATimeoutOfTheHandlerExpireAgain() throws Exception {
+    start(
+            (run, input) -> {
+              var slow =
+                  run.untyped().effectAsync("slow", EffectPolicy.REPEAT, call -> bytes(gate.get()));
+              try {
+                slow.get(1, TimeUnit.SECONDS);
+              } catch (TimeoutException expired) {
+                gate.complete(note("expired"));
+              }
+              slow.get(1, TimeUnit.HOURS);
+              note("version " + run.version("change", 1));
+              replayOnce(run);
+              return "";
+            })
+        .result(PATIENCE);
+    assertThat(calls).containsExactly("expired", "version 1", "expired", "version 1");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldWaitInAReplayWhileAnotherRunHoldsALimiter() throws Exception {
+    var holding = new CompletableFuture<String>();
+    serve(
+        CHILD,
+        (run, input) -> run.step("call-2", String.class, () -> holding.complete("") + gate.get()));
+    CHILD.submit(client, "");
+    holding.get();
+    Semaphore limiter = new Semaphore(1);
+    var handle =
+        start(
+            (run, input) -> {
+              var deadline = run.startSignal("deadline", "deadline", String.class);
+              var call =
+                  CompletableFuture.runAsync(
+                      () -> {
+                        limiter.acquireUninterruptibly();
+                        run.step("call-1", () -> {});
+                        note("call");
+                      },
+                      Thread::startVirtualThread);
+              note(deadline.get());
+              call.get();
+              replayOnce(run);
+              return "";
+            });
+    soon().until(() -> calls.size() == 1);
+    handle.signal("deadline", "late");
+    soon().until(limiter::hasQueuedThreads);
+    int seen = calls.size();
+    soon().during(Duration.ofSeconds(8)).until(() -> calls.size() == seen);
+    limiter.release(10);
+    gate.complete("");
+    handle.result(PATIENCE);
+    assertThat(String.join(" ", calls)).matches("(call )+late call late");
+  }
 }

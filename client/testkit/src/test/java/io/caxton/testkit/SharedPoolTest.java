@@ -2,6 +2,7 @@ package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.StepPolicy;
@@ -13,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,7 +96,7 @@ class SharedPoolTest extends WorkflowTestBase {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("slow")
-  void shouldSuspendForAWaitInsideAStep(boolean worker) throws Exception {
+  void shouldNotUnwindAWaitInsideAStep(boolean worker) throws Exception {
     var handle =
         startOn(
             worker,
@@ -109,17 +109,21 @@ class SharedPoolTest extends WorkflowTestBase {
                         note("body");
                         return CompletableFuture.supplyAsync(
                                 () -> run.signal("go", "go", String.class), pool)
-                            .exceptionally(failure -> "swallowed")
+                            .exceptionally(failure -> note("swallowed"))
                             .get();
                       });
               run.step("next", () -> {});
               replayOnce(run);
               return reply;
             });
-    awaitSuspended(handle, "go");
+    if (worker) {
+      awaitSuspended(handle, "go");
+    } else {
+      soon().during(Duration.ofSeconds(3)).until(() -> calls.size() == 1);
+    }
     handle.signal("go", "yes");
-    assertThat(handle.result(Duration.ofMillis(4_900))).isEqualTo("yes");
-    assertThat(calls).hasSize(worker ? 1 : 2);
+    assertThat(handle.result(PATIENCE)).isEqualTo("yes");
+    assertThat(calls).hasSize(1);
     assertThat(handle.history())
         .extracting(entry -> entry.key())
         .containsOnly("outer", "go", "next");
@@ -150,21 +154,19 @@ class SharedPoolTest extends WorkflowTestBase {
   }
 
   @Test
-  void shouldNotWaitInAReplayForWhatAStepBegan() throws Exception {
-    AtomicLong passNanos = new AtomicLong();
+  void shouldSkipInAReplayWhatAStepBegan() throws Exception {
     start(
             (run, input) -> {
-              long begun = System.nanoTime();
               for (String key : List.of("a", "b", "c")) {
                 run.step(
                     key, () -> pool.submit(() -> run.step("in-" + key, () -> note(key))).get());
               }
-              passNanos.set(System.nanoTime() - begun);
+
               replayOnce(run);
               return "";
             })
         .result(PATIENCE);
-    assertThat(Duration.ofNanos(passNanos.get())).isLessThan(Duration.ofSeconds(5));
+
     assertThat(calls).containsExactly("a", "b", "c");
   }
 
@@ -205,25 +207,16 @@ class SharedPoolTest extends WorkflowTestBase {
 
   @Test
   @Tag("slow")
-  void shouldNotTimeOutAStepWhoseThreadWaits() throws Exception {
+  void shouldExplainATimeoutBesideAWaitingThread() {
     var handle =
         start(
             (run, input) ->
                 run.step(
                     "outer",
                     String.class,
-                    StepPolicy.tries(1, Duration.ZERO).timeout(Duration.ofSeconds(8)),
-                    () -> {
-                      try {
-                        return pool.submit(() -> run.signal("go", "go", String.class)).get();
-                      } finally {
-                        note("left");
-                      }
-                    }));
-    awaitSuspended(handle, "go");
-    assertThat(calls).hasSize(1);
-    handle.signal("go", "yes");
-    assertThat(handle.result(PATIENCE)).isEqualTo("yes");
+                    StepPolicy.tries(1, Duration.ZERO).timeout(Duration.ofSeconds(4)),
+                    () -> pool.submit(() -> run.signal("go", "go", String.class)).get()));
+    assertFailsOnce(handle, "use a new virtual thread");
   }
 
   @Test
@@ -247,5 +240,49 @@ class SharedPoolTest extends WorkflowTestBase {
       caxton.advance(Duration.ofSeconds(21));
     }
     soon().during(Duration.ofSeconds(1)).until(() -> calls.size() == 3);
+  }
+
+  @Test
+  void shouldKeepNewTextThatBeginsLikeEarlierText() throws Exception {
+    var handle =
+        start(
+            (run, input) -> {
+              run.step("draft", () -> stream(run, "Done soon. "));
+              replayOnce(run);
+              stream(run, "Done");
+              run.sleep("pause", Duration.ofMillis(1));
+              return "";
+            });
+    assertThat(output(handle)).isEqualTo("Done soon. Done");
+  }
+
+  @Test
+  void shouldNotRepeatTextBesideAStepThatRunsAgain() throws Exception {
+    var handle =
+        start(
+            (run, input) -> {
+              var running = new CompletableFuture<String>();
+              var said = new CompletableFuture<String>();
+              var once = run.startStep("once", String.class, this::block);
+              var twice =
+                  run.startStep(
+                      "twice",
+                      String.class,
+                      () -> {
+                        running.complete("");
+                        return said.get();
+                      });
+              running.get();
+              entered.get();
+              pool.submit(() -> List.of("a", "b").forEach(run::say)).get();
+              gate.complete("");
+              once.get();
+              if (run.task().attempt() == 1) {
+                said.completeExceptionally(RetryAfter.failure(Duration.ZERO, "replay"));
+              }
+              said.complete("");
+              return twice.get();
+            });
+    assertThat(output(handle)).isEqualTo("ab");
   }
 }

@@ -28,6 +28,8 @@ final class DeliveryQueue {
   private static final long NESTED_PATIENCE_MILLIS = 250;
 
   private static final long LAG_MILLIS_MAX = 60_000;
+  private static final long QUEUED_MILLIS_MAX = 600_000;
+  private static final long QUEUED_CHECK_MILLIS = 1_000;
 
   enum Status {
     DELIVERED,
@@ -56,6 +58,7 @@ final class DeliveryQueue {
   private final String prefix;
   private final Activity activity;
   private final Pace pace;
+  private final ExpiredWaits expiredWaits;
   private final long nestedPatienceMillis;
   private final Deque<RecordedEffect> expected;
   private final Set<Operation> open = new HashSet<>();
@@ -77,6 +80,9 @@ final class DeliveryQueue {
   /** Since when the replay waits for the first missing operation, or 0. */
   private long behindMillis;
 
+  /** Since when it waits because of {@link Contention}, or 0. */
+  private long queuedMillis;
+
   private long sinceMillis = Threads.millis();
 
   DeliveryQueue(Scope scope) {
@@ -84,6 +90,7 @@ final class DeliveryQueue {
     prefix = scope.prefix;
     activity = scope.activity;
     pace = new Pace(scope);
+    expiredWaits = new ExpiredWaits(scope);
     nestedPatienceMillis = scope.live.wasOvertaken() ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
     expected = new ArrayDeque<>(history.begunIn(prefix));
     replaying = prefix.isEmpty() ? !history.entries.isEmpty() : !expected.isEmpty();
@@ -93,6 +100,7 @@ final class DeliveryQueue {
   void add(Operation operation, boolean awaited) {
     open.add(operation);
     begun.add(operation.key);
+    expiredWaits.began();
     RecordedEffect known = history.entries.get(operation.key);
     if (known != null && known.getOrigin().getInsertedAt() > 0) {
       operation.origin = known.getOrigin();
@@ -139,6 +147,7 @@ final class DeliveryQueue {
   /** Delivers at most one outcome. Call this when the code is idle. */
   Status next(Consumer<Operation> deliver) {
     reacting = false;
+    expiredWaits.observe();
     while (!heap.isEmpty() && heap.peek().operation.number != heap.peek().number) {
       heap.remove();
     }
@@ -164,7 +173,7 @@ final class DeliveryQueue {
           .map(first -> take(first, false, deliver))
           .orElseGet(() -> admit(true));
     }
-    if (isBehind(missing)) {
+    if (isBehind(missing) || (held.isEmpty() && isQueued(head))) {
       return Status.BEHIND;
     }
     if (held.isEmpty()) {
@@ -179,6 +188,7 @@ final class DeliveryQueue {
   private RecordedEffect missing() {
     while (!expected.isEmpty() && begun.contains(expected.peek().getKey())) {
       expected.remove();
+      queuedMillis = 0;
       behindMillis = 0;
     }
     return expected.peek();
@@ -221,17 +231,34 @@ final class DeliveryQueue {
                 .anyMatch(each -> each.hasCode() && each.scope.main.equals(each.caller)));
   }
 
+  private boolean isQueued(Operation head) {
+    if (expected.stream()
+        .takeWhile(each -> each.getOrigin().getTurn() <= head.number)
+        .filter(
+            each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overtakes(head, each))
+        .noneMatch(each -> Contention.isQueued(each.getKey(), history.runId))) {
+      return false;
+    }
+    long now = Threads.millis();
+    queuedMillis = queuedMillis == 0 ? now : queuedMillis;
+    deadlineMillis = now + QUEUED_CHECK_MILLIS;
+    return now - queuedMillis < QUEUED_MILLIS_MAX;
+  }
+
+  private boolean overtakes(Operation head, RecordedEffect missing) {
+    return mayBegin(missing)
+        && history.entries.get(head.key).getOrigin().getTurn() <= missing.getOutcome()
+        && missing.getOutcome() < head.number;
+  }
+
   private void skipUpTo(Operation head) {
-    int began = history.entries.get(head.key).getOrigin().getTurn();
     boolean onlyNested = patient && mayBeNested(missing());
     while (missing() != null
         && expected.peek().getOrigin().getTurn() <= head.number
         && (!onlyNested || mayBeNested(expected.peek()))) {
       RecordedEffect skipped = expected.remove();
       behindMillis = 0;
-      if (mayBegin(skipped)
-          && began <= skipped.getOutcome()
-          && skipped.getOutcome() < head.number) {
+      if (overtakes(head, skipped)) {
         overtaken.add(skipped.getKey());
       }
     }
@@ -257,9 +284,10 @@ final class DeliveryQueue {
     if (!operation.ready) {
       return Status.LOADING;
     }
-    if (pace.isEarly(operation)) {
+    if (pace.isEarly(operation) || expiredWaits.isEarly(operation)) {
       return Status.EARLY;
     }
+    expiredWaits.delivering(operation);
     if (inOrder) {
       pace.delivered(operation.outcome);
       heap.remove();

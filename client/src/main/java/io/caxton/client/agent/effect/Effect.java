@@ -238,6 +238,7 @@ final class Effect {
 
   /** Makes the call if the cluster lets this try begin. */
   private void attempt(int number, String settled) {
+    live.drain.pass(operation, policy);
     RunItem.Builder intent =
         RunItem.newBuilder()
             .setToken(token)

@@ -1,30 +1,20 @@
 package io.caxton.client.agent.effect;
 
-import io.caxton.client.agent.Suspended;
 import io.caxton.v1.EntryKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 
 /**
  * The waits of threads that the run did not create. Such a thread may work for the handler or for a
- * running try, so a suspension must be harmless in both cases.
+ * running try, so a suspension never unwinds it: the handler is pinned or keeps its grant.
  */
 final class ForeignWaits {
-  /** A try that ends this soon after such a thread was unwound may have caught its exception. */
-  private static final long REACTION_MILLIS = 100;
-
-  /** A try has ended by itself during the unwinding, so the handler can continue. */
-  volatile boolean advanced;
 
   private final Invocation live;
 
   /** The tries that were running when each wait began. */
   private final Map<Waiter, List<Scope>> waits = new HashMap<>();
-
-  private List<Operation> unwound = List.of();
-  private long unwoundMillis;
 
   ForeignWaits(Invocation live) {
     this.live = live;
@@ -69,38 +59,18 @@ final class ForeignWaits {
             && inner.running.stream().allMatch(this::isBlocked));
   }
 
-  /**
-   * Unwinds only the waiting threads, so that a try which does not need them records its result.
-   */
-  void unwind(List<Operation> tries, Suspended why) {
-    unwound = tries;
-    unwoundMillis = Threads.millis();
-    live.scheduler.fail(why);
+  /** Whether such a thread began to wait during this try, and still waits. */
+  boolean mayBlock(Scope scope) {
+    return live.root.waiters.stream()
+        .anyMatch(each -> waits.getOrDefault(each, List.of()).contains(scope));
   }
 
   /** The calling thread is about to get the exception that ends the attempt. */
   void exit() {
-    if (unwound.isEmpty()) {
-      // It may be working for the try that the handler waits for.
-      live.root
-          .tries()
-          .filter(each -> live.root.main.equals(each.caller))
-          .forEach(each -> each.inner.incomplete = true);
-    } else {
-      unwoundMillis = Threads.millis();
-    }
-  }
-
-  /** Whether the end of this try may be the result of {@link #unwind}. */
-  boolean hasEnded(Operation operation, Future<?> code) {
-    if (!unwound.contains(operation) || operation.inner.incomplete) {
-      return false;
-    }
-    boolean ended =
-        Threads.millis() - unwoundMillis < REACTION_MILLIS
-            || (code.state() == Future.State.FAILED
-                && RetryRequests.causes(code.exceptionNow()).contains(live.scheduler.ended.join()));
-    advanced |= !ended;
-    return ended;
+    // It may be working for the try that the handler waits for.
+    live.root
+        .tries()
+        .filter(each -> live.root.main.equals(each.caller))
+        .forEach(each -> each.inner.incomplete = true);
   }
 }

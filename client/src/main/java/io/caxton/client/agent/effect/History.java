@@ -70,7 +70,8 @@ final class History {
         pauses
             .computeIfAbsent(key.substring(0, retry), unused -> new ArrayList<>())
             .add(key.substring(retry + Keys.RETRY.length()));
-      } else if (!entry.hasOrigin() || entry.getOrigin().getInsertedAt() > 0) {
+      } else if ((!entry.hasOrigin() && !key.startsWith(Keys.TIMER))
+          || entry.getOrigin().getInsertedAt() > 0) {
         withoutTurn.add(entry);
       }
     }

@@ -1,6 +1,7 @@
 package io.caxton.client.agent.effect;
 
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** What an agent offers an invocation. The defaults are those of a message handler. */
 @FunctionalInterface
@@ -41,4 +42,9 @@ public interface Host {
 
   /** The suspended handler needs a grant again. This must not block. */
   default void wanted() {}
+
+  /** How long the handler can still count on. Empty unless the agent is draining. */
+  default OptionalLong graceLeftMillis() {
+    return OptionalLong.empty();
+  }
 }

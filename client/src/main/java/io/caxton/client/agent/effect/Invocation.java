@@ -43,6 +43,7 @@ final class Invocation {
   final OutputWriter output = new OutputWriter(this);
   final AdapterOutcomes adapters = new AdapterOutcomes();
   final ForeignWaits foreignWaits = new ForeignWaits(this);
+  final DrainGate drain = new DrainGate(this);
   final Rechecks rechecks = new Rechecks(this);
 
   /** The last of the effects that wait for a budget, by their charges. */
@@ -307,8 +308,11 @@ final class Invocation {
         replayAgain(scope, key);
       }
       scheduler.operations.put(key, operation);
+      operation.mayBeNested =
+          ThreadScope.current().in(this).isEmpty() && root.tries().findAny().isPresent();
       scope.queue().add(operation, isReplayed(scope));
     }
+    Contention.note(operation);
     if (scope.isRoot() && isReplayed(scope)) {
       observer.began(key);
     }

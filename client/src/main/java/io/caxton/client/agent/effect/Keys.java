@@ -13,6 +13,9 @@ public final class Keys {
   /** Follows an operation's key in the key of the sleep after one of its tries. */
   static final String RETRY = "/caxton-retry-";
 
+  /** Begins the key of a value that the engine records for a plain timer. */
+  public static final String TIMER = "caxton-timer-";
+
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9._:/-]+");
   private static final HexFormat HEX = HexFormat.of().withPrefix(":");
 

@@ -63,6 +63,9 @@ public final class Operation {
   /** Its tries have a timeout. */
   boolean timed;
 
+  /** A pool's thread began it while a try was running, and may work for that try. */
+  boolean mayBeNested;
+
   Operation(Scope scope, String key, EntryKind kind) {
     this.scope = scope;
     this.key = key;

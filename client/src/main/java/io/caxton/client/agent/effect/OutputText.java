@@ -6,7 +6,7 @@ import io.caxton.v1.PartSpan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +19,7 @@ final class OutputText {
   private record Span(int start, String speaker) {}
 
   private final List<Span> spans = new ArrayList<>();
-  private final Map<String, ByteString> said = new HashMap<>();
+  private final Map<String, ByteString> said = new LinkedHashMap<>();
   private ByteString text = ByteString.EMPTY;
   private int sent;
 

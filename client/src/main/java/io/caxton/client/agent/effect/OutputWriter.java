@@ -72,15 +72,13 @@ final class OutputWriter {
       return;
     }
     boolean branch = tries.isEmpty() || root.activity.isReacting(Thread.currentThread());
-    if (branch && text.of(root.prefix).substring(root.speaker.said).startsWith(data)) {
+    ByteString unsaid = text.of(root.prefix).substring(root.speaker.said);
+    if (branch ? unsaid.startsWith(data) : unsaid.equals(data)) {
       add(root.speaker, data);
-    } else if (!branch || !shared.claim(data)) {
-      if (tries.isEmpty()) {
-        add(root.speaker, data);
-      } else {
-        shared.append(branch ? List.of() : tries, data);
-        flush();
-      }
+    } else if (tries.isEmpty() && !shared.mayRepeat(data)) {
+      add(root.speaker, data);
+    } else if (shared.say(branch ? List.of() : tries, data)) {
+      flush();
     }
   }
 

@@ -12,6 +12,9 @@ final class Pace {
   /** Keeps equal timers from ending together. */
   private static final long SPACING_MILLIS = 20;
 
+  /** Limits what the spacing adds to a pass to one second. */
+  private static final int SPACINGS_MAX = 50;
+
   private static final long SLEEP_MILLIS_MAX = 30_000;
 
   /** For a thread that may be waiting for the very outcome that is held back. */
@@ -19,6 +22,8 @@ final class Pace {
 
   private final Scope scope;
   private RecordedEffect last;
+  private int spacings;
+  private boolean spaced;
 
   /** Converts {@link Threads#millis} to the time of the history. */
   private long offsetMillis = -Threads.FOREVER;
@@ -29,6 +34,8 @@ final class Pace {
 
   void delivered(RecordedEffect entry) {
     last = entry;
+    spacings += spaced ? 1 : 0;
+    spaced = false;
     offsetMillis = Math.max(offsetMillis, entry.getEndedWallMillis() - Threads.millis());
   }
 
@@ -37,7 +44,8 @@ final class Pace {
       return false;
     }
     Activity activity = scope.activity;
-    if (activity.isPausing(SPACING_MILLIS, this::isBranch)) {
+    if (spacings < SPACINGS_MAX && activity.isPausing(SPACING_MILLIS, this::isBranch)) {
+      spaced = true;
       return true;
     }
     if (next.outcome.getEndedWallMillis() <= Threads.millis() + offsetMillis) {

@@ -4,13 +4,14 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The text that a pool's thread says while steps or effects run. It may speak for any of them or
@@ -20,7 +21,7 @@ final class SharedText {
   private static final String MARK = "::";
 
   /** More do not fit into a speaker's name. Such text is never taken back. */
-  private static final int OWNERS_MAX = 25;
+  private static final int OWNERS_MAX = 24;
 
   private final OutputText text;
 
@@ -30,7 +31,26 @@ final class SharedText {
   private final ListMultimap<String, String> byOwner = ArrayListMultimap.create();
 
   /** The text of earlier invocations that the handler has not said again. */
-  private final Map<String, ByteString> earlier = new LinkedHashMap<>();
+  private final Map<String, Earlier> earlier = new LinkedHashMap<>();
+
+  /** Keeps the speakers of this invocation apart from earlier ones. */
+  private final String prefix = MARK + Integer.toHexString(ThreadLocalRandom.current().nextInt());
+
+  private int pieces;
+
+  private static final class Earlier {
+    final String speaker;
+
+    /** The speakers of the pieces that may be repeating its beginning. */
+    final List<String> copies = new ArrayList<>();
+
+    ByteString rest;
+
+    Earlier(String speaker, ByteString text) {
+      this.speaker = speaker;
+      rest = text;
+    }
+  }
 
   SharedText(OutputText text) {
     this.text = text;
@@ -40,19 +60,58 @@ final class SharedText {
     for (String speaker : text.speakers()) {
       if (speaker.startsWith(MARK) && !speaker.endsWith("/")) {
         index(speaker);
-        earlier.put(speaker, text.of(speaker));
+        earlier.put(speaker, new Earlier(speaker, text.of(speaker)));
       }
     }
   }
 
-  void append(List<Operation> tries, ByteString data) {
-    String speaker = MARK + Long.toHexString(Thread.currentThread().threadId());
-    if (tries.size() <= OWNERS_MAX) {
-      speaker +=
-          tries.stream().map(each -> '.' + Keys.digest(each.key)).collect(Collectors.joining());
+  boolean mayRepeat(ByteString data) {
+    return earlier.values().stream().anyMatch(each -> mayContinue(each, data));
+  }
+
+  private boolean mayContinue(Earlier old, ByteString data) {
+    return old.rest.startsWith(data) || text.of(old.speaker).startsWith(data);
+  }
+
+  private void reset(Earlier old) {
+    old.rest = text.of(old.speaker);
+    old.copies.clear();
+  }
+
+  /**
+   * Adds the text of one of these tries or of the handler, and returns whether the output changed.
+   * New text can begin like old text, so a repetition is removed only when it is complete.
+   */
+  boolean say(List<Operation> tries, ByteString data) {
+    List<String> names = tries.stream().map(each -> '.' + Keys.digest(each.key)).toList();
+    List<Earlier> begun = new ArrayList<>();
+    for (Earlier old : earlier.values()) {
+      if (mayContinue(old, data) && mayShareOwner(old.speaker, names)) {
+        if (!old.rest.startsWith(data)) {
+          reset(old);
+        }
+        old.rest = old.rest.substring(data.size());
+        if (old.rest.isEmpty()) {
+          begun.forEach(each -> each.copies.add(old.speaker));
+          return claim(old);
+        }
+        begun.add(old);
+      }
     }
+    boolean streams = !tries.isEmpty() && begun.isEmpty();
+    String speaker =
+        prefix
+            + (streams ? "t" + Thread.currentThread().threadId() : "p" + pieces++)
+            + (names.size() <= OWNERS_MAX ? String.join("", names) : ".many");
+    begun.forEach(each -> each.copies.add(speaker));
     index(speaker);
     text.append(speaker, data);
+    return true;
+  }
+
+  /** Two steps that do not overlap may well say the same. */
+  private static boolean mayShareOwner(String speaker, List<String> names) {
+    return names.isEmpty() || !speaker.contains(".") || names.stream().anyMatch(speaker::contains);
   }
 
   private void index(String speaker) {
@@ -67,16 +126,15 @@ final class SharedText {
             });
   }
 
-  /** Returns true if the handler has said this before, which shows that the text is its own. */
-  boolean claim(ByteString data) {
-    for (Map.Entry<String, ByteString> rest : earlier.entrySet()) {
-      if (rest.getValue().startsWith(data)) {
-        rest.setValue(rest.getValue().substring(data.size()));
-        owners.remove(rest.getKey());
-        return true;
-      }
+  /** Keeps the earlier text in place of its repetition. */
+  private boolean claim(Earlier old) {
+    earlier.remove(old.speaker);
+    owners.remove(old.speaker);
+    old.copies.reversed().forEach(copy -> text.takeBack(copy, 0));
+    for (String copy : old.copies) {
+      earlier.values().stream().filter(each -> each.copies.contains(copy)).forEach(this::reset);
     }
-    return false;
+    return !old.copies.isEmpty();
   }
 
   /** A try of this operation starts. Returns whether text was taken back. */

@@ -41,9 +41,6 @@ final class Suspension {
   /** The suspension has released the task. */
   boolean released;
 
-  /** The tries that the latest terms assume to be waiting for a pool's thread. */
-  private List<Operation> blockedTries = List.of();
-
   private final Invocation live;
   private final Exchange exchange;
 
@@ -67,8 +64,10 @@ final class Suspension {
       return Optional.empty();
     }
     boolean idle = root.isIdle(exchange.stall.isPresent());
-    blockedTries = idle ? List.of() : live.foreignWaits.blockedTries();
-    if (!idle && blockedTries.isEmpty()) {
+    List<Operation> blockedTries = idle ? List.of() : live.foreignWaits.blockedTries();
+    boolean canPin = !blockedTries.isEmpty() && blockedTries.stream().noneMatch(each -> each.timed);
+    OptionalInt offered = live.host.cacheSize();
+    if (!idle && !(canPin && offered.isPresent())) {
       if (!root.waiters.isEmpty()) {
         live.scheduler.wakeIn(root.running.isEmpty() ? THREAD_MILLIS : LOCK_MILLIS);
       }
@@ -77,12 +76,10 @@ final class Suspension {
     boolean inBody = root.running.stream().anyMatch(each -> each.inner != null || each.racing);
     pin = root.activity.mayAdvance() || live.rechecks.expectsThread() ? Pin.BRANCH : Pin.NOTHING;
     pin = inBody || !pauses.isEmpty() ? Pin.CALL : pin;
-    // Only unwinding tells whether a timeout applies to the time that a try is blocked.
     OptionalInt cacheSize =
-        (pin != Pin.CALL && root.waiters.stream().anyMatch(each -> each.pooled))
-                || blockedTries.stream().anyMatch(each -> each.timed)
+        pin != Pin.CALL && root.waiters.stream().anyMatch(each -> each.pooled)
             ? OptionalInt.empty()
-            : live.host.cacheSize();
+            : offered;
     Suspend.Builder terms = Suspend.newBuilder();
     long wake = pause.map(each -> Math.max(1, each.leftMillis())).orElse(Threads.FOREVER);
     if (cacheSize.isEmpty()) {
@@ -123,13 +120,12 @@ final class Suspension {
   private long lingerMillis(boolean inBody) {
     long soon = live.history.latestWallMillis + TIMER_MILLIS;
     if (inBody
-        && blockedTries.stream().noneMatch(each -> each.timed)
         && exchange.awaits("").getKeysList().stream()
             .map(key -> live.history.entries.get(key).getDueWallMillis())
             .anyMatch(due -> due > 0 && due < soon)) {
       return TIMER_MILLIS;
     }
-    if (isHeldUp() || !blockedTries.isEmpty()) {
+    if (isHeldUp()) {
       return LOCK_MILLIS;
     }
     return live.root.activity.mayAdvance() ? THREAD_MILLIS : 0;
@@ -148,11 +144,7 @@ final class Suspension {
               Stream.concat(exchange.blocked.stream(), awaits.getKeysList().stream())
                   .findFirst()
                   .orElse(terms.getReason()));
-      if (blockedTries.isEmpty()) {
-        live.scheduler.close(why);
-      } else {
-        live.foreignWaits.unwind(blockedTries, why);
-      }
+      live.scheduler.close(why);
     }
   }
 
@@ -161,9 +153,7 @@ final class Suspension {
    */
   void complete() {
     if (pending.isPresent()) {
-      if (live.foreignWaits.advanced) {
-        throw runAgain();
-      }
+
       RunResult result =
           live.journal.send(
               RunItem.newBuilder().setAwaits(pending.get().toBuilder().setSeen(live.history.seen)));

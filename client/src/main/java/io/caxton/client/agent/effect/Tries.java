@@ -22,6 +22,8 @@ import java.util.concurrent.TimeoutException;
 final class Tries {
   private static final long PAUSE_MILLIS_MAX = 60_000;
   private static final long ATTEMPT_PAUSE_MILLIS = 200;
+  private static final String POOL_ADVICE =
+      ". A wait on a pool's thread counts towards the timeout; use a new virtual thread instead";
 
   /** The code of tries that timed out, which may still be running. */
   final List<CompletableFuture<?>> stragglers = new ArrayList<>();
@@ -129,6 +131,8 @@ final class Tries {
         live.output.restart(operation);
       }
     }
+    Contention.running(operation);
+    long begunMillis = Threads.millis();
     FutureTask<T> task = new FutureTask<>(() -> inside(scope, code));
     if (detached || policy.timeout().isPresent()) {
       runInTime(scope, task);
@@ -136,11 +140,12 @@ final class Tries {
       task.run();
     }
     boolean timedOut;
+    String advice;
     synchronized (live.lock) {
       timedOut = !task.isDone();
-      if (live.foreignWaits.hasEnded(operation, task)) {
-        scope.incomplete = true;
-      }
+      advice = timedOut && live.foreignWaits.mayBlock(scope) ? POOL_ADVICE : "";
+      Contention.ended(operation);
+      live.drain.tried(scope, Threads.millis() - begunMillis);
       operation.inner = null;
       if (speaks && !scope.incomplete && !scope.closed) {
         live.output.finish(scope.speaker);
@@ -160,7 +165,7 @@ final class Tries {
     }
     throw failure(
         timedOut
-            ? new TimeoutException("no result within " + limitMillis() + " ms")
+            ? new TimeoutException("no result within " + limitMillis() + " ms" + advice)
             : task.exceptionNow());
   }
 

@@ -121,6 +121,9 @@ public final class Classifier {
       return Optional.of(FAILED.withDelay(Optional.of(retry.delay())));
     }
     Optional<Integer> status = Responses.statusOf(error);
+    if (status.orElse(200) == 200 && isStreamError(error)) {
+      return Optional.of(UNKNOWN);
+    }
     if (status.isPresent()) {
       String text = error.getClass().getName() + ": " + Responses.messageOf(error);
       return Optional.of(
@@ -139,6 +142,17 @@ public final class Classifier {
     }
     // HttpURLConnection reports both 404 and 410 in this way.
     return Optional.of(error instanceof FileNotFoundException ? FAILED : UNKNOWN);
+  }
+
+  /** Whether a model's client threw this for an error event, which follows status 200. */
+  private static boolean isStreamError(Throwable error) {
+    return error.getClass().getSimpleName().equals("SseException")
+        || Stream.of(error.getStackTrace())
+            .limit(1)
+            .anyMatch(
+                frame ->
+                    frame.getClassName().startsWith("dev.langchain4j.model.")
+                        && frame.getMethodName().matches("onEvent|handleError"));
   }
 
   private static boolean isA(Throwable error, Pattern name) {

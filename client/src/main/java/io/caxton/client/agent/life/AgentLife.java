@@ -12,6 +12,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.HeldGrant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -47,6 +48,7 @@ public final class AgentLife implements Life {
   private final ScheduledThreadPoolExecutor timer;
   private final CompletableFuture<StopReason> stopped = new CompletableFuture<>();
   private final AtomicBoolean draining = new AtomicBoolean();
+  private volatile OptionalLong graceBegunNanos = OptionalLong.empty();
   private final AtomicBoolean closing = new AtomicBoolean();
   private volatile boolean leaving;
   private volatile List<HeldGrant> heldAtEnd = List.of();
@@ -160,6 +162,7 @@ public final class AgentLife implements Life {
     }
     if (!stopped.isDone()) {
       drain();
+      graceBegunNanos = OptionalLong.of(nanoTime());
       runs.awaitEmpty(config.closeGrace().toMillis());
       runs.giveBackAll();
       runs.awaitEmpty(LEAVE_MILLIS);
@@ -167,6 +170,15 @@ public final class AgentLife implements Life {
       leave();
     }
     stop(new StopReason(StopReason.Kind.CLOSED, "closed"));
+  }
+
+  OptionalLong graceLeftMillis() {
+    if (!draining.get()) {
+      return OptionalLong.empty();
+    }
+    long now = nanoTime();
+    return OptionalLong.of(
+        config.closeGrace().minusNanos(now - graceBegunNanos.orElse(now)).toMillis());
   }
 
   private void leave() {

@@ -13,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -61,6 +62,11 @@ final class RunHost implements Host {
   @Override
   public OptionalInt cacheSize() {
     return hasCache() && !agent.closedToGrants() ? task.cacheSize : OptionalInt.empty();
+  }
+
+  @Override
+  public OptionalLong graceLeftMillis() {
+    return agent.graceLeftMillis();
   }
 
   @Override

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.protobuf.Empty;
+import dev.langchain4j.model.chat.response.ChatResponse;
+import dev.langchain4j.model.chat.response.StreamingChatResponseHandler;
 import dev.langchain4j.model.openai.OpenAiChatModel;
+import dev.langchain4j.model.openai.OpenAiStreamingChatModel;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.FinalFailure;
@@ -23,12 +26,16 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClassifierTest {
   interface Client {
@@ -109,6 +116,38 @@ class ClassifierTest {
             channel.shutdownNow();
           }
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "event: error\ndata: {\"error\":{\"type\":\"overloaded_error\"}}",
+        "data: {\"choi"
+      })
+  void shouldDoubtAStreamThatFailsAfterStatus200(String events) throws Exception {
+    String reply = "HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n" + events + "\n\n";
+    var failure = new CompletableFuture<Throwable>();
+    try (var server =
+        new FailureCase("HTTP", "", null, reply, null, Kind.UNKNOWN, true, null, null).serve()) {
+      OpenAiStreamingChatModel.builder()
+          .baseUrl("http://127.0.0.1:" + server.port())
+          .modelName("m")
+          .build()
+          .chat(
+              "hello",
+              new StreamingChatResponseHandler() {
+                @Override
+                public void onCompleteResponse(ChatResponse response) {
+                  failure.complete(new AssertionError(response));
+                }
+
+                @Override
+                public void onError(Throwable error) {
+                  failure.complete(error);
+                }
+              });
+      assertKind(failure.get(1, TimeUnit.MINUTES), Kind.UNKNOWN);
+    }
   }
 
   @Test

@@ -1,0 +1,56 @@
+package io.caxton.client.agent.effect;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.cache.CacheBuilder;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tells a branch that queues behind other runs from one that a code change has removed. */
+final class Contention {
+  private static final long QUIET_MILLIS = 5_000;
+  private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
+
+  /** The latest use of a name, and the time of the latest use by any other run. */
+  private record Use(String run, long millis, long otherMillis) {
+    long millisExcept(String own) {
+      return run.equals(own) ? otherMillis : millis;
+    }
+  }
+
+  private static final Map<String, Use> USES =
+      CacheBuilder.newBuilder().maximumSize(10_000).<String, Use>build().asMap();
+  private static final Map<Operation, String> RUNNING = new ConcurrentHashMap<>();
+
+  private Contention() {}
+
+  static void note(Operation operation) {
+    String run = operation.scope.live.history.runId;
+    USES.compute(
+        DIGITS.removeFrom(operation.key),
+        (name, last) ->
+            new Use(
+                run, Threads.millis(), last == null ? -Threads.FOREVER : last.millisExcept(run)));
+  }
+
+  static void running(Operation operation) {
+    RUNNING.put(operation, DIGITS.removeFrom(operation.key));
+  }
+
+  static void ended(Operation operation) {
+    note(operation);
+    RUNNING.remove(operation);
+  }
+
+  /** Whether other runs of this process are passing a limiter at which this key may wait. */
+  static boolean isQueued(String key, String run) {
+    String name = DIGITS.removeFrom(key);
+    boolean running =
+        RUNNING.entrySet().stream()
+            .anyMatch(
+                each ->
+                    each.getValue().equals(name)
+                        && !each.getKey().scope.live.history.runId.equals(run));
+    Use last = USES.get(name);
+    return running || (last != null && last.millisExcept(run) > Threads.millis() - QUIET_MILLIS);
+  }
+}

@@ -1,0 +1,51 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.caxton.client.agent.Agent;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.durable.WorkflowHandler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DrainingRunsTest extends WorkflowTestBase {
+  private final CompletableFuture<String> gate = new CompletableFuture<>();
+
+  @ParameterizedTest
+  @CsvSource({"true, 3600000, new", "false, 1, new", "false, 3600000, old"})
+  void shouldLeaveACallThatMightBeCutOffToTheNextWorker(
+      boolean held, long graceMillis, String payer) throws Exception {
+    EffectPolicy policy = held ? EffectPolicy.holdFor("ops") : EffectPolicy.REPEAT;
+    Agent old =
+        closing(
+            Agent.builder(client)
+                .id("old")
+                .queues("flow")
+                .closeGrace(Duration.ofMillis(graceMillis))
+                .handler(FLOW.taskHandler(handler("old", policy)))
+                .start());
+    var handle = FLOW.submit(client, "");
+    soon().during(Duration.ofMillis(10)).until(() -> calls.size() == 1);
+    old.drain();
+    gate.complete("");
+    serve(FLOW, handler("new", policy));
+    assertThat(handle.result(PATIENCE)).isEqualTo(payer);
+    assertThat(calls).containsExactly("think", "nested", payer);
+    assertThat(ended(handle.id()).getFailuresCount()).isZero();
+  }
+
+  private WorkflowHandler<String, String> handler(String worker, EffectPolicy policy) {
+    return (run, input) -> {
+      run.step(
+          "think",
+          String.class,
+          () ->
+              note("think")
+                  + gate.get()
+                  + run.effect("nested", String.class, policy, call -> note("nested")));
+      return run.effect("pay", String.class, policy, call -> note(worker));
+    };
+  }
+}
