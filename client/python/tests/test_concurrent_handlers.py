@@ -1,10 +1,13 @@
 """Ordinary asyncio code behaves the same with and without replays."""
 
 import asyncio
+import concurrent.futures
+import math
 import queue
 import threading
 from concurrent.futures import ThreadPoolExecutor, as_completed
 
+import anyio
 import pytest
 from waiting import until, until_suspended
 
@@ -444,4 +447,107 @@ async def test_a_call_that_moves_to_another_key_is_not_repeated(app, caplog):
             await pay_all.call()
         await pay_all.call()
     assert paid == ["ann", "t1", "t4"]
-    assert "gave effect '0/pay' another function or arguments" in caplog.text
+    assert "gave effect '0/pay' other arguments" in caplog.text
+
+
+def replay(run):
+    if run.attempt == 1:
+        raise RetryAfter(0)
+
+
+@pytest.mark.parametrize("library", ["asyncio", "anyio"])
+async def test_a_timeout_that_expired_expires_in_a_replay(app, library):
+    paid = []
+
+    @app.task
+    async def buy(run: Run):
+        async def primary():
+            # Only the first pass has to queue at this limiter.
+            await asyncio.Semaphore(run.attempt - 1).acquire()
+            await run.effect("primary", lambda call: paid.append("primary"))
+
+        try:
+            if library == "anyio":
+                with anyio.fail_after(0.2):
+                    await primary()
+            else:
+                await asyncio.wait_for(primary(), 0.2)
+        except (TimeoutError, asyncio.TimeoutError):
+            await run.effect("fallback", lambda call: paid.append("fallback"))
+        replay(run)
+
+    async with app.worker():
+        await buy.call()
+    assert paid == ["fallback"]
+
+
+async def test_no_deadline_overtakes_a_recorded_effect_that_queues_in_a_replay(app):
+    paid = []
+
+    @app.task
+    async def other(run: Run):
+        # It holds the limiter for longer than a replay waits for changed code.
+        await run.effect("primary", lambda call: asyncio.sleep(10))
+
+    @app.task
+    async def buy(run: Run, durable: bool):
+        async def primary():
+            if run.attempt > 1:
+                await asyncio.shield(limiter)
+            await run.effect("primary", lambda call: paid.append("primary"))
+
+        limit = run.sleep("limit", 4) if durable else asyncio.sleep(4)
+        branches = [asyncio.create_task(each) for each in (primary(), limit)]
+        await asyncio.wait(branches, return_when=asyncio.FIRST_COMPLETED)
+        if not branches[0].done():
+            await run.effect("fallback", lambda call: paid.append("fallback"))
+        replay(run)
+
+    async with app.worker():
+        limiter = asyncio.create_task(other.call())
+        await asyncio.gather(buy.call(True), buy.call(False))
+    assert paid == ["primary"] * 2
+
+
+async def test_an_attempt_that_timed_out_gets_its_time_again(app):
+    @app.task(backoff=0)
+    async def fetch(run: Run):
+        await asyncio.wait_for(asyncio.Semaphore(run.attempt - 1).acquire(), 0.2)
+        return run.attempt
+
+    async with app.worker():
+        assert await fetch.call() == 2
+
+
+def test_a_thread_times_out_again_in_a_replay(app):
+    late, seen = threading.Event(), []
+
+    @app.task
+    def fetch(run: SyncRun):
+        with ThreadPoolExecutor() as pool:
+            step = pool.submit(run.step, "slow", late.wait, 60)
+            seen.append(bool(concurrent.futures.wait([step], 1).done))
+            late.set()
+        replay(run)
+
+    with app.worker():
+        fetch.call_sync()
+    assert seen == [False, False]
+
+
+async def test_a_stopping_worker_leaves_a_held_effect_to_the_next_one(app):
+    begun, calls = asyncio.Event(), []
+
+    @app.task(attempts=1)
+    async def buy(run: Run):
+        begun.set()
+        await run.step("first", until, lambda: run._live._host.stops_at() < math.inf)
+        await run.effect("pay", lambda call: calls.append(1), hold_for="ops")
+
+    async with app.worker():
+        handle = await buy.submit()
+        await begun.wait()
+    assert not calls
+    async with app.worker():
+        await handle.result()
+    assert calls == [1]

@@ -287,7 +287,7 @@ def test_an_input_keeps_its_excluded_fields_and_parents():
 def test_a_dropped_or_unmasked_text_is_reported(caplog):
     class Card(BaseModel):
         number: str
-        code: str = Field(exclude=True)
+        code: str = Field(exclude=True, repr=False)
 
         @field_serializer("number")
         def mask(self, number):

@@ -5,7 +5,7 @@ import { pbkdf2, randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { gzip } from "node:zlib";
+import { gunzip, gzip } from "node:zlib";
 import Bottleneck from "bottleneck";
 import { RetryAfter, type Run } from "caxton-sdk";
 import PQueue from "p-queue";
@@ -105,6 +105,53 @@ cases(0, {
     }
   },
 
+  async "native jobs end in the order in which they began"({ call }) {
+    const result = await call(async () => {
+      const order: number[] = [];
+      const jobs = [
+        promisify(gzip)(randomBytes(2_000_000)),
+        promisify(gzip)(""),
+        promisify(pbkdf2)("a", "b", 1, 8, "sha256"),
+        promisify(gunzip)("corrupt").catch(String),
+      ];
+      await Promise.all(jobs.map((job, i) => job.then(() => order.push(i))));
+      return order;
+    });
+    assert.deepEqual(result, [0, 1, 2, 3]);
+  },
+
+  async "no deadline overtakes a recorded effect that queues in a replay"({ call }) {
+    const race = async (deadline: (run: Run) => Promise<void>) => {
+      const paid: string[] = [];
+      const queued = gate();
+      // The other run holds the limiter for longer than a replay waits for changed code.
+      const limiter = call((run) =>
+        run.effect("primary", () => queued.opened.then(() => sleep(6000))),
+      );
+      await call(async (run) => {
+        if (run.attempt > 1) queued.open();
+        const pay = (key: string) => run.effect(key, () => paid.push(key));
+        const turn = Promise.resolve(run.attempt > 1 && limiter);
+        if (!(await Promise.race([turn.then(() => pay("primary")), deadline(run)])))
+          await pay("fallback");
+        replay(run);
+      });
+      assert.deepEqual(paid, ["primary"]);
+    };
+    await Promise.all([race(() => sleep(4000)), race((run) => run.sleep("limit", 4000))]);
+  },
+
+  async "long: an effect that replaces one behind a limiter is rejected"({ call }) {
+    const paid: string[] = [];
+    const outcome = call(async (run) => {
+      const key = run.attempt > 1 ? "primary" : await sleep(200, "fallback");
+      await run.effect(key, () => paid.push(key));
+      replay(run);
+    });
+    await assert.rejects(outcome, /'primary' in place of the recorded 'fallback'/);
+    assert.deepEqual(paid, ["fallback"]);
+  },
+
   async "a loop of immediates sees the outcome that it polls for"({ call }) {
     const result = await call(async (run) => {
       const seen: number[] = [];
@@ -133,5 +180,21 @@ cases(0, {
     let whole = "";
     for await (const { text, replaces } of handle.follow()) whole = replaces ? text : whole + text;
     assert.equal(whole, "Draft. Sent.");
+  },
+
+  async "a stopping worker leaves a held effect to the next one"({ server, app, worker, submit }) {
+    const [begun, stopping] = [gate(), gate()];
+    let calls = 0;
+    const handle = await submit(async (run) => {
+      await run.step("first", () => (begun.open(), stopping.opened));
+      return run.effect("pay", () => ++calls, { holdFor: "ops" });
+    }, 1);
+    await begun.opened;
+    const stopped = worker.stop();
+    stopping.open();
+    await stopped;
+    assert.equal(calls, 0);
+    await server.serve(app);
+    assert.equal(await handle.result(), 1);
   },
 });

@@ -191,7 +191,8 @@ class Handler:
             args += (
                 await decode_once(run._live, "caxton-input", data, self.input_type, what, strict),
             )
-        run._live.root.activity.on_detour = Detours(run._live).start
+        detours, activity = Detours(run._live), run._live.root.activity
+        activity.on_detour, activity.on_thread_timeout = detours.start, detours.thread_timed_out
         run._live.root.queue.reacting = True
         if self.blocking:
             result = await invoke(self._function, run.sync, *args)

@@ -2,6 +2,7 @@ import { FinalFailure, HandlerExit, LeaseLost, RetryAfter } from "../errors.js";
 import { asError, warn } from "../failures.js";
 import { handled, Latch } from "../latch.js";
 import { type Init, pb } from "../protocol/index.js";
+import { now } from "../time.js";
 import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
@@ -61,12 +62,13 @@ export class Invocation {
   onLate?: () => void;
   /** Surrounds the synchronous part of each step and effect. */
   guard?: (key: string, body: () => unknown) => unknown;
+  longestCallMillis = 0;
   #lateCalls = 0;
 
   constructor(
     readonly agent: Agent,
     readonly grant: pb.Grant,
-    host: Host,
+    private readonly host: Host,
   ) {
     this.history = new History(grant.runId);
     this.journal = new Journal(agent, grant, this.history);
@@ -136,7 +138,7 @@ export class Invocation {
     // No replay follows a handler's result, so nothing needs the steps that lost its races.
     const completed = !scope.owner && this.outcome instanceof Buffer;
     const needed = [...scope.running].filter(
-      (each) => !completed || !each.lost || each.inner?.used,
+      (each) => !completed || !each.interest?.lost || each.inner?.used,
     );
     return this.until(scope, ...needed.map(({ ended }) => ended), written);
   }
@@ -202,6 +204,12 @@ export class Invocation {
     return [...this.root.running].findLast(({ inner }) => inner)?.inner ?? scope;
   }
 
+  /** Leaves a call to another worker if the end of this one's grace period would cut it off. */
+  checkTimeFor({ scope }: Operation, millis = 1.5 * this.longestCallMillis): void {
+    if (!scope.owner && this.host.stopsAt < now() + millis)
+      throw this.fail(new LeaseLost("the worker is stopping", "LEASE_LOST"), scope);
+  }
+
   stop(why: string): void {
     this.scheduler.close(new LeaseLost(why, "LEASE_LOST"), new HandlerExit(why));
   }
@@ -249,6 +257,7 @@ export class Invocation {
     if (!scope.owner) this.scheduler.timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
     operation.lostContext = scope !== current.getStore();
+    if (!scope.owner) operation.origin.timerMillis = this.scheduler.timers.shortestPending();
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);

@@ -3,7 +3,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { current } from "./scope.js";
+import { current, outside } from "./scope.js";
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -37,6 +37,7 @@ function binding(add: Method): Method {
     const index = args.findIndex((each) => typeof each === "function");
     const job = args[index] as Method | undefined;
     if (job) args[index] = (...given: unknown[]) => current.run(scope, job, ...given);
-    return add.apply(this, args);
+    // The queue's own timers serve all runs.
+    return outside(() => add.apply(this, args));
   };
 }

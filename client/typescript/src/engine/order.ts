@@ -1,12 +1,14 @@
 // Decides which outcome the code of one scope observes next.
 import { Latch } from "../latch.js";
-import type { pb } from "../protocol/index.js";
+import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
+import { isQueued, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
 
 // How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
 const PATIENCE_MILLIS = 5000;
 const SEQUENTIAL_PATIENCE_MILLIS = 100;
+const QUEUED_MILLIS = 1000;
 const LAG_MILLIS_MAX = 2 ** 30;
 
 /** An operation's place in the order. */
@@ -19,6 +21,8 @@ export interface Ticket {
   ready: boolean;
   /** Unset while a replay keeps the operation from acting. */
   admitted?: Latch;
+  /** The recorded effect whose place it takes because something unrecorded went differently. */
+  displaces?: string;
 }
 
 /** Why nothing can be delivered. The values are bits. */
@@ -52,6 +56,8 @@ export class DeliveryQueue<T extends Ticket> {
   #replaying: boolean;
   #patience: number;
   #position = 0;
+  #behindSince = 0;
+  #queued = false;
   #since = now();
 
   constructor(
@@ -83,6 +89,14 @@ export class DeliveryQueue<T extends Ticket> {
     ticket.origin.turn = this.#position + 1;
     ticket.origin.scopeLength = this.prefix.length;
     if (!this.reacting) ticket.origin.lagMillis = Math.min(1 + now() - this.#since, LAG_MILLIS_MAX);
+    noteBegun(ticket.key, !this.reacting);
+  }
+
+  /** Whether a timer of this length had not ended before an operation that the replay waits for. */
+  holdsTimer(millis: number): boolean {
+    const missing = this.#missing();
+    if (missing?.origin.timerMillis !== millis || missing.origin.lagMillis >= millis) return false;
+    return this.#isBehind(missing) || this.#isQueued(missing);
   }
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */
@@ -129,6 +143,8 @@ export class DeliveryQueue<T extends Ticket> {
     if (this.#inserted?.has(head)) return this.#take(head, false);
     if (outsideWait && this.#isBehind(missing)) return Stall.BEHIND;
     if (this.#held.length) this.#admit(true);
+    else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
+      return Stall.BEHIND;
     else this.#skip(head, number);
     return this.next(outsideWait);
   }
@@ -137,12 +153,16 @@ export class DeliveryQueue<T extends Ticket> {
     let entry;
     while ((entry = this.#expected.at(-1)) && this.begun.has(entry.key)) {
       this.#expected.pop();
-      this.deadline = 0;
+      if (this.#queued) this.#patience = PATIENCE_MILLIS;
+      this.#queued = false;
+      this.deadline = this.#behindSince = 0;
     }
     return entry;
   }
 
   #isBehind(missing: Entry): boolean {
+    this.#behindSince ||= now();
+    watch(missing.key);
     if (!this.#patience) return false;
     this.deadline ||= now() + this.#patience + 1.5 * missing.origin.lagMillis;
     if (now() < this.deadline) return true;
@@ -151,19 +171,31 @@ export class DeliveryQueue<T extends Ticket> {
     return false;
   }
 
+  #isQueued({ key }: Entry): boolean {
+    this.#queued = isQueued(key, this.history, now() - this.#behindSince);
+    if (this.#queued) this.deadline = now() + QUEUED_MILLIS;
+    return this.#queued;
+  }
+
+  #overtakes(head: T, { outcome }: Entry): boolean {
+    return this.history.known(head.key).origin.turn <= outcome && outcome < head.number!;
+  }
+
   #skip(head: T, number: number): void {
-    const began = this.history.known(head.key).origin.turn;
     for (let missing; (missing = this.#missing()) && missing.origin.turn <= number;) {
       this.#expected.pop();
-      if (began <= missing.outcome && missing.outcome < number)
-        (this.overtaken ??= new Set()).add(missing.key);
+      if (this.#overtakes(head, missing)) (this.overtaken ??= new Set()).add(missing.key);
     }
   }
 
   #admit(inserted: boolean): Stall {
     for (let ticket; (ticket = this.#held.shift());) {
-      if (inserted && this.open.has(ticket) && !this.history.entries.has(ticket.key))
+      if (inserted && this.open.has(ticket) && !this.history.entries.has(ticket.key)) {
+        const { key, kind, origin } = this.#missing()!;
+        if (kind === pb.EntryKind.EFFECT && origin.lagMillis + ticket.origin.lagMillis)
+          ticket.displaces = key;
         this.#insert(ticket, this.history.seen + 1);
+      }
       ticket.admitted?.set();
     }
     return Stall.IDLE;
@@ -188,6 +220,8 @@ export class DeliveryQueue<T extends Ticket> {
 function isSequential(entries: Entry[]): boolean {
   return entries.every(({ outcome, origin }, index) => {
     const next = entries[index + 1]?.origin;
-    return !origin.lagMillis && (!next || (outcome > 0 && outcome < next.turn));
+    return (
+      !origin.lagMillis && !origin.timerMillis && (!next || (outcome > 0 && outcome < next.turn))
+    );
   });
 }

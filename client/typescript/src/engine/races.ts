@@ -1,7 +1,7 @@
 // Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
 // not tell a promise that it lost, so both functions are wrapped. Their results do not change.
 import { FinalFailure } from "../errors.js";
-import { pb } from "../protocol/index.js";
+
 import { current, type Operation, type Scope } from "./scope.js";
 
 /** Who would see the value of a promise. */
@@ -27,6 +27,8 @@ interface Waits {
 
 const interests = new WeakMap<object, Interest>();
 const waits = new WeakMap<Scope, Map<string, Waits>>();
+/** The steps of handlers, by their promises. */
+export const steps = new WeakMap<object, Operation>();
 let subscribing = false;
 
 export function watchRaces(): void {
@@ -97,12 +99,7 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
       interest.changed?.();
     }
   };
-  const decided = () => {
-    count(-1);
-    const promises = new Set(members);
-    for (const each of scope.running)
-      each.lost ||= each.kind === pb.EntryKind.STEP && promises.has(each.waiters[0]?.promise);
-  };
+  const decided = () => count(-1);
   count(1);
   race.then(decided, decided);
   return race;
@@ -115,6 +112,8 @@ function isPlainPromise(value: unknown): value is Promise<unknown> {
 /** A branch may act on a signal itself. Only one that returns the payload has missed it. */
 function trackBranch(scope: Scope, branch: Promise<unknown>): Interest {
   const interest = track(branch);
+  const step = steps.get(branch);
+  if (step) step.interest = interest;
   const fulfilled = (result: unknown) => {
     const cause = scope.delivering;
     if (!interest.lost || !cause?.signal || cause.value === undefined) return;

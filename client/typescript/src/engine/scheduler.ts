@@ -21,7 +21,7 @@ export class Scheduler {
   readonly activity = new Activity((mayWake) => this.#onIdle(mayWake));
   readonly exchange: Exchange;
   readonly timers: Timers;
-  readonly jobs = new NativeJobs();
+  readonly jobs = new NativeJobs(() => this.advance());
   /** The operations whose outcomes have not been delivered. */
   readonly operations = new Map<string, Operation>();
   /** Holds the error that ends the attempt. */
@@ -52,7 +52,9 @@ export class Scheduler {
     this.timers = new Timers(history, {
       hasOpenOperations: () => root.used && root.queue.open.size > 0,
       hasBegun: (key) => root.queue.begun.has(key),
-      isCatchingUp: () => !root.closed && this.#unsettled.has(root) && root.queue.isReplaying,
+      holdsBack: (millis) =>
+        !root.closed &&
+        ((this.#unsettled.has(root) && root.queue.isReplaying) || root.queue.holdsTimer(millis)),
       advance: () => this.advance(root),
       write: (item) => {
         if (journal.olderCluster || root.returned) return undefined;
@@ -150,8 +152,7 @@ export class Scheduler {
     if (this.root.closed) return;
     // The missing numbers belong to outcomes that have been replaced.
     if (!this.writes) this.history.completeThrough(this.exchange.through);
-    // Node.js does not report the end of such a job.
-    if (this.jobs.isBusy()) return this.#wakeAt(now() + 1);
+    if (this.jobs.isBusy) return;
     let stalls = 0;
     for (const scope of this.#unsettled) {
       scope.queue.reacting = false;

@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { HandlerExit } from "../errors.js";
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
+import { calls } from "./contention.js";
 import type { Entry, History } from "./history.js";
 import { DeliveryQueue, type Ticket } from "./order.js";
 
@@ -18,7 +19,7 @@ export interface Waiter {
   readonly operation?: Operation;
   /** The value of `Activity.turn` when the wait began. */
   readonly turn: number;
-  readonly promise?: Promise<unknown>;
+
   wake(): void;
 }
 
@@ -99,6 +100,7 @@ export class Scope {
     if (this.closed) return;
     this.closed = true;
     this.#running?.forEach((operation) => {
+      calls.delete(operation);
       operation.stopped.set();
       operation.inner?.close(reason ?? new HandlerExit("the result is no longer needed"));
     });
@@ -115,10 +117,18 @@ export class Scope {
 }
 
 export class Operation implements Ticket {
-  origin = { turn: 0, scopeLength: 0, lagMillis: 0, insertedAt: 0, argumentsDigest: 0 };
+  origin = {
+    turn: 0,
+    scopeLength: 0,
+    lagMillis: 0,
+    insertedAt: 0,
+    argumentsDigest: 0,
+    timerMillis: 0,
+  };
   number?: number;
   ready = false;
   admitted?: Latch;
+  displaces?: string;
   /** The try that is running. */
   inner?: Scope;
   /** What it waits for between tries, if that may suspend the run. */
@@ -133,8 +143,8 @@ export class Operation implements Ticket {
   signal?: { name: string; timed: boolean; turn: number };
   /** A wait for a signal that lost a race, so that nothing would read its outcome. */
   abandoned = false;
-  /** A step whose promise lost `Promise.race` or `Promise.any`. */
-  lost = false;
+  /** For a step that entered `Promise.race` or `Promise.any`: whether nothing would read it. */
+  interest?: { readonly lost: boolean };
   /** It began in an async context that does not belong to its run. */
   lostContext = false;
   delivered = false;

@@ -81,6 +81,7 @@ export class Step {
       // A step that nothing can cancel starts immediately, before its captured variables change.
       const admission = tries.admit(live, operation, !this.started);
       if (admission) await admission;
+      live.checkTimeFor(operation);
       try {
         const value = await tries.once(
           live,

@@ -34,6 +34,8 @@ export interface Host {
   readonly cacheSize: number | undefined;
   /** Whether the cluster can report changes of the run. */
   readonly isNotified: boolean;
+  /** The end of a stopping worker's grace period, or Infinity. */
+  readonly stopsAt: number;
   /** Whether an earlier invocation of this run advanced after it was unwound. */
   readonly isRestless: boolean;
   /** If not, a run with a call in progress keeps its grant, which slows the intake. */

@@ -10,6 +10,7 @@ const PREFIX = "caxton-timer-";
 const MARKERS_MAX = 500;
 const NAMES_MAX = 1000;
 const PRUNED_AT = 256;
+const DEADLINES_MAX = 8;
 
 /** Node.js has no public way to inspect a timer. */
 export interface Timeout extends NodeJS.Timeout {
@@ -38,8 +39,8 @@ interface Marker {
 interface Engine {
   hasOpenOperations(): boolean;
   hasBegun(key: string): boolean;
-  /** A replay is delivering recorded outcomes, which no timer may overtake. */
-  isCatchingUp(): boolean;
+  /** Whether a timer of this length would overtake what an earlier pass has recorded. */
+  holdsBack(millis: number): boolean;
   advance(): void;
   write(item: Item): Latch | undefined;
 }
@@ -83,12 +84,13 @@ export class Timers {
     const peers = this.#peers;
     const index = peers.count++;
     const call = () => {
+      this.#pending.delete(timer);
       // Its owner can still refresh it.
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis });
       callback.apply(timer, timer._timerArgs ?? []);
     };
     timer._onTimeout = () => {
-      if (this.engine.isCatchingUp()) return void timer.refresh();
+      if (this.engine.holdsBack(millis)) return void timer.refresh();
       this.#contested ||= this.engine.hasOpenOperations() || this.hasPending(timer);
       if (this.#next.names.push([event, index, peers.count, millis]) === NAMES_MAX) this.#flush();
       call();
@@ -97,6 +99,16 @@ export class Timers {
     if (this.#pending.add(timer).size % PRUNED_AT === 0)
       for (const each of this.#pending) if (each._destroyed) this.#pending.delete(each);
     if (this.#recorded) this.engine.advance();
+  }
+
+  /** Looks only at the oldest timers, which include the handler's deadlines. */
+  shortestPending(): number {
+    const lengths = [];
+    for (const timer of this.#pending) {
+      if (timer._destroyed) this.#pending.delete(timer);
+      else if (lengths.push(timer._idleTimeout) === DEADLINES_MAX) break;
+    }
+    return lengths.length && Math.ceil(Math.min(...lengths));
   }
 
   hasPending(except?: Timeout): boolean {
@@ -135,7 +147,9 @@ export class Timers {
   /** A length may be random. An index shifts if a library sets a timer in only one of the passes. */
   #find([event, index, peers, millis]: Name): Watched | undefined {
     const timers = this.#byEvent.get(event)!;
-    if (timers.length === peers) return timers[index];
+    // Another length in whole seconds suggests another timer, such as a library's timeout.
+    const placed = timers.length === peers ? timers[index] : undefined;
+    if (placed && (placed.millis === millis || placed.millis % 1000)) return placed;
     return timers.find((each) => each.millis === millis && !each.timer._destroyed);
   }
 

@@ -4,6 +4,7 @@ import { describe } from "../failures.js";
 import { Latch } from "../latch.js";
 import { checkInteger } from "../options.js";
 import { type Duration, limit, millis, now } from "../time.js";
+import { calls } from "./contention.js";
 import type { StepCall } from "./effect-call.js";
 import type { Invocation } from "./invocation.js";
 import { Dropped } from "./operations.js";
@@ -108,6 +109,8 @@ export class Tries {
     if (operation.stopped.done) throw new Dropped();
     const scope = (operation.inner = new Scope(live, operation));
     let interruption;
+    const begun = now();
+    calls.add(operation);
     try {
       const work = inside(live, scope, body);
       if (mode === "detached" || this.#timeout < Infinity) {
@@ -124,6 +127,8 @@ export class Tries {
       if (!scope.incomplete && !operation.stopped.done) throw error;
     } finally {
       operation.inner = undefined;
+      calls.delete(operation);
+      if (!scope.used) live.longestCallMillis = Math.max(live.longestCallMillis, now() - begun);
       if (mode !== "look-up" && !scope.incomplete && !scope.closed) live.output.finish(scope);
       if (scope.used && !scope.closed)
         for (const each of scope.queue.open) live.scheduler.unread(each);

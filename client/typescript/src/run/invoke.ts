@@ -14,6 +14,9 @@ export async function invoke<In>(
   const input = schema
     ? await outside(() => decodeOnce(live, "caxton-input", payload, schema, what))
     : (decode(payload, undefined, what) as In);
+  // The first operation must also show whether something unrecorded has delayed it.
+  live.root.queue.reacting = true;
+  live.scheduler.advance(live.root);
   const result = encode(await handler(input), `the result of '${queue}'`, false);
   if (live.root.waiters.size) await live.runForgottenBranches();
   return result;

@@ -71,6 +71,10 @@ export class Attempt implements Host, Cached {
     return this.slots.draining ? undefined : this.slots.cache.size;
   }
 
+  get stopsAt(): number {
+    return this.slots.stopsAt;
+  }
+
   get isNotified(): boolean {
     return this.slots.streaming;
   }

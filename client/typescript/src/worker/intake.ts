@@ -19,7 +19,7 @@ const LEVEL_CHECK_MILLIS = 30_000;
 export class Intake {
   readonly #attempts = new Map<string, Attempt>();
   readonly #slots: Slots;
-  // A renewal can deliver a grant before the stream does, so fences up to this one are checked.
+  // A renewal or a resume can deliver a grant before the stream does, so fences up to this one are checked.
   #redeliveredFence = 0;
   #stream?: Stream<"StreamGrants">;
   #credit = 0;
@@ -44,6 +44,7 @@ export class Intake {
   /** Takes no more tasks, and stops the handlers that have not finished by the deadline. */
   async drain(deadline: number): Promise<void> {
     this.#slots.draining = true;
+    this.#slots.stopsAt = deadline;
     // Calls in suspended runs get the grace period too, but a draining agent is granted nothing.
     const recalled = Math.min(deadline, now() + UNWIND_MILLIS);
     while (now() < recalled && [...this.#attempts.values()].filter((each) => each.recall()).length)
@@ -155,7 +156,10 @@ export class Intake {
       }
       const attempt = new Attempt(this.lease, grant, this.#slots);
       this.#attempts.set(grant.taskId, attempt);
+      const first = grant.fence;
       void attempt.run(this.served.handler, grant.fence <= this.#redeliveredFence).then(() => {
+        if (grant.fence !== first)
+          this.#redeliveredFence = Math.max(this.#redeliveredFence, grant.fence);
         if (this.#attempts.get(grant.taskId) === attempt) this.#attempts.delete(grant.taskId);
         if (attempt.nextGrant) this.#take([attempt.nextGrant], true);
       });

@@ -14,6 +14,7 @@ export interface Served {
 export class Slots {
   draining = false;
   streaming = false;
+  stopsAt = Infinity;
 
   readonly #waiting: (() => void)[] = [];
 

@@ -12,7 +12,8 @@ from caxton._log import log
 
 _HARMLESS = (type(None), bool, float, Enum, date, time, timedelta)
 _CONFIDENTIAL = re.compile(
-    "key|token|secret|pass|pwd|cred|auth|cookie|session|header|hash|pin|code|cvv|ssn|url|uri|dsn",
+    r"(\b|_)((api)?key|token|secret|password|pwd|credentials?|auth|authorization|cookies?|headers"
+    r"|hash|pin|cvv|ssn|jwt|dsn)\b",
     re.IGNORECASE,
 )
 

@@ -12,7 +12,7 @@ from contextvars import Context
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch, waits_only_for
-from caxton._engine.loop_hooks import Defer, watch
+from caxton._engine.loop_hooks import Detour, watch
 from caxton._runtime import Job, Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
@@ -29,7 +29,9 @@ class Activity:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
         self.task_count = 0
-        self.on_detour: Callable[[], Defer | None] = lambda: None
+        self.on_detour: Callable[[bool], Detour | None] = lambda _: None
+        self.on_thread_timeout: Callable[[float], None] | None = None
+        self.closed = False
         self.tasks: set[asyncio.Task[Any]] = set()
         # The threads and tasks that work for this code, and that can outlive its timeout.
         self.jobs: set[Promise[Any]] = set()
@@ -109,13 +111,17 @@ class Activity:
         """Whether anything but these futures, such as a lock or a timer, can continue the code."""
         if self._threads and (len(self._threads) > 1 or not self._blocked):
             return True
-        self.started[:] = [thread for thread in self.started if thread.is_alive()]
+        if any(thread.is_alive() and not thread.daemon for thread in reversed(self.started)):
+            return True
         # The job of an async caller's blocking step is the code itself.
-        if self.started or any(not isinstance(job, Job) for job in list(self.jobs)):
+        if any(not isinstance(job, Job) for job in list(self.jobs)):
             return True
         self.tasks.difference_update([task for task in list(self.tasks) if task.done()])
         own = waits | self.tasks
         return self.has_timers() or not all(waits_only_for(task, own) for task in list(self.tasks))
+
+    def has_threads(self) -> bool:
+        return len(self._threads) > 1
 
     def has_calling_thread(self) -> bool:
         return threading.get_ident() in self._threads
@@ -132,8 +138,7 @@ class Activity:
 
     def has_timers(self) -> bool:
         for timer, loop in list(self._timers.items()):
-            # An overdue timer may still be about to run.
-            if timer.cancelled() or timer.when() < loop.time() - 1:
+            if timer.cancelled() or not loop.is_running():
                 self._timers.pop(timer, None)
         return bool(self._timers)
 
@@ -143,8 +148,10 @@ class Activity:
             if not task.done():
                 task._log_destroy_pending = False  # type: ignore[attr-defined]
                 post(task.get_loop(), task.add_done_callback, _retrieve_exit)
-        self.watched = False
+        self.watched, self.closed = False, True
         self.tasks.clear()
+        for thread in self.started:
+            vars(thread).pop("_caxton_starter", None)
 
     def stir(self, loop: Any, task: object) -> None:
         if isinstance(task, asyncio.Task):
@@ -160,6 +167,9 @@ class Activity:
             self._timers[timer] = loop
             if len(self._timers) % _TIMERS_PRUNED_AT == 0:
                 self.has_timers()
+
+    def remove_timer(self, timer: object) -> None:
+        self._timers.pop(timer, None)
 
     def _probe(self, loop: Any, iterations: int) -> None:
         if self._probes.get(loop) and iterations < _ITERATIONS_MAX:

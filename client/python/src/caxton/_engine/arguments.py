@@ -20,6 +20,7 @@ from caxton.errors import FinalFailure
 
 # Larger arguments, such as a whole conversation, would cost more in each turn than in the last.
 _PARTS_MAX = 200
+_TEXT_MAX = 4096
 _SCALARS = (str, bytes, float, type(None), Decimal, UUID, date, Enum, PurePath)
 _ADVICE = "Sort sets, and take times, random values and outside data from the run or a step"
 
@@ -27,23 +28,25 @@ _ADVICE = "Sort sets, and take times, random values and outside data from the ru
 class ArgumentGuard:
     """A difference alone is only logged, because a timestamp among the arguments is harmless."""
 
-    def __init__(self, history: History) -> None:
-        self._history = history
+    def __init__(self, history: History, task_id: str) -> None:
+        self._history, self._task_id = history, task_id
         # The recorded digests that this pass did not give to their effects.
         self._displaced: dict[int, str] = {}
 
     def note(self, operation: Operation, call: tuple[Any, ...]) -> None:
         entry = self._history.entries.get(operation.key)
         digest = operation.origin.arguments_digest = _digest(call)
-        if digest and entry and entry.origin.arguments_digest not in (0, digest):
+        recorded = entry.origin.arguments_digest if entry else 0
+        if digest and recorded not in (0, digest) and recorded >> 24 == digest >> 24:
             if not self._displaced:
-                message = "a replay of run %s gave effect '%s' another function or arguments. %s"
-                log.warning(message, self._history.run_id, operation.key, _ADVICE)
-            self._displaced[entry.origin.arguments_digest] = operation.key
+                message = "a replay of run %s gave effect '%s' other arguments. %s"
+                log.warning(message, self._task_id, operation.key, _ADVICE)
+            self._displaced[recorded] = operation.key
 
     def check(self, operation: Operation) -> None:
         """Rejects a call that has moved to another key, as in a loop over a set."""
-        if earlier := self._displaced.get(operation.origin.arguments_digest):
+        earlier = self._displaced.get(operation.origin.arguments_digest)
+        if earlier and earlier != operation.key:
             raise FinalFailure(
                 f"effect '{operation.key}' would repeat the call that was recorded as '{earlier}', "
                 f"because the handler's order changed in a replay. {_ADVICE}"
@@ -51,16 +54,22 @@ class ArgumentGuard:
 
 
 def _digest(call: tuple[Any, ...]) -> int:
-    """Returns 0 if the call is too large, or has a part whose value cannot be seen."""
+    """Returns 0 if the call is too large, or has no arguments or one whose value cannot be seen."""
+    if len(call) == 1 and not isinstance(call[0], partial):
+        return 0
     try:
         parts = list(islice(_parts(call), _PARTS_MAX))
     except (TypeError, RuntimeError):
         return 0
-    return zlib.crc32(ascii(parts).encode()) if len(parts) < _PARTS_MAX else 0
+    # The high byte is the function's name, which a deployment may change.
+    name, rest = (zlib.crc32(ascii(each).encode()) for each in (parts[0], parts))
+    return (name << 24 | rest >> 8) & 0xFFFFFFFF if len(parts) < _PARTS_MAX else 0
 
 
 def _parts(value: Any) -> Iterator[object]:
     inner: Iterable[Any] = ()
+    if isinstance(value, str | bytes) and len(value) > _TEXT_MAX:
+        raise TypeError
     if isinstance(value, _SCALARS):
         yield value
     elif isinstance(value, int):

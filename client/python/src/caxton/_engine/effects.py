@@ -206,6 +206,15 @@ class Effect:
         live, operation = self.live, self.operation
         _codec.check_type(self._type.type, self._type.what)
         live.arguments.check(operation)
+        # Threads take a lock in any order, so one of them can be ahead without any divergence.
+        if operation.displaces and not operation.scope.activity.has_threads():
+            raise FinalFailure(
+                f"a replay began effect '{self._key}' in place of the recorded "
+                f"'{operation.displaces}'. A clock or a shared limiter must not decide which "
+                "effect runs: choose before you wait for the limiter, and use run.sleep for "
+                "deadlines. If new code added the effect, put it behind run.version"
+            )
+        live.check_time_for(operation, held=self.hold_for is not None)
         begin = pb.BeginEffect(number=number, settled=settled, charges=_messages(self.charges))
         item = pb.RunItem(token=self._token, begin=begin)
         intent = await pauses.until_accepted(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import inspect
+import math
 import random
 import time
 from collections import deque
@@ -62,7 +63,8 @@ class Invocation:
         self.spent: list[Message] = []
         # Describes state that only the handler itself may change, and gives the error otherwise.
         self.guarded_state: tuple[Callable[[], str], str] | None = None
-        self.arguments = ArgumentGuard(self.history)
+        self._host, self.longest_call = host, 0.0
+        self.arguments = ArgumentGuard(self.history, grant.task_id)
         self.observer = host.observer(self)
 
     async def load(self) -> None:
@@ -207,6 +209,12 @@ class Invocation:
         self.check(scope)
         if not scope.returned:
             self.output.say(scope if scope.owner else self.key_space(), data)
+
+    def check_time_for(self, operation: Operation, held: bool = False) -> None:
+        """Leaves a call to another worker if the end of the grace period would cut it off."""
+        needed = math.inf if held else 1.5 * self.longest_call
+        if not operation.scope.owner and self._host.stops_at() < time.monotonic() + needed:
+            raise self.fail(LeaseLost("the worker is stopping", "LEASE_LOST"), operation.scope)
 
     def stop(self, why: str) -> None:
         self.scheduler.close(LeaseLost(why, "LEASE_LOST"))

@@ -5,17 +5,24 @@ Outside a handler's context they only pass the call on.
 """
 
 import asyncio
+import math
 import threading
 from collections.abc import Callable
 from contextvars import ContextVar
 from functools import partial
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from caxton._engine.task_order import NumberedTask, order_sets
 from caxton._runtime import Promise
 
-# Takes the continuation of a timer or job that has ended, and calls it in its turn.
-Defer = Callable[[Callable[[], None]], None]
+_DEADLINES = ("_on_timeout", "_release_waiter", "_handle_timeout", "_timeout")
+
+
+class Detour(NamedTuple):
+    # Takes the continuation of a timer or job that has ended, and calls it in its turn.
+    defer: Callable[[Callable[[], None]], None]
+    # An earlier pass has already waited for it.
+    over: bool
 
 
 class Watcher(Protocol):
@@ -24,10 +31,13 @@ class Watcher(Protocol):
     jobs: set[Promise[Any]]
     started: list[threading.Thread]
     # Called when a timer or job starts.
-    on_detour: Callable[[], Defer | None]
+    on_detour: Callable[[bool], Detour | None]
+    on_thread_timeout: Callable[[float], None] | None
+    closed: bool
 
     def stir(self, loop: Any, task: object) -> None: ...
     def add_timer(self, loop: asyncio.AbstractEventLoop, timer: object) -> None: ...
+    def remove_timer(self, timer: object) -> None: ...
 
 
 current_activity: ContextVar[Watcher | None] = ContextVar("caxton_activity", default=None)
@@ -59,20 +69,35 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     if not (activity := current_activity.get()) or not activity.watched or len(args) < 2:
         return plain(*args, **options)
     when, callback, *rest = args
-    defer = activity.on_detour()
+    owner, name = getattr(callback, "__self__", None), getattr(callback, "__name__", "")
+    now = loop.time() if isinstance(loop, asyncio.BaseEventLoop) else 0
+    task: Any = asyncio.current_task(loop)
+    # A task that only sleeps is a member of a race.
+    limits = name in _DEADLINES or (task and getattr(task.get_coro(), "__name__", "") == "sleep")
+    # The timer of a limiter object serves all runs.
+    shared = owner is not None and not limits and "asyncio" not in type(owner).__module__
+    detour = None if shared and not asyncio.isfuture(owner) else activity.on_detour(bool(limits))
 
     def resume() -> None:
-        if not timer.cancelled():
-            callback(*rest)
-
-    def ring() -> None:
-        activity.stir(loop, None)
-        if defer:
-            defer(resume)
+        if timer.cancelled():
+            return
+        if detour and detour.over and name == "_timeout" and owner and hasattr(owner, "deadline"):
+            # An AnyIO cancel scope compares its deadline with the clock.
+            owner.deadline = -math.inf
         else:
             callback(*rest)
 
-    activity.add_timer(loop, timer := plain(when, ring, **options))
+    def ring() -> None:
+        activity.remove_timer(timer)
+        activity.stir(loop, None)
+        if detour:
+            detour.defer(resume)
+        else:
+            callback(*rest)
+
+    # uvloop returns no timer for a delay of 0.
+    timer = plain(now + 0.001 if detour and detour.over else when, ring, **options)
+    activity.add_timer(loop, timer)
     return timer
 
 
@@ -92,7 +117,7 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
 
 def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any) -> Any:
     activity, future = current_activity.get(), plain(executor, func, *args)
-    if not activity or not activity.watched or not (defer := activity.on_detour()):
+    if not activity or not activity.watched or not (detour := activity.on_detour(False)):
         return future
     deferred = loop.create_future()
 
@@ -104,6 +129,6 @@ def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any
         else:
             deferred.set_result(future.result())
 
-    future.add_done_callback(lambda _: resume() if future.cancelled() else defer(resume))
+    future.add_done_callback(lambda _: resume() if future.cancelled() else detour.defer(resume))
     deferred.add_done_callback(lambda _: future.cancel())
     return deferred

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from enum import Enum, auto
 from typing import Generic, TypeVar
 
+from caxton._engine import contention
 from caxton._engine.history import History
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise
@@ -15,6 +16,7 @@ from caxton._runtime import Promise
 # How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
 _PATIENCE_SECONDS = 5
 _SEQUENTIAL_PATIENCE_SECONDS = 0.1
+_QUEUED_SECONDS = 1
 
 
 class Ticket:
@@ -26,6 +28,8 @@ class Ticket:
     ready = False
     # Set while a replay keeps the operation from acting.
     admitted: Promise[None] | None = None
+    # The recorded effect whose place it takes because something unrecorded went differently.
+    displaces = ""
 
     def __init__(self, key: str) -> None:
         self.key = key
@@ -69,7 +73,9 @@ class DeliveryQueue(Generic[T]):
         self._arrivals = itertools.count()
         self._held: list[T] = []
         self._inserted: set[T] = set()
-        self.position = self._detours = 0
+        self.position = 0
+        self._detours = [0, 0]
+        self._behind_since, self._queued = 0.0, False
 
         self.reacting = not prefix
         self._since = time.monotonic()
@@ -89,13 +95,19 @@ class DeliveryQueue(Generic[T]):
             scope_length=len(self._prefix),
             lag_millis=min(lag, 1 << 30),
         )
+        contention.note_begun(ticket.key, not self.reacting)
 
-    def name_detour(self) -> str | None:
+    def name_detour(self, deadline: bool) -> str | None:
         """Only a timer or job that starts in reaction to an outcome starts in every pass."""
         if not self.reacting:
             return None
-        self._detours += 1
-        return f"caxton-timer-{self.position}-{self._detours}"
+        # A limiter may sleep in only one of the passes, which must not rename the deadlines.
+        self._detours[deadline] += 1
+        return f"caxton-timer-{self.position}-{'limit' * deadline}{self._detours[deadline]}"
+
+    def holds_deadline(self, missing: Message) -> bool:
+        """Whether the replay should still wait for an operation that met its deadline before."""
+        return self._waited(missing) < _PATIENCE_SECONDS or self._is_queued(missing)
 
     def hold(self, ticket: T) -> None:
         """The rest of a replay may still cancel an operation, so it must not act before then."""
@@ -123,7 +135,7 @@ class DeliveryQueue(Generic[T]):
         heap = self._heap
         while heap and heap[0][2].number != heap[0][0]:
             heapq.heappop(heap)
-        missing = self._missing()
+        missing = self.missing()
         if not heap:
             if missing and self._held and self._is_behind(missing, outside_wait):
                 return Stall.BEHIND
@@ -145,17 +157,36 @@ class DeliveryQueue(Generic[T]):
             return Stall.BEHIND
         if self._held:
             self._admit(inserted=True)
+        elif self._overtakes(head, missing) and outside_wait() and self._is_queued(missing):
+            return Stall.BEHIND
         else:
             self._skip(head, number, doubtful=bool(outside_wait()))
         return self.next(outside_wait)
 
-    def _missing(self) -> Message | None:
+    def missing(self) -> Message | None:
         while self._expected and self._expected[0].key in self._begun:
             self._expected.popleft()
-            self.deadline = 0
+            if self._queued:
+                self._patience = _PATIENCE_SECONDS
+            self.deadline, self._behind_since, self._queued = 0, 0, False
         return self._expected[0] if self._expected else None
 
+    def _waited(self, missing: Message) -> float:
+        contention.watch(missing.key)
+        self._behind_since = self._behind_since or time.monotonic()
+        return time.monotonic() - self._behind_since
+
+    def _is_queued(self, missing: Message) -> bool:
+        self._queued = contention.is_queued(missing.key, self._history, self._waited(missing))
+        if self._queued:
+            self.deadline = time.monotonic() + _QUEUED_SECONDS
+        return self._queued
+
+    def _overtakes(self, head: T, missing: Message) -> bool:
+        return bool(self._history.entries[head.key].origin.turn <= missing.outcome < head.number)
+
     def _is_behind(self, missing: Message, outside_wait: Callable[[], float]) -> bool:
+        self._waited(missing)
         if not self._patience or not (longest := outside_wait()):
             return False
         lag = min(longest, 1.5 * missing.origin.lag_millis / 1000)
@@ -167,16 +198,19 @@ class DeliveryQueue(Generic[T]):
         return False
 
     def _skip(self, head: T, number: int, doubtful: bool) -> None:
-        began = self._history.entries[head.key].origin.turn
-        while (missing := self._missing()) and missing.origin.turn <= number:
+        while (missing := self.missing()) and missing.origin.turn <= number:
             self._expected.popleft()
-            if doubtful and began <= missing.outcome < number:
+            if doubtful and self._overtakes(head, missing):
                 self.overtaken.add(missing.key)
 
     def _admit(self, inserted: bool) -> None:
         held, self._held = self._held, []
         for ticket in held:
             if inserted and ticket in self.open and ticket.key not in self._history.entries:
+                missing = self._expected[0]
+                lagged = missing.origin.lag_millis or ticket.origin.lag_millis
+                if lagged and missing.kind == pb.ENTRY_KIND_EFFECT:
+                    ticket.displaces = missing.key
                 ticket.origin.turn, ticket.origin.inserted_at = 0, self._history.seen + 1
                 self._inserted.add(ticket)
             assert ticket.admitted
@@ -191,7 +225,7 @@ class DeliveryQueue(Generic[T]):
         if in_order:
             heapq.heappop(self._heap)
             if ticket.number > self.position:
-                self.position, self._detours = ticket.number, 0
+                self.position, self._detours = ticket.number, [0, 0]
         self.remove(ticket)
         self.reacting = True
         if not self.open:

@@ -82,6 +82,7 @@ class Step:
         while True:
             if record.tries:
                 await pauses.back_off(live, operation, redriven_tries + record.tries, seconds)
+            live.check_time_for(operation)
             try:
                 value = await body.once(live, operation, body.function, body.args, self._started)
                 record.tries += 1

@@ -1,5 +1,6 @@
 """Decides on what terms an idle run is suspended."""
 
+import math
 import time
 from collections import deque
 from enum import Enum, auto
@@ -39,6 +40,10 @@ class Host:
 
     def observer(self, invocation: Any) -> Observer | None:
         return None
+
+    def stops_at(self) -> float:
+        """Returns the end of a stopping worker's grace period."""
+        return math.inf
 
     def is_notified(self) -> bool:
         """Whether the cluster can report changes of the run."""

@@ -61,11 +61,21 @@ def watch_threads() -> None:
         # The threads of a pool outlive the scope that made the pool grow.
         module = getattr(getattr(thread, "_target", None), "__module__", None)
         pooled = module == ThreadPoolExecutor.__module__ or thread.name.startswith("caxton-")
-        if not pooled and (context := _context()):
+        context = None if pooled else _context()
+        if context and (activity := context.get(current_activity)) and not activity.closed:
             thread._caxton_starter = context
-            if activity := context.get(current_activity):
-                activity.started.append(thread)
+            activity.started.append(thread)
         plain_start(thread)
 
+    @wraps(plain_wait := threading.Condition.wait)
+    def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
+        """Futures, events, queues and semaphores all wait here."""
+        if plain_wait(condition, timeout):
+            return True
+        if timeout and (activity := current_activity.get()) and activity.on_thread_timeout:
+            activity.on_thread_timeout(max(timeout, 0))
+        return False
+
+    threading.Condition.wait = wait  # type: ignore[method-assign, assignment]
     ThreadPoolExecutor.submit = submit  # type: ignore[method-assign]
     threading.Thread.start = start  # type: ignore[method-assign, assignment]

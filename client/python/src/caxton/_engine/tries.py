@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from caxton._engine import pauses
+from caxton._engine import contention, pauses
 from caxton._engine.invocation import Invocation
 from caxton._engine.operations import Dropped
 from caxton._engine.scope import Operation, Scope
@@ -93,7 +93,8 @@ class Tries:
             if operation.stopped.done:
                 raise Dropped
             scope = operation.inner = Scope(live.history, live.scheduler.advance, operation)
-        state = _guarded_state(live, operation)
+        state, begun = _guarded_state(live, operation), time.monotonic()
+        contention.calls.add(operation)
         try:
             if self._limit is None and not detached:
                 return await _inside(live, scope, function, args)
@@ -109,6 +110,9 @@ class Tries:
             problem = f"the function of '{operation.key}' is called with ({given}), but {error}"
             raise live.fail(FinalFailure(problem), scope) from None
         finally:
+            contention.calls.discard(operation)
+            if not scope.activity.watched:
+                live.longest_call = max(live.longest_call, time.monotonic() - begun)
             if state and live.guarded_state and _guarded_state(live, operation) not in ("", state):
                 live.scheduler.fail(FinalFailure(live.guarded_state[1]))
             with live.lock:

@@ -90,6 +90,9 @@ class Attempt(Host):
     def observer(self, invocation: Invocation) -> Observer | None:
         return self._slots.observe(invocation) if self._slots.observe else None
 
+    def stops_at(self) -> float:
+        return self._slots.stops_at
+
     def is_notified(self) -> bool:
         return self._slots.streaming
 

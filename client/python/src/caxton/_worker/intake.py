@@ -2,7 +2,6 @@
 
 import asyncio
 import time
-from collections import deque
 from collections.abc import Iterable, Sequence
 
 from caxton._log import log
@@ -40,8 +39,9 @@ class Intake:
         self._served = served
         self._loop = loop
         self._attempts: dict[str, Attempt] = {}
-        # A renewal can deliver a grant before the stream does.
-        self._redelivered: deque[tuple[str, int]] = deque(maxlen=64)
+        # A renewal or a resume can deliver a grant before the stream does, so fences up to this
+        # one are checked.
+        self._redelivered_fence = 0
         self._slots = Slots(served, cache, self._give_credit)
         self._stream: Stream | None = None
         self._credit = self._reopened = 0
@@ -64,7 +64,7 @@ class Intake:
         await on_io(self._drain(time.monotonic() + grace))
 
     async def _drain(self, deadline: float) -> None:
-        self._slots.draining = True
+        self._slots.draining, self._slots.stops_at = True, deadline
         self._reader.cancel()
         for attempt in self._attempts.values():
             if attempt.is_parked:
@@ -178,11 +178,11 @@ class Intake:
 
     def _take(self, grants: Iterable[Message], redelivered: bool) -> None:
         for grant in grants:
-            key, earlier = (grant.task_id, grant.fence), self._attempts.get(grant.task_id)
+            earlier = self._attempts.get(grant.task_id)
             if self._lease.ended.done or (earlier and grant.fence <= earlier.grant.fence):
                 continue
             if redelivered:
-                self._redelivered.append(key)
+                self._redelivered_fence = max(self._redelivered_fence, grant.fence)
             if earlier and earlier.offer(grant):
                 continue
             if earlier:
@@ -192,12 +192,15 @@ class Intake:
                 continue
             attempt = self._attempts[grant.task_id] = Attempt(self._lease, grant, self._slots)
             self._slots.free -= 1
-            start_io(self._run(attempt, key in self._redelivered))
+            start_io(self._run(attempt, grant.fence <= self._redelivered_fence))
 
     async def _run(self, attempt: Attempt, redelivered: bool) -> None:
+        first = attempt.grant.fence
         try:
             await attempt.run(self._served, self._loop, redelivered)
         finally:
+            if attempt.grant.fence != first:
+                self._redelivered_fence = max(self._redelivered_fence, attempt.grant.fence)
             if self._attempts.get(attempt.grant.task_id) is attempt:
                 del self._attempts[attempt.grant.task_id]
         if attempt.next_grant and attempt.next_grant.fence > attempt.grant.fence:

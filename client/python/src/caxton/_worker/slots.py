@@ -1,6 +1,7 @@
 """What the attempts of one agent share."""
 
 import asyncio
+import math
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
@@ -31,6 +32,7 @@ class Slots:
         # Resumed and redelivered grants need no credit, so credit alone is no bound.
         self.running = asyncio.Semaphore(size)
         self.free = size
+        self.stops_at = math.inf
         self.draining = self.streaming = False
         self._on_change = on_change
 

@@ -21,7 +21,7 @@ from caxton.function import Handler
 from caxton.testing._trial import Pass
 
 _HOOK = "__caxton_reorder__"
-_ITERATING_FUNCTIONS = {"list", "tuple", "enumerate", "zip", "map", "filter", "iter", "deque"}
+_ITERATING_FUNCTIONS = {"list", "tuple", "enumerate", "zip", "iter", "deque"}
 _ITERATING_METHODS = {"join", "extend", "fromkeys"}
 _LIBRARIES = (
     *(sysconfig.get_path(name) for name in ("stdlib", "purelib", "platlib")),

@@ -1,0 +1,49 @@
+"""Tells a branch that queues behind other runs from one that a code change has removed."""
+
+import math
+import re
+import time
+from typing import Any
+
+_QUIET_SECONDS = 5
+_SAME_KEY_SECONDS_MAX = 600
+_OTHER_KEY_SECONDS_MAX = 60
+_WATCHED_MAX = 10_000
+# No name contains a digit.
+_ANY_LAGGED = "0"
+
+# The steps and effects whose code is running in this process.
+calls: set[Any] = set()
+_begun_at: dict[str, float] = {}
+
+
+def _name_of(key: str) -> str:
+    return re.sub(r"\d+", "", key)
+
+
+def watch(key: str) -> None:
+    if len(_begun_at) > _WATCHED_MAX:
+        _begun_at.clear()
+    _begun_at.setdefault(_name_of(key), -math.inf)
+
+
+def note_begun(key: str, lagged: bool) -> None:
+    if _begun_at and not key.startswith("caxton-"):
+        if lagged:
+            _begun_at[_ANY_LAGGED] = time.monotonic()
+        if (name := _name_of(key)) in _begun_at:
+            _begun_at[name] = time.monotonic()
+
+
+def is_queued(key: str, history: object, waited: float) -> bool:
+    """Whether other runs are passing a limiter at which the watched operation may wait."""
+    if waited > _SAME_KEY_SECONDS_MAX or key.startswith("caxton-"):
+        return False
+    name, recently = _name_of(key), time.monotonic() - min(waited, _QUIET_SECONDS)
+    signs = [name, _ANY_LAGGED] if waited < _OTHER_KEY_SECONDS_MAX else [name]
+    if any(_begun_at.get(each, -math.inf) > recently for each in signs):
+        return True
+    others = (call for call in list(calls) if call.scope.history is not history)
+    if running := any(_name_of(call.key) == name for call in others):
+        _begun_at[name] = time.monotonic()
+    return running
