@@ -337,3 +337,35 @@ def test_results_survive_an_outage_that_outlasts_the_lease(cluster, late):
             cluster.start()
             assert handle.result_sync(60) == [True, True]
     assert sorted(calls) == [0, 1]
+
+
+@pytest.mark.parametrize("blocking", [False, True])
+async def test_what_a_stopped_call_returns_is_not_its_result(app, blocking):
+    tries = []
+
+    @app.task
+    async def write(run: Run):
+        def stop():
+            tries.append(run._live)
+            if len(tries) == 1:
+                run._live.stop("the lease has ended")
+
+        def on_thread():
+            stop()
+            return "part" if run.stopping else "whole"
+
+        async def on_loop():
+            try:
+                stop()
+                await asyncio.sleep(60 if len(tries) == 1 else 0)
+            except BaseException:
+                return "part"
+            return "whole"
+
+        try:
+            return await run.step("draft", on_thread if blocking else on_loop)
+        finally:
+            await asyncio.to_thread(until, lambda: not run._live.root.running)
+
+    async with app.worker():
+        assert await write.call() == "whole"

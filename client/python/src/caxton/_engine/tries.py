@@ -196,6 +196,8 @@ async def _inside(
             if thread.error or not inspect.isawaitable(thread.result()):
                 return None
         if not finished:
+            # The code may catch the cancellation and return part of its result.
+            scope.incomplete |= scope.closed
             task.cancel()
 
     if scope.owner and not is_blocking() and (task := asyncio.current_task()):

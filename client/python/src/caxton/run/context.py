@@ -57,7 +57,10 @@ class RunContext:
     @property
     def stopping(self) -> bool:
         """Whether the calling code's result is no longer wanted. Check it in long blocking work."""
-        return self._live.scope().closed
+        scope = self._live.scope()
+        # Code that has seen this may return early, so what it returns must not be recorded.
+        scope.incomplete |= (closed := scope.closed)
+        return closed
 
     def scope(self: Self, name: object) -> Self:
         """Returns a view whose keys begin with `name/`, for a loop iteration or a helper."""
