@@ -3,6 +3,7 @@ package io.caxton.client.durable;
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.agent.effect.CapturedValues;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.effect.UnusableResult;
 import io.caxton.client.codec.Codec;
@@ -16,7 +17,10 @@ import java.util.concurrent.Callable;
  * code.
  */
 record EncodedCall(LiveRun run, Codec codec, String key, Type type, EffectCall<?> code)
-    implements Callable<ByteString>, EffectCall<ByteString>, UnusableResult.Reader {
+    implements CapturedValues.Wrapper,
+        Callable<ByteString>,
+        EffectCall<ByteString>,
+        UnusableResult.Reader {
   /** Calls a step, whose code takes no argument. */
   @Override
   public ByteString call() throws Exception {

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DrainingRunsTest extends WorkflowTestBase {
   private final CompletableFuture<String> gate = new CompletableFuture<>();
@@ -34,6 +37,33 @@ class DrainingRunsTest extends WorkflowTestBase {
     assertThat(handle.result(PATIENCE)).isEqualTo(payer);
     assertThat(calls).containsExactly("think", "nested", payer);
     assertThat(ended(handle.id()).getFailuresCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldNotRecordWhatInterruptedCodeReturns(boolean step) throws Exception {
+    Callable<String> body =
+        () -> {
+          try {
+            return note("try") + gate.get();
+          } catch (InterruptedException stopped) {
+            return "truncated";
+          }
+        };
+    WorkflowHandler<String, String> handler =
+        (run, input) ->
+            step
+                ? run.step("read", String.class, body)
+                : run.effect("read", String.class, call -> body.call());
+    Worker old =
+        closing(
+            Worker.builder(client).closeGrace(Duration.ofMillis(1)).handle(FLOW, handler).start());
+    var handle = FLOW.submit(client, "");
+    soon().until(() -> calls.size() == 1);
+    old.close();
+    gate.complete(" again");
+    serve(FLOW, handler);
+    assertThat(handle.result(PATIENCE)).isEqualTo("try again");
   }
 
   private WorkflowHandler<String, String> handler(String worker, EffectPolicy policy) {

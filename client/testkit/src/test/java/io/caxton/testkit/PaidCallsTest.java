@@ -168,12 +168,18 @@ class PaidCallsTest extends WorkflowTestBase {
   @Test
   void shouldRecordAResultThatArrivesAfterTheLease() {
     CompletableFuture<String> answer = new CompletableFuture<>();
+    // With a long lease, no renewal interrupts the call before it returns.
     Agent agent =
-        agent(
-            "flow",
-            FLOW.taskHandler(
-                (run, input) ->
-                    run.effect("pay", String.class, call -> note("sent") + answer.join())));
+        closing(
+            Agent.builder(client)
+                .id("flow")
+                .queues("flow")
+                .lease(Duration.ofMinutes(5))
+                .handler(
+                    FLOW.taskHandler(
+                        (run, input) ->
+                            run.effect("pay", String.class, call -> note("sent") + answer.join())))
+                .start());
     RunHandle<String> handle = FLOW.submit(client, "");
     soon().until(() -> !calls.isEmpty());
     agent.drain();

@@ -1,6 +1,5 @@
 package io.caxton.client.agent.effect;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.cache.CacheBuilder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tells a branch that queues behind other runs from one that a code change has removed. */
 final class Contention {
   private static final long QUIET_MILLIS = 5_000;
-  private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
   /** The latest use of a name, and the time of the latest use by any other run. */
   private record Use(String run, long millis, long otherMillis) {
@@ -26,14 +24,14 @@ final class Contention {
   static void note(Operation operation) {
     String run = operation.scope.live.history.runId;
     USES.compute(
-        DIGITS.removeFrom(operation.key),
+        Keys.withoutDigits(operation.key),
         (name, last) ->
             new Use(
                 run, Threads.millis(), last == null ? -Threads.FOREVER : last.millisExcept(run)));
   }
 
   static void running(Operation operation) {
-    RUNNING.put(operation, DIGITS.removeFrom(operation.key));
+    RUNNING.put(operation, Keys.withoutDigits(operation.key));
   }
 
   static void ended(Operation operation) {
@@ -43,7 +41,7 @@ final class Contention {
 
   /** Whether other runs of this process are passing a limiter at which this key may wait. */
   static boolean isQueued(String key, String run) {
-    String name = DIGITS.removeFrom(key);
+    String name = Keys.withoutDigits(key);
     boolean running =
         RUNNING.entrySet().stream()
             .anyMatch(

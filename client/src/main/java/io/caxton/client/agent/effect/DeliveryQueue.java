@@ -12,6 +12,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -89,9 +90,9 @@ final class DeliveryQueue {
     history = scope.live.history;
     prefix = scope.prefix;
     activity = scope.activity;
-    pace = new Pace(scope);
+    pace = new Pace(scope, scope.live.replays());
     expiredWaits = new ExpiredWaits(scope);
-    nestedPatienceMillis = scope.live.wasOvertaken() ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
+    nestedPatienceMillis = scope.live.replays() > 0 ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
     expected = new ArrayDeque<>(history.begunIn(prefix));
     replaying = prefix.isEmpty() ? !history.entries.isEmpty() : !expected.isEmpty();
   }
@@ -232,10 +233,17 @@ final class DeliveryQueue {
   }
 
   private boolean isQueued(Operation head) {
+    // A sibling that waits for its turn may hold the permit, and then waiting cannot help.
+    Set<String> holders =
+        open.stream()
+            .filter(each -> each.hasCode() && each.number != 0)
+            .map(each -> Keys.withoutDigits(each.key))
+            .collect(Collectors.toSet());
     if (expected.stream()
         .takeWhile(each -> each.getOrigin().getTurn() <= head.number)
         .filter(
             each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overtakes(head, each))
+        .filter(each -> !holders.contains(Keys.withoutDigits(each.getKey())))
         .noneMatch(each -> Contention.isQueued(each.getKey(), history.runId))) {
       return false;
     }
@@ -289,7 +297,7 @@ final class DeliveryQueue {
     }
     expiredWaits.delivering(operation);
     if (inOrder) {
-      pace.delivered(operation.outcome);
+      pace.delivered(operation);
       heap.remove();
       position = Math.max(position, operation.number);
     }

@@ -64,6 +64,7 @@ final class Effect {
     tries = new Tries(operation, policy);
     pauses = new TryPauses(live, operation);
     operation.says = policy.says();
+    live.arguments.note(operation, call);
   }
 
   RecordedEffect run() {
@@ -238,6 +239,7 @@ final class Effect {
 
   /** Makes the call if the cluster lets this try begin. */
   private void attempt(int number, String settled) {
+    live.arguments.check(operation);
     live.drain.pass(operation, policy);
     RunItem.Builder intent =
         RunItem.newBuilder()

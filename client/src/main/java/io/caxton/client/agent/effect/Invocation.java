@@ -43,6 +43,7 @@ final class Invocation {
   final OutputWriter output = new OutputWriter(this);
   final AdapterOutcomes adapters = new AdapterOutcomes();
   final ForeignWaits foreignWaits = new ForeignWaits(this);
+  final ArgumentGuard arguments = new ArgumentGuard(this);
   final DrainGate drain = new DrainGate(this);
   final Rechecks rechecks = new Rechecks(this);
 
@@ -364,7 +365,20 @@ final class Invocation {
 
   private void replayAgain(Scope scope, String key) {
     String problem =
-        "the handler reached '" + key + "' too late to observe it in its recorded order";
+        "the handler reached '"
+            + key
+            + "' too late to observe it in its recorded order. Use run.sleep for timers, and"
+            + " run.any where the order of branches matters";
+    replayIfAllowed(scope, problem);
+    scope.queue().overtaken.clear();
+    LOG.log(
+        Level.WARNING,
+        "run " + history.runId + " continues as if its code had changed: " + problem);
+  }
+
+  /** Ends the attempt for a slower replay, and returns only if those are used up. */
+  void replayIfAllowed(Scope scope, String problem) {
+    check(scope);
     int count = REPLAYS.merge(localId(), 1, Integer::sum);
     if (count <= REPLAYS_MAX) {
       throw fail(
@@ -373,14 +387,10 @@ final class Invocation {
               problem),
           scope);
     }
-    scope.queue().overtaken.clear();
-    LOG.log(
-        Level.WARNING,
-        "run " + history.runId + " continues as if its code had changed: " + problem);
   }
 
-  boolean wasOvertaken() {
-    return REPLAYS.containsKey(localId());
+  int replays() {
+    return REPLAYS.getOrDefault(localId(), 0);
   }
 
   /** Names the run in this process, whose fleets and clusters can have equal run ids. */

@@ -1,5 +1,6 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
 import io.caxton.v1.EntryKind;
 import java.nio.charset.StandardCharsets;
@@ -35,5 +36,10 @@ public final class Keys {
   /** Eight characters that stand for a key where it may not fit. */
   static String digest(String key) {
     return Hashing.murmur3_32_fixed().hashString(key, StandardCharsets.UTF_8).toString();
+  }
+
+  /** What the keys of a loop or fan-out have in common. */
+  static String withoutDigits(String key) {
+    return CharMatcher.inRange('0', '9').removeFrom(key);
   }
 }

@@ -15,6 +15,11 @@ final class Pace {
   /** Limits what the spacing adds to a pass to one second. */
   private static final int SPACINGS_MAX = 50;
 
+  /** The time for a branch to pass its outcome through threads that the engine cannot see. */
+  private static final long HAND_OVER_MILLIS = 4;
+
+  private static final int HAND_OVERS_MAX = 100;
+
   private static final long SLEEP_MILLIS_MAX = 30_000;
 
   /** For a thread that may be waiting for the very outcome that is held back. */
@@ -24,15 +29,23 @@ final class Pace {
   private RecordedEffect last;
   private int spacings;
   private boolean spaced;
+  private final long handOverMillis;
+  private int handOvers;
+  private long handedOverMillis;
 
   /** Converts {@link Threads#millis} to the time of the history. */
   private long offsetMillis = -Threads.FOREVER;
 
-  Pace(Scope scope) {
+  Pace(Scope scope, int replays) {
+    handOverMillis = HAND_OVER_MILLIS << (2 * Math.min(replays, 3));
     this.scope = scope;
   }
 
-  void delivered(RecordedEffect entry) {
+  void delivered(Operation operation) {
+    if (operation.caller != null && isBranch(operation.caller) && handOvers++ < HAND_OVERS_MAX) {
+      handedOverMillis = Threads.millis() + handOverMillis;
+    }
+    RecordedEffect entry = operation.outcome;
     last = entry;
     spacings += spaced ? 1 : 0;
     spaced = false;
@@ -42,6 +55,9 @@ final class Pace {
   boolean isEarly(Operation next) {
     if (last == null) {
       return false;
+    }
+    if (Threads.millis() < handedOverMillis) {
+      return true;
     }
     Activity activity = scope.activity;
     if (spacings < SPACINGS_MAX && activity.isPausing(SPACING_MILLIS, this::isBranch)) {

@@ -220,6 +220,11 @@ final class Tries {
                   .<Callable<T>>map(state -> () -> state.around(operation, code))
                   .orElse(code));
     } finally {
+      synchronized (live.lock) {
+        live.interrupted();
+        // Code that Caxton has interrupted may return a truncated result or an error text.
+        scope.incomplete |= scope.closed && !scope.returned;
+      }
       live.finish(scope);
       before.bind();
     }

@@ -12,7 +12,7 @@ class PaceTest {
   @Test
   void shouldDelayOnlyAFewOfManySleepingBranches() {
     Scope scope = new Scope(null, "");
-    Pace pace = new Pace(scope);
+    Pace pace = new Pace(scope, 0);
     Operation next = new Operation(scope, "step", EntryKind.ENTRY_KIND_STEP);
     next.outcome = RecordedEffect.getDefaultInstance();
     Thread branch =
@@ -22,7 +22,7 @@ class PaceTest {
     }
     int delayed = 0;
     for (int i = 0; i < 1_000; i++) {
-      pace.delivered(next.outcome);
+      pace.delivered(next);
       scope.activity.enter(branch);
       delayed += pace.isEarly(next) ? 1 : 0;
     }
