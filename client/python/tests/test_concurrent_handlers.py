@@ -5,6 +5,7 @@ import concurrent.futures
 import math
 import queue
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor, as_completed
 
 import anyio
@@ -512,7 +513,7 @@ async def test_no_deadline_overtakes_a_recorded_effect_that_queues_in_a_replay(a
 async def test_an_attempt_that_timed_out_gets_its_time_again(app):
     @app.task(backoff=0)
     async def fetch(run: Run):
-        await asyncio.wait_for(asyncio.Semaphore(run.attempt - 1).acquire(), 0.2)
+        await asyncio.wait_for(run.step("model", asyncio.Semaphore(run.attempt - 1).acquire), 2)
         return run.attempt
 
     async with app.worker():
@@ -551,3 +552,40 @@ async def test_a_stopping_worker_leaves_a_held_effect_to_the_next_one(app):
     async with app.worker():
         await handle.result()
     assert calls == [1]
+
+
+@pytest.mark.parametrize(
+    "where",
+    [
+        "limiter",
+        "step",
+        "wrapped",
+        *(pytest.param(each, marks=pytest.mark.long) for each in ("added", "removed")),
+    ],
+)
+async def test_a_timeout_keeps_its_outcome_wherever_it_is(app, where):
+    seen, late = [], asyncio.Event()
+
+    @app.task
+    async def buy(run: Run):
+        async def quote():
+            try:
+                return await asyncio.wait_for(run.effect("quote", lambda call: late.wait()), 1)
+            except asyncio.TimeoutError:
+                late.set()
+
+        async def choose():
+            seen.append((await asyncio.gather(quote(), run.step("other", late.wait)))[0])
+            await run.sleep("pause", 0.05)
+            replay(run)
+
+        if where == "limiter":
+            await asyncio.wrap_future(ThreadPoolExecutor().submit(time.sleep, 0.05))
+        if (where, run.attempt) in [("added", 2), ("removed", 1)]:
+            await asyncio.wait_for(run.step("moderate", int), 30)
+        limit = 600 if (where, run.attempt) == ("wrapped", 2) else None
+        await asyncio.wait_for(run.step("tool", choose) if where == "step" else choose(), limit)
+
+    async with app.worker():
+        await buy.call()
+    assert seen == [None, None]

@@ -9,6 +9,7 @@ import { gunzip, gzip } from "node:zlib";
 import Bottleneck from "bottleneck";
 import { RetryAfter, type Run } from "caxton-sdk";
 import PQueue from "p-queue";
+import pTimeout from "p-timeout";
 import { cases, gate } from "./serving.js";
 
 type Limit = (job: () => Promise<unknown>) => Promise<unknown>;
@@ -150,6 +151,37 @@ cases(0, {
     });
     await assert.rejects(outcome, /'primary' in place of the recorded 'fallback'/);
     assert.deepEqual(paid, ["fallback"]);
+  },
+
+  async "a timeout keeps its outcome in a step, and after an added version marker"({ call }) {
+    const check = async (nested: boolean) => {
+      const seen: unknown[] = [];
+      const late = gate();
+      await call(async (run) => {
+        const choose = async () => {
+          const quote = run.effect("quote", () => late.opened);
+          const winner = await Promise.race([quote, sleep(300, "late")]);
+          late.open();
+          await quote;
+          seen.push(winner);
+          await run.sleep("pause", 20);
+          if (seen.length === 1) throw new Error("once more");
+        };
+        if (run.attempt > 1) await run.version("v", 1);
+        await (nested ? run.step("tool", choose, { backoff: 0 }) : choose());
+      });
+      assert.deepEqual(seen, ["late", "late"]);
+    };
+    await Promise.all([check(true), check(false)]);
+  },
+
+  async "a wait that p-timeout gave up consumes no signal"({ call, signal }) {
+    const result = await call(async (run) => {
+      await pTimeout(run.signal("x"), { milliseconds: 50 }).catch(String);
+      await run.step("send", () => signal(run, "x", 7));
+      return run.signal("again", { name: "x" });
+    });
+    assert.equal(result, 7);
   },
 
   async "a loop of immediates sees the outcome that it polls for"({ call }) {

@@ -191,13 +191,16 @@ class Handler:
             args += (
                 await decode_once(run._live, "caxton-input", data, self.input_type, what, strict),
             )
-        detours, activity = Detours(run._live), run._live.root.activity
-        activity.on_detour, activity.on_thread_timeout = detours.start, detours.thread_timed_out
+        detours = run._live.root.activity.detours = Detours(run._live, run._live.root)
         run._live.root.queue.reacting = True
-        if self.blocking:
-            result = await invoke(self._function, run.sync, *args)
-        else:
-            result = await self._function(run, *args)
+        try:
+            if self.blocking:
+                result = await invoke(self._function, run.sync, *args)
+            else:
+                result = await self._function(run, *args)
+        except Exception as error:
+            detours.failed(error)
+            raise
         return await run.client._pack(
             result, self.output_type, f"the result of '{run.queue}'", sort=False
         )

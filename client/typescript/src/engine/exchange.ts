@@ -95,7 +95,13 @@ export class Exchange {
 
   async receive(outcomes: pb.RunOutcomes, written: pb.RunResult[] = []): Promise<void> {
     const entries = new Map<string, Entry>();
-    for (const { effect } of written) if (effect.key) entries.set(effect.key, effect);
+    for (const [index, { effect }] of written.entries()) {
+      const { key, origin, step } = this.#queued[index]!.item;
+      // The response to a recorded value has only what the request does not.
+      if (step && !effect.key && effect.outcome)
+        Object.assign(effect, { key, origin, result: step.result, kind: pb.EntryKind.VALUE });
+      if (effect.key) entries.set(effect.key, effect);
+    }
     for (const entry of outcomes.entries) {
       const known = this.history.entries.get(entry.key)?.outcome ?? 0;
       if (entries.has(entry.key) || !known || known < entry.outcome) entries.set(entry.key, entry);

@@ -9,10 +9,14 @@ const resourceCallbacks = {
   trackPromises: false,
   init(_id: number, type: string, _trigger: number, resource: Timeout) {
     const live = type !== "PROMISE" && currentInvocation();
-    if (!live || live.scope().owner || live.root.closed) return;
-    if (type !== "Timeout") live.scheduler.jobs.add(type, resource);
+    if (!live) return;
+    const scope = live.scope();
+    if (scope.closed) return;
+    if (type !== "Timeout") {
+      if (!scope.owner) live.scheduler.jobs.add(type, resource);
+    }
     // The idle timers of sockets are unreferenced from the start.
-    else if (!resource._repeat && resource.hasRef()) live.scheduler.timers.add(resource);
+    else if (!resource._repeat && resource.hasRef()) live.scheduler.timersOf(scope).add(resource);
   },
 };
 

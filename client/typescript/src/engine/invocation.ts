@@ -254,10 +254,11 @@ export class Invocation {
       problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the changed operation a new key`;
     if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
     if (scope.queue.overtaken?.has(key)) this.#replayAgain(scope, key);
-    if (!scope.owner) this.scheduler.timers.before("begun", key);
+    const timers = this.scheduler.timersOf(scope);
+    timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
     operation.lostContext = scope !== current.getStore();
-    if (!scope.owner) operation.origin.timerMillis = this.scheduler.timers.shortestPending();
+    operation.origin.timerMillis = timers.shortestPending();
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);

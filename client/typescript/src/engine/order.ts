@@ -14,6 +14,7 @@ const LAG_MILLIS_MAX = 2 ** 30;
 /** An operation's place in the order. */
 export interface Ticket {
   readonly key: string;
+  readonly isLocal: boolean;
   origin: pb.Origin;
   /** The number of its outcome, once that is known. */
   number?: number;
@@ -92,10 +93,16 @@ export class DeliveryQueue<T extends Ticket> {
     noteBegun(ticket.key, !this.reacting);
   }
 
-  /** Whether a timer of this length had not ended before an operation that the replay waits for. */
-  holdsTimer(millis: number): boolean {
+  /** Whether a timer, which may be the deadline of `guarded`, ends only because the replay waits. */
+  holdsTimer(millis: number, guarded?: T): boolean {
     const missing = this.#missing();
-    if (missing?.origin.timerMillis !== millis || missing.origin.lagMillis >= millis) return false;
+    if (!missing) return false;
+    const { turn, lagMillis, timerMillis } = missing.origin;
+    const origin = guarded && this.history.entries.get(guarded.key)?.origin;
+    const stalled = origin
+      ? (origin.turn - turn || origin.lagMillis - lagMillis) > 0
+      : guarded?.admitted?.done === false;
+    if (!(stalled || timerMillis === millis) || lagMillis >= millis) return false;
     return this.#isBehind(missing) || this.#isQueued(missing);
   }
 
@@ -135,7 +142,10 @@ export class DeliveryQueue<T extends Ticket> {
     const [number, head] = first;
     if (!missing || missing.origin.turn > number) return this.#take(head, true);
     // An operation that newer code added may be what keeps a branch from the missing one.
-    const added = [...(this.#inserted ?? [])].filter((each) => number < each.origin.insertedAt);
+    const added = [...(this.#inserted ?? [])].filter(
+      // A call also precedes newer outcomes, such as a sleep that once lost and is now overdue.
+      (each) => (each.isLocal ? missing.origin.turn - 1 : number) < each.origin.insertedAt,
+    );
     if (added.length) {
       const [earliest] = added.filter((each) => each.number).sort((a, b) => a.number! - b.number!);
       return earliest ? this.#take(earliest, false) : this.#admit(true);

@@ -63,6 +63,9 @@ export function watchSignal(
 ): void {
   const interest = track(promise);
   interest.changed = () => changed(interest.lost);
+  // p-timeout uses no race, but calls this method when it gives up.
+  const cancel = () => Object.assign(interest, { races: 0, read: false }).changed!();
+  Reflect.defineProperty(promise, "cancel", { value: cancel });
   const named = waitsFor(scope, operation);
   const [last, use] = named.last ?? [];
   // A wait that the handler has only prepared cannot have lost, so it keeps its precedence.

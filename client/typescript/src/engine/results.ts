@@ -103,7 +103,7 @@ export async function write(
   scheduler.writes++;
   if (!journal.held.done) scheduler.advance();
   try {
-    const marker = scheduler.timers.written;
+    const marker = operation.scope.timers?.written;
     if (marker?.done === false && !item.end) await marker.wait(Infinity, scheduler.closed);
     // A replay skips a recorded operation, so what it said must be durable.
     const result = await (item.begin

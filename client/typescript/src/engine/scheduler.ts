@@ -49,19 +49,25 @@ export class Scheduler {
     private readonly host: Host,
   ) {
     this.exchange = new Exchange(journal, history, (entry) => this.learn(entry));
-    this.timers = new Timers(history, {
-      hasOpenOperations: () => root.used && root.queue.open.size > 0,
-      hasBegun: (key) => root.queue.begun.has(key),
-      holdsBack: (millis) =>
-        !root.closed &&
-        ((this.#unsettled.has(root) && root.queue.isReplaying) || root.queue.holdsTimer(millis)),
-      advance: () => this.advance(root),
+    this.timers = this.timersOf(root);
+  }
+
+  timersOf(scope: Scope): Timers {
+    return (scope.timers ??= new Timers(this.history, scope.prefix, {
+      hasOpenOperations: () => scope.used && scope.queue.open.size > 0,
+      hasBegun: (key) => scope.queue.begun.has(key),
+      holdsBack: (millis, key) =>
+        scope.used &&
+        !scope.closed &&
+        ((this.#unsettled.has(scope) && scope.queue.isReplaying) ||
+          scope.queue.holdsTimer(millis, this.operations.get(key))),
+      advance: () => this.advance(scope),
       write: (item) => {
-        if (journal.olderCluster || root.returned) return undefined;
+        if (this.journal.olderCluster || scope.returned) return undefined;
         this.exchange.queue(item);
         return this.exchange.written;
       },
-    });
+    }));
   }
 
   get pin(): Pin {
@@ -161,7 +167,7 @@ export class Scheduler {
     for (const scope of this.#unsettled) {
       const over = scope.closed || (this.ended.done && !scope.owner);
       if (!over && !mayWake && scope.queue.backlog) return this.advance(scope);
-      if (!over && !scope.owner && this.timers.replayNext()) return this.advance(scope);
+      if (!over && scope.timers?.replayNext()) return this.advance(scope);
       const next = over ? Stall.IDLE : scope.queue.next(!scope.returned);
       if (typeof next === "object") return this.#deliver(next);
       if (next === Stall.IDLE) this.#unsettled.delete(scope);
@@ -177,7 +183,10 @@ export class Scheduler {
   #deliver(operation: Operation): void {
     this.advance(operation.scope);
     if (this.unread(operation)) return;
-    if (!operation.scope.owner) this.timers.before("delivered", operation.key);
+    operation.scope.timers?.before(
+      operation.origin.insertedAt ? "inserted" : "delivered",
+      operation.key,
+    );
     this.jobs.reset();
     this.beforeDelivery?.(operation);
     operation.delivered = true;

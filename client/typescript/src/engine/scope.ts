@@ -6,6 +6,7 @@ import { pb } from "../protocol/index.js";
 import { calls } from "./contention.js";
 import type { Entry, History } from "./history.js";
 import { DeliveryQueue, type Ticket } from "./order.js";
+import type { Timers } from "./timers.js";
 
 export const current = new AsyncLocalStorage<Scope | undefined>();
 
@@ -39,6 +40,7 @@ export class Scope {
   waitedUntil = 0;
   /** The outcome to which its code is reacting. */
   delivering?: Operation;
+  timers?: Timers;
   // These are created on demand, because most steps need none of them.
   #running?: Set<Operation>;
   #waiters?: Set<Waiter>;

@@ -1,9 +1,10 @@
-// Gives the plain timers of a handler the same place among its outcomes in every pass.
+// Gives the plain timers of a handler or step the same place among its outcomes in every pass.
 import { AsyncResource } from "node:async_hooks";
 import { warn } from "../failures.js";
 import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
 import type { Item } from "./journal.js";
+import { KEY_CHARACTERS_MAX } from "./keys.js";
 
 const PREFIX = "caxton-timer-";
 // Polling loops and timeouts that are never cleared must not use up the run's entries.
@@ -40,7 +41,7 @@ interface Engine {
   hasOpenOperations(): boolean;
   hasBegun(key: string): boolean;
   /** Whether a timer of this length would overtake what an earlier pass has recorded. */
-  holdsBack(millis: number): boolean;
+  holdsBack(millis: number, lastBegun: string): boolean;
   advance(): void;
   write(item: Item): Latch | undefined;
 }
@@ -55,7 +56,8 @@ export class Timers {
   readonly #pending = new Set<Timeout>();
   // A replay keeps the timers of the events that its markers name.
   readonly #byEvent = new Map<string, Watched[]>();
-  #peers = { count: 0 };
+  #peers: { count: number; next?: string } = { count: 0 };
+  #eventBeforeBegin = "";
   #recorded?: Map<string, Marker[]>;
   #markers = 0;
   #next: Marker = { delivered: "", begun: "", names: [] };
@@ -64,14 +66,18 @@ export class Timers {
 
   constructor(
     private readonly history: History,
+    private readonly prefix: string,
     private readonly engine: Engine,
-  ) {}
+  ) {
+    this.load();
+  }
 
   load(): void {
-    for (const { result } of this.history.begunIn(PREFIX)) {
+    for (const { result } of this.history.begunIn(this.prefix + PREFIX)) {
       const marker = JSON.parse(result.toString()) as Marker;
       const recorded = (this.#recorded ??= new Map<string, Marker[]>());
-      if (!recorded.get(marker.delivered)?.push(marker)) recorded.set(marker.delivered, [marker]);
+      for (const key of new Set([marker.delivered, marker.begun]))
+        if (!recorded.get(key)?.push(marker)) recorded.set(key, [marker]);
       for (const [event] of marker.names) this.#byEvent.set(event, []);
       this.#markers++;
     }
@@ -81,6 +87,7 @@ export class Timers {
     const millis = timer._idleTimeout;
     const callback = Reflect.get(timer, "_onTimeout");
     const event = this.#lastEvent;
+    const { begun } = this.#next;
     const peers = this.#peers;
     const index = peers.count++;
     const call = () => {
@@ -90,8 +97,9 @@ export class Timers {
       callback.apply(timer, timer._timerArgs ?? []);
     };
     timer._onTimeout = () => {
-      if (this.engine.holdsBack(millis)) return void timer.refresh();
-      this.#contested ||= this.engine.hasOpenOperations() || this.hasPending(timer);
+      if (this.engine.holdsBack(millis, peers.next ?? begun)) return void timer.refresh();
+      this.#contested ||=
+        this.engine.hasOpenOperations() || (!this.prefix && this.hasPending(timer));
       if (this.#next.names.push([event, index, peers.count, millis]) === NAMES_MAX) this.#flush();
       call();
     };
@@ -120,8 +128,17 @@ export class Timers {
   }
 
   /** Call this before the handler begins an operation or observes an outcome. */
-  before(event: "begun" | "delivered", key: string): void {
+  before(event: "begun" | "delivered" | "inserted", key: string): void {
     this.#flush();
+    // An operation that new code has added must not move the recorded timers.
+    if (event === "inserted") {
+      if (this.#lastEvent === `begun ${key}`) this.#lastEvent = this.#eventBeforeBegin;
+      return;
+    }
+    if (event === "begun") {
+      this.#eventBeforeBegin = this.#lastEvent;
+      if (this.#peers.count && !this.#lastEvent.startsWith("begun")) this.#peers.next = key;
+    }
     this.#next[event] = key;
     this.#lastEvent = `${event} ${key}`;
     if (this.#peers.count) this.#peers = { count: 0 };
@@ -129,7 +146,14 @@ export class Timers {
 
   /** Ends the next timer that an earlier pass saw end here, and returns whether there was one. */
   replayNext(): boolean {
-    for (const { begun, names } of this.#recorded?.get(this.#next.delivered) ?? []) {
+    if (!this.#recorded) return false;
+    const here = [this.#next.delivered, this.#next.begun].flatMap(
+      (key) => this.#recorded!.get(key) ?? [],
+    );
+    for (const { delivered, begun, names } of here) {
+      // New code may have removed the operation that came before.
+      const removed = begun === this.#next.begun && delivered && !this.engine.hasBegun(delivered);
+      if (delivered !== this.#next.delivered && !removed) continue;
       if (begun && !this.engine.hasBegun(begun)) continue;
       for (const [at, name] of names.entries()) {
         const found = this.#find(name);
@@ -165,12 +189,13 @@ export class Timers {
         `run ${this.history.runId} has recorded plain timers ${MARKERS_MAX} times, so later ones may end ` +
           "in another order in a replay. Use run.sleep or the timeout option of a step",
       );
-    if (this.#markers > MARKERS_MAX) return;
+    const key = this.prefix + PREFIX + this.#markers;
+    if (this.#markers > MARKERS_MAX || key.length > KEY_CHARACTERS_MAX) return;
     this.written = this.engine.write({
-      key: PREFIX + this.#markers,
+      key,
       step: { value: true, result: Buffer.from(JSON.stringify(this.#next)) },
       // The entry counts as nested, so no replay waits for the handler to begin it.
-      origin: { turn: 1, scopeLength: PREFIX.length },
+      origin: { turn: 1, scopeLength: this.prefix.length + PREFIX.length },
     });
   }
 }

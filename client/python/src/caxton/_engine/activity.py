@@ -12,7 +12,7 @@ from contextvars import Context
 from typing import Any
 
 from caxton._engine.blocked import ThreadWatch, waits_only_for
-from caxton._engine.loop_hooks import Detour, watch
+from caxton._engine.loop_hooks import Recorder, watch
 from caxton._runtime import Job, Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
@@ -29,8 +29,8 @@ class Activity:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
         self.task_count = 0
-        self.on_detour: Callable[[bool], Detour | None] = lambda _: None
-        self.on_thread_timeout: Callable[[float], None] | None = None
+        self.detours: Recorder | None = None
+        self.in_call = False
         self.closed = False
         self.tasks: set[asyncio.Task[Any]] = set()
         # The threads and tasks that work for this code, and that can outlive its timeout.
@@ -148,7 +148,7 @@ class Activity:
             if not task.done():
                 task._log_destroy_pending = False  # type: ignore[attr-defined]
                 post(task.get_loop(), task.add_done_callback, _retrieve_exit)
-        self.watched, self.closed = False, True
+        self.watched, self.closed, self.detours = False, True, None
         self.tasks.clear()
         for thread in self.started:
             vars(thread).pop("_caxton_starter", None)

@@ -28,7 +28,7 @@ def watch(key: str) -> None:
 
 
 def note_begun(key: str, lagged: bool) -> None:
-    if _begun_at and not key.startswith("caxton-"):
+    if _begun_at and "caxton-" not in key:
         if lagged:
             _begun_at[_ANY_LAGGED] = time.monotonic()
         if (name := _name_of(key)) in _begun_at:
@@ -37,7 +37,7 @@ def note_begun(key: str, lagged: bool) -> None:
 
 def is_queued(key: str, history: object, waited: float) -> bool:
     """Whether other runs are passing a limiter at which the watched operation may wait."""
-    if waited > _SAME_KEY_SECONDS_MAX or key.startswith("caxton-"):
+    if waited > _SAME_KEY_SECONDS_MAX or "caxton-" in key:
         return False
     name, recently = _name_of(key), time.monotonic() - min(waited, _QUIET_SECONDS)
     signs = [name, _ANY_LAGGED] if waited < _OTHER_KEY_SECONDS_MAX else [name]

@@ -1,106 +1,215 @@
-"""Gives the end of a handler's plain timer or executor job a place among the outcomes."""
+"""Gives the end of a plain timer or executor job a place among a scope's outcomes."""
 
 import asyncio
-from collections.abc import Callable
+import itertools
+import json
 from contextvars import Context, copy_context
-from functools import cached_property, partial
+from functools import cached_property
+from typing import Any
 
-from caxton._engine import steps
+from caxton._engine import places
+from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
-from caxton._engine.loop_hooks import Detour
+from caxton._engine.keys import KEY_CHARACTERS_MAX
 from caxton._engine.operations import start_local, start_remote
-from caxton._engine.scope import Waiter
+from caxton._engine.pauses import admit
+from caxton._engine.places import Detour
+from caxton._engine.results import write
+from caxton._engine.scope import Operation, Scope, Waiter
+from caxton._log import unwrap
 from caxton._protocol import pb
-from caxton.errors import HandlerExit
+from caxton.errors import HandlerExit, RetryAfter
 
+_PREFIX = "caxton-timer-"
+_NAME_CHARACTERS_MAX = 32
 # A ticker must not record without end.
 _CHAIN_MAX = 16
 _RECORDED_MAX = 1000
 _HOLD_SECONDS = 0.5
+_TOLERANCE_MILLIS = 10
+_ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
 
 
 class Detours:
-    def __init__(self, live: Invocation) -> None:
-        self._live = live
-        self._recorded = 0
-        self._last_timeout = ""
-        # The turn that the last timer began, and how many timers in a row led to it.
-        self._chain = (0, 0)
+    """A replay ends a timer without waiting if it is certain which entry is that timer's."""
 
-    def start(self, deadline: bool) -> Detour | None:
-        """A `deadline` is a timer that limits something else."""
-        queue = self._live.root.queue
-        depth = self._chain[1] if self._chain[0] == queue.position else 0
-        if self._live.framework_keys or depth >= _CHAIN_MAX:
-            return None
-        if not (key := queue.name_detour(deadline)):
-            return None
-        entry = self._live.history.settled(key)
-        over = entry is not None and entry.outcome + 1 in self._acted_turns
-        return Detour(partial(self._end, key, depth, deadline), over)
+    _recorded = 0
+    _last_timeout = ""
+    # The turn that the last timer began, and how many timers in a row led to it.
+    _chain = (0, 0)
 
-    @cached_property
-    def _acted_turns(self) -> set[int]:
-        """A timeout that only failed an attempt gets its full time again in the next one."""
-        entries = self._live.history.begun_in("")
-        return {each.origin.turn for each in entries if not each.key.startswith("caxton-timer-")}
+    def __init__(self, live: Invocation, scope: Scope) -> None:
+        self._live, self._scope = live, scope
+        self._deadlines: list[Operation] = []
+
+    def start(self, detour: Detour) -> None:
+        places.locate(detour)
+        if not self._scope.owner and self._chain[0] == self._scope.queue.position:
+            detour.depth = self._chain[1]
+        if detour.millis is not None:
+            self._claim(detour, detour.name, same_length=detour.deadline)
+
+    def began(self, key: str) -> None:
+        for detour in places.reach(key):
+            detour.guards = key
+            if not detour.claimed and asyncio._get_running_loop() is detour.loop:
+                self._claim(detour, key, same_length=True)
+
+    def end(self, detour: Detour, held: bool = False) -> None:
+        detour.ended, scope = True, self._scope
+        if detour.claimed or detour.cancelled():
+            return None
+        if not self._can_record() or not scope.activity.watched:
+            return detour.resume()
+        if self._claim(detour, detour.guards) or self._claim(detour, detour.name):
+            return None
+        with self._live.lock:
+            if detour.deadline and (missing := scope.queue.missing()):
+                # Changed code can move a timer, but then it expires at the same point again.
+                record = self._records.get(missing.key)
+                if record and _has_length(record, detour) and self._is_reached(record):
+                    return self._open(detour, missing.key)
+                if scope.queue.holds_deadline(missing):
+                    return self._end_in(_HOLD_SECONDS, detour, held=True)
+            if held:
+                # The time that the replay has taken does not count.
+                return self._end_in((detour.millis or 0) / 1000, detour, held=False)
+            if self._matters(detour):
+                return self._open(detour, self._new_key(detour.name))
+        return detour.resume()
+
+    def failed(self, error: Exception) -> None:
+        """A timeout that only made the code fail gets its full time again in the next try."""
+        live, scope = self._live, self._scope
+        seen = [each for each in self._deadlines if each.delivered]
+        if not seen or not self._can_record():
+            return
+        causes = (first := unwrap(error), first.__context__)
+        timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
+        with live.lock:
+            last = max(live.history.entries[each.key].outcome for each in seen)
+            begun = [*live.history.begun_in(scope.prefix), *scope.running]
+            later = [each for each in begun if each.origin.turn > last and _PREFIX not in each.key]
+            if any(each.kind in _ACTING_KINDS for each in later):
+                return
+            if not timed_out and (later or isinstance(first, RetryAfter)):
+                return
+            for each in self._deadlines:
+                if not each.delivered or live.history.entries[each.key].outcome == last:
+                    # The entry counts as nested, so no replay waits for the code to begin it.
+                    origin = pb.Origin(turn=1, scope_length=len(each.key))
+                    item = pb.RunItem(key=each.key + VOID, origin=origin, step={"value": True})
+                    live.scheduler.exchange.queue(item)
 
     def thread_timed_out(self, seconds: float) -> None:
         """Makes a replay hold back the next outcome until this wait has expired again."""
-        live, root = self._live, self._live.root
+        live, scope = self._live, self._scope
         with live.lock:
-            key = f"caxton-timer-{root.queue.position}-thread"
+            key = f"{_PREFIX}{scope.queue.position}-thread"
             known = key in live.history.entries
-            useless = not root.queue.open or root.queue.missing() or self._recorded >= _RECORDED_MAX
-            if key in live.history.reached or (useless and not known) or not self._can_record():
+            useless = not scope.queue.open or scope.queue.missing() or self._is_full()
+            if scope.queue.has_begun(key) or (useless and not known) or not self._can_record():
                 return
             # A loop that polls needs only one entry between two outcomes.
             last = live.history.entries.get(self._last_timeout)
-            if last and last.outcome == root.queue.position:
+            if last and last.outcome == scope.queue.position:
                 return
-            self._last_timeout = key
-            self._recorded += 1
-            operation = live.open(root, key, pb.ENTRY_KIND_VALUE)
+            self._last_timeout, self._recorded = key, self._recorded + 1
+            operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
             operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
-            item = pb.RunItem(step=pb.RecordStep(value=True))
-            start_remote(live, operation, None if known else item)
-            live.scheduler.advance(root)
+            start_remote(live, operation, None if known else pb.RunItem(step={"value": True}))
+            live.scheduler.advance(scope)
 
-    def _can_record(self) -> bool:
-        live = self._live
-        over = live.root.returned or live.root.closed or live.ended.done
-        return not (over or live.journal.older_cluster or live.framework_keys)
+    @cached_property
+    def _records(self) -> dict[str, Any]:
+        prefix = self._scope.prefix
+        entries = self._live.history.begun_in(prefix)
+        own = [each for each in entries if each.key.startswith(prefix + _PREFIX) and each.result]
+        return {each.key: json.loads(each.result) for each in own}
 
-    def _end(self, key: str, depth: int, deadline: bool, resume: Callable[[], None]) -> None:
-        live, root = self._live, self._live.root
-        if not self._can_record():
-            return resume()
-        if key not in live.history.entries:
-            with live.lock:
-                missing = root.queue.missing() if deadline else None
-                held = missing and root.queue.holds_deadline(missing)
-            if held:
-                again = partial(copy_context().run, self._end, key, depth, deadline, resume)
-                Context().run(asyncio.get_running_loop().call_later, _HOLD_SECONDS, again)
-                return None
-            alone = not deadline and not root.queue.open and root.activity.has_one_task()
-            alone = alone and not root.activity.has_timers()
-            if alone or self._recorded >= _RECORDED_MAX:
-                root.queue.reacting |= alone
-                return resume()
+    @cached_property
+    def _keys_by_mark(self) -> dict[str, list[str]]:
+        keys: dict[str, list[str]] = {}
+        for key, record in self._records.items():
+            keys.setdefault(record["mark"], []).append(key)
+        return keys
 
-        def delivered(_: asyncio.Future[None]) -> None:
-            self._chain = root.queue.position, depth + 1
-            resume()
+    def _claim(self, detour: Detour, mark: str, same_length: bool = False) -> bool:
+        for key in self._keys_by_mark.get(mark, ()):
+            fits = not same_length or _has_length(self._records[key], detour)
+            if fits and not self._scope.queue.has_begun(key) and self._can_record():
+                self._open(detour, key)
+                return True
+        return False
+
+    def _matters(self, detour: Detour) -> bool:
+        scope = self._scope
+        if detour.guards:
+            return True
+        if detour.deadline:
+            return bool(scope.queue.open or not scope.owner) and not self._is_full()
+        alone = not scope.queue.open and scope.activity.has_one_task()
+        if alone and not scope.activity.has_timers():
+            scope.queue.reacting = True
+            return False
+        return detour.depth < _CHAIN_MAX and not self._is_full()
+
+    def _open(self, detour: Detour, key: str) -> None:
+        live, scope, earlier = self._live, self._scope, self._records.get(key)
+
+        async def record() -> None:
+            if not earlier:
+                await admit(live, operation)
+                fields = {"mark": detour.guards or detour.name, "millis": detour.millis}
+                result = json.dumps({**fields, "beside": beside}).encode()
+                await write(live, operation, pb.RunItem(step={"value": True, "result": result}))
+
+        def delivered(_: object = None) -> None:
+            self._chain = scope.queue.position, detour.depth + 1
+            # Otherwise the attempt has ended, or the entry is that of a timer in removed code.
+            detour.claimed = operation.delivered and self._is_reached(earlier)
+            if detour.claimed:
+                detour.resume()
+            elif detour.ended:
+                self.end(detour) if operation.delivered else detour.resume()
 
         try:
             with live.lock:
-                operation = live.open(root, key, pb.ENTRY_KIND_VALUE)
-                operation.waiters.append(waiter := Waiter(root))
+                others = (each.key for each in scope.queue.open if _PREFIX not in each.key)
+                beside = detour.guards or (next(others, "") if detour.deadline else "")
+                operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
+                operation.origin.lag_millis = detour.millis or operation.origin.lag_millis
+                operation.waiters.append(waiter := Waiter(scope))
         except HandlerExit:
-            return resume()
-        self._recorded += 1
-        # The waiter also wakes if the attempt ends, so a timer that other runs share is not lost.
+            return detour.resume() if detour.ended else None
+        detour.claimed, self._recorded = True, self._recorded + 1
+        if detour.deadline:
+            self._deadlines.append(operation)
         assert waiter.future
         waiter.future.add_done_callback(delivered)
-        start_local(live, operation, lambda: steps.value(live, operation, bytes))
+        start_local(live, operation, record)
+
+    def _is_reached(self, record: Any) -> bool:
+        return not (record and record["beside"]) or self._scope.queue.has_begun(record["beside"])
+
+    def _new_key(self, name: str) -> str:
+        keys = (f"{self._scope.prefix}{_PREFIX}{name}-{n}" for n in itertools.count(1))
+        entries, queue = self._live.history.entries, self._scope.queue
+        return next(key for key in keys if key not in entries and not queue.has_begun(key))
+
+    def _end_in(self, seconds: float, detour: Detour, held: bool) -> None:
+        Context().run(detour.loop.call_later, seconds, copy_context().run, self.end, detour, held)
+
+    def _is_full(self) -> bool:
+        return self._recorded >= _RECORDED_MAX
+
+    def _can_record(self) -> bool:
+        live, scope = self._live, self._scope
+        if len(scope.prefix) + _NAME_CHARACTERS_MAX > KEY_CHARACTERS_MAX:
+            return False
+        over = scope.returned or scope.closed or (live.ended.done and not scope.owner)
+        return not (over or live.journal.older_cluster or live.framework_keys)
+
+
+def _has_length(record: Any, detour: Detour) -> bool:
+    return bool(abs((record["millis"] or 0) - (detour.millis or 0)) <= _TOLERANCE_MILLIS)

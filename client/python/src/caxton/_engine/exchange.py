@@ -85,7 +85,8 @@ class Exchange:
             if (size := size + item.ByteSize()) > _BYTES_MAX and items:
                 break
             items.append(item)
-        if not items or (awaits and len(self._queued) == 1 and not items[0].HasField("spending")):
+        single = awaits and len(self._queued) == 1
+        if not items or (single and items[0].WhichOneof("action") not in ("spending", "step")):
             items = items or [pb.RunItem()]
             self._add_wait(items[0], awaits, suspend)
         self.in_flight = True
@@ -141,6 +142,13 @@ class Exchange:
             raise FinalFailure(f"'{_culprit(items, error).key}' was rejected: {error}") from None
 
     async def receive(self, outcomes: Message, written: Sequence[Message] = ()) -> None:
+        for index, result in enumerate(written):
+            # The response to a recorded value has only what the request does not.
+            if (item := self._queued[index][0]).HasField("step"):
+                known = pb.RecordedEffect(
+                    key=item.key, kind=pb.ENTRY_KIND_VALUE, origin=item.origin
+                )
+                result.effect.MergeFrom(known)
         entries = {result.effect.key: result.effect for result in written if result.effect.key}
         for entry in outcomes.entries:
             known = self._history.entries.get(entry.key)

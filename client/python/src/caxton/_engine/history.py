@@ -10,6 +10,10 @@ def is_settled(entry: Message) -> bool:
     return entry.state in (pb.EFFECT_STATE_DONE, pb.EFFECT_STATE_FAILED)
 
 
+# Ends the key of an entry that withdraws a recorded timeout.
+VOID = ":void"
+
+
 class History:
     def __init__(self, run_id: str) -> None:
         self.run_id = run_id
@@ -69,7 +73,10 @@ class History:
 
     def begun_in(self, prefix: str) -> list[Message]:
         """Returns the entries that earlier passes of a scope began, in the order of their turns."""
-        entries = [self.entries[key] for key in self._by_scope.get(prefix, ())]
+        keys = self._by_scope.get(prefix, ())
+        entries = [
+            self.entries[k] for k in keys if "caxton-" not in k or k + VOID not in self.entries
+        ]
         return sorted(entries, key=lambda entry: entry.origin.turn)
 
     def has_unreached(self, prefix: str) -> bool:

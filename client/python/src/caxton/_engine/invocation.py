@@ -19,6 +19,7 @@ from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.output import OutputWriter
+from caxton._engine.places import Place, place
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.suspension import Host
@@ -159,6 +160,7 @@ class Invocation:
             current_scope.set(scope),
             current_activity.set(scope.activity),
             worker_loop.set(self.loop),
+            place.set(Place()),
         ]
         try:
             yield
@@ -264,6 +266,8 @@ class Invocation:
                 operation = self.open(scope, key, kind)
                 if kind == pb.ENTRY_KIND_EFFECT and not scope.owner and not self.framework_keys:
                     self.arguments.note(operation, arguments)
+                if scope.activity.detours:
+                    scope.activity.detours.began(key)
                 if self.observer:
                     self.observer.began(operation, arguments)
                 return operation

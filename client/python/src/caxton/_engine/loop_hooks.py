@@ -7,22 +7,22 @@ Outside a handler's context they only pass the call on.
 import asyncio
 import math
 import threading
-from collections.abc import Callable
 from contextvars import ContextVar
 from functools import partial
-from typing import Any, NamedTuple, Protocol
+from typing import Any, Protocol
 
+from caxton._engine.places import Detour, fork, place
 from caxton._engine.task_order import NumberedTask, order_sets
 from caxton._runtime import Promise
 
 _DEADLINES = ("_on_timeout", "_release_waiter", "_handle_timeout", "_timeout")
 
 
-class Detour(NamedTuple):
-    # Takes the continuation of a timer or job that has ended, and calls it in its turn.
-    defer: Callable[[Callable[[], None]], None]
-    # An earlier pass has already waited for it.
-    over: bool
+class Recorder(Protocol):
+    def start(self, detour: Detour) -> None: ...
+    def end(self, detour: Detour) -> None: ...
+    def began(self, key: str) -> None: ...
+    def thread_timed_out(self, seconds: float) -> None: ...
 
 
 class Watcher(Protocol):
@@ -30,9 +30,9 @@ class Watcher(Protocol):
     task_count: int
     jobs: set[Promise[Any]]
     started: list[threading.Thread]
-    # Called when a timer or job starts.
-    on_detour: Callable[[bool], Detour | None]
-    on_thread_timeout: Callable[[float], None] | None
+    detours: Recorder | None
+    # The sleeps and jobs of a step are part of its I/O, so only its deadlines are recorded.
+    in_call: bool
     closed: bool
 
     def stir(self, loop: Any, task: object) -> None: ...
@@ -66,7 +66,7 @@ def _call_soon(loop: Any, plain: Any, callback: Any, *args: Any, context: Any = 
 
 
 def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
-    if not (activity := current_activity.get()) or not activity.watched or len(args) < 2:
+    if not (activity := current_activity.get()) or activity.closed or len(args) < 2:
         return plain(*args, **options)
     when, callback, *rest = args
     owner, name = getattr(callback, "__self__", None), getattr(callback, "__name__", "")
@@ -74,14 +74,20 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     task: Any = asyncio.current_task(loop)
     # A task that only sleeps is a member of a race.
     limits = name in _DEADLINES or (task and getattr(task.get_coro(), "__name__", "") == "sleep")
+    if not limits and not activity.watched:
+        return plain(*args, **options)
     # The timer of a limiter object serves all runs.
-    shared = owner is not None and not limits and "asyncio" not in type(owner).__module__
-    detour = None if shared and not asyncio.isfuture(owner) else activity.on_detour(bool(limits))
+    own = owner is None or asyncio.isfuture(owner) or "asyncio" in type(owner).__module__
+    detours = activity.detours if limits or (own and not activity.in_call) else None
+    over = False
 
     def resume() -> None:
-        if timer.cancelled():
+        nonlocal over
+        if detour.cancelled():
             return
-        if detour and detour.over and name == "_timeout" and owner and hasattr(owner, "deadline"):
+        over = True
+        timer.cancel()
+        if not detour.ended and name == "_timeout" and owner and hasattr(owner, "deadline"):
             # An AnyIO cancel scope compares its deadline with the clock.
             owner.deadline = -math.inf
         else:
@@ -89,15 +95,18 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
 
     def ring() -> None:
         activity.remove_timer(timer)
-        activity.stir(loop, None)
-        if detour:
-            detour.defer(resume)
+        if activity.watched:
+            activity.stir(loop, None)
+        if detours:
+            detours.end(detour)
         else:
             callback(*rest)
 
-    # uvloop returns no timer for a delay of 0.
-    timer = plain(now + 0.001 if detour and detour.over else when, ring, **options)
-    activity.add_timer(loop, timer)
+    activity.add_timer(loop, timer := plain(when, ring, **options))
+    millis = round(max(0, min(1000 * (when - now), 1 << 30)))
+    detour: Detour = Detour(loop, resume, lambda: over or timer.cancelled(), millis, bool(limits))
+    if detours:
+        detours.start(detour)
     return timer
 
 
@@ -105,9 +114,13 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
     if not (activity := current_activity.get()):
         return plain(coro, **options)
     number = activity.task_count = activity.task_count + 1
-    if not loop.get_task_factory():
-        return NumberedTask(number, coro, loop=loop, **options)
-    task = plain(coro, **options)
+    parent = fork()
+    try:
+        if not loop.get_task_factory():
+            return NumberedTask(number, coro, loop=loop, **options)
+        task = plain(coro, **options)
+    finally:
+        place.set(parent)
     task._caxton_number = number
     # An eager task may wait before any of its callbacks has been scheduled.
     if activity.watched:
@@ -117,7 +130,12 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
 
 def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any) -> Any:
     activity, future = current_activity.get(), plain(executor, func, *args)
-    if not activity or not activity.watched or not (detour := activity.on_detour(False)):
+    if (
+        not activity
+        or not activity.watched
+        or activity.in_call
+        or not (detours := activity.detours)
+    ):
         return future
     deferred = loop.create_future()
 
@@ -129,6 +147,7 @@ def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any
         else:
             deferred.set_result(future.result())
 
-    future.add_done_callback(lambda _: resume() if future.cancelled() else detour.defer(resume))
+    detours.start(detour := Detour(loop, resume, deferred.done))
+    future.add_done_callback(lambda _: resume() if future.cancelled() else detours.end(detour))
     deferred.add_done_callback(lambda _: future.cancel())
     return deferred

@@ -30,6 +30,7 @@ class Ticket:
     admitted: Promise[None] | None = None
     # The recorded effect whose place it takes because something unrecorded went differently.
     displaces = ""
+    kind: int
 
     def __init__(self, key: str) -> None:
         self.key = key
@@ -74,7 +75,6 @@ class DeliveryQueue(Generic[T]):
         self._held: list[T] = []
         self._inserted: set[T] = set()
         self.position = 0
-        self._detours = [0, 0]
         self._behind_since, self._queued = 0.0, False
 
         self.reacting = not prefix
@@ -97,17 +97,13 @@ class DeliveryQueue(Generic[T]):
         )
         contention.note_begun(ticket.key, not self.reacting)
 
-    def name_detour(self, deadline: bool) -> str | None:
-        """Only a timer or job that starts in reaction to an outcome starts in every pass."""
-        if not self.reacting:
-            return None
-        # A limiter may sleep in only one of the passes, which must not rename the deadlines.
-        self._detours[deadline] += 1
-        return f"caxton-timer-{self.position}-{'limit' * deadline}{self._detours[deadline]}"
+    def has_begun(self, key: str) -> bool:
+        return key in self._begun
 
     def holds_deadline(self, missing: Message) -> bool:
         """Whether the replay should still wait for an operation that met its deadline before."""
-        return self._waited(missing) < _PATIENCE_SECONDS or self._is_queued(missing)
+        waits = self._waited(missing) < _PATIENCE_SECONDS or time.monotonic() < self.deadline
+        return waits or self._is_queued(missing)
 
     def hold(self, ticket: T) -> None:
         """The rest of a replay may still cancel an operation, so it must not act before then."""
@@ -146,7 +142,7 @@ class DeliveryQueue(Generic[T]):
         if not missing or missing.origin.turn > number:
             return self._take(head, in_order=True)
         # An operation that newer code added may be what keeps a branch from the missing one.
-        added = [each for each in self._inserted if number < each.origin.inserted_at]
+        added = [each for each in self._inserted if _precedes(each, number, missing)]
         if added or head in self._inserted:
             settled = [each for each in added or [head] if each.number is not None]
             if not settled:
@@ -224,13 +220,18 @@ class DeliveryQueue(Generic[T]):
             return Stall.LOADING
         if in_order:
             heapq.heappop(self._heap)
-            if ticket.number > self.position:
-                self.position, self._detours = ticket.number, [0, 0]
+            self.position = max(self.position, ticket.number)
         self.remove(ticket)
         self.reacting = True
         if not self.open:
             self._since = time.monotonic()
         return ticket
+
+
+def _precedes(inserted: Ticket, number: int, missing: Message) -> bool:
+    """A call also precedes newer outcomes, such as a sleep that once lost and is now overdue."""
+    is_call = inserted.kind <= pb.ENTRY_KIND_VALUE
+    return bool((missing.origin.turn - 1 if is_call else number) < inserted.origin.inserted_at)
 
 
 def _patience(expected: deque[Message]) -> float:

@@ -72,8 +72,13 @@ def watch_threads() -> None:
         """Futures, events, queues and semaphores all wait here."""
         if plain_wait(condition, timeout):
             return True
-        if timeout and (activity := current_activity.get()) and activity.on_thread_timeout:
-            activity.on_thread_timeout(max(timeout, 0))
+        if (
+            timeout
+            and (activity := current_activity.get())
+            and not activity.in_call
+            and (detours := activity.detours)
+        ):
+            detours.thread_timed_out(max(timeout, 0))
         return False
 
     threading.Condition.wait = wait  # type: ignore[method-assign, assignment]

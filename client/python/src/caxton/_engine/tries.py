@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from caxton._engine import contention, pauses
+from caxton._engine.detours import Detours
 from caxton._engine.invocation import Invocation
 from caxton._engine.operations import Dropped
 from caxton._engine.scope import Operation, Scope
@@ -203,6 +204,8 @@ async def _inside(
     if scope.owner and not is_blocking() and (task := asyncio.current_task()):
         scope.owner.stopped.on_done(lambda: post(task.get_loop(), cancel, task))
     handled = sys.exc_info()[1]
+    scope.activity.in_call = True
+    detours = scope.activity.detours = Detours(live, scope)
     with live.inside(scope):
         try:
             result = await invoke(function, *args, on_job=on_job)
@@ -213,6 +216,7 @@ async def _inside(
             raise
         except Exception as error:
             _detach(error, handled)
+            detours.failed(error)
             raise
         finally:
             finished = True
