@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +61,7 @@ class WorkBoundTest {
   }
 
   @Tag("long")
+  @Timeout(1_800)
   @ParameterizedTest
   @EnumSource(LargeState.Kind.class)
   void shouldBoundEveryCommandAndTimerAtTheLargestBatchSize(LargeState.Kind kind) throws Exception {

@@ -166,7 +166,7 @@ final class DeliveryQueue {
     }
     // An operation that newer code added may be what keeps a thread from the missing one.
     List<Operation> added =
-        inserted.stream().filter(each -> head.number < each.origin.getInsertedAt()).toList();
+        inserted.stream().filter(each -> precedes(each, head, missing)).toList();
     if (!added.isEmpty() || inserted.contains(head)) {
       return (added.isEmpty() ? Stream.of(head) : added.stream())
           .filter(each -> each.number != 0)
@@ -183,6 +183,12 @@ final class DeliveryQueue {
       admit(true);
     }
     return next(deliver);
+  }
+
+  /** A call also precedes newer outcomes, such as a sleep that once lost and is now overdue. */
+  private static boolean precedes(Operation inserted, Operation head, RecordedEffect missing) {
+    return (inserted.isLocal() ? missing.getOrigin().getTurn() - 1 : head.number)
+        < inserted.origin.getInsertedAt();
   }
 
   /** Returns the first recorded operation that the code has not begun, or null. */

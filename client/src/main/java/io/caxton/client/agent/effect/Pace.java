@@ -15,11 +15,6 @@ final class Pace {
   /** Limits what the spacing adds to a pass to one second. */
   private static final int SPACINGS_MAX = 50;
 
-  /** The time for a branch to pass its outcome through threads that the engine cannot see. */
-  private static final long HAND_OVER_MILLIS = 4;
-
-  private static final int HAND_OVERS_MAX = 100;
-
   private static final long SLEEP_MILLIS_MAX = 30_000;
 
   /** For a thread that may be waiting for the very outcome that is held back. */
@@ -29,21 +24,19 @@ final class Pace {
   private RecordedEffect last;
   private int spacings;
   private boolean spaced;
-  private final long handOverMillis;
-  private int handOvers;
-  private long handedOverMillis;
+  private final HandOver handOver;
 
   /** Converts {@link Threads#millis} to the time of the history. */
   private long offsetMillis = -Threads.FOREVER;
 
   Pace(Scope scope, int replays) {
-    handOverMillis = HAND_OVER_MILLIS << (2 * Math.min(replays, 3));
+    handOver = new HandOver(scope.activity, replays);
     this.scope = scope;
   }
 
   void delivered(Operation operation) {
-    if (operation.caller != null && isBranch(operation.caller) && handOvers++ < HAND_OVERS_MAX) {
-      handedOverMillis = Threads.millis() + handOverMillis;
+    if (operation.caller != null && isBranch(operation.caller)) {
+      handOver.begin();
     }
     RecordedEffect entry = operation.outcome;
     last = entry;
@@ -56,7 +49,7 @@ final class Pace {
     if (last == null) {
       return false;
     }
-    if (Threads.millis() < handedOverMillis) {
+    if (handOver.isInProgress()) {
       return true;
     }
     Activity activity = scope.activity;
