@@ -411,7 +411,10 @@ def test_an_excluded_field_of_plain_data_keeps_its_value():
         discount: int = Field(0, exclude=True)
         tags: list[str] = Field([], exclude=True)
         remark: str = Field("", exclude=True, repr=False)
+        private_key_pem: str = Field("", exclude=True)
 
-    data = encode(Order(discount=5, tags=["gift"], remark="hunter2"), Order)
-    assert vars(decode(data, Order)) == {"discount": 5, "tags": ["gift"], "remark": ""}
+    data = encode(
+        Order(discount=5, tags=["gift"], remark="hunter2", private_key_pem="hunter2"), Order
+    )
+    assert list(vars(decode(data, Order)).values()) == [5, ["gift"], "", ""]
     assert b"hunter2" not in data

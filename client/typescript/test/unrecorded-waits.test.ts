@@ -142,14 +142,14 @@ cases(0, {
     await Promise.all([race(() => sleep(4000)), race((run) => run.sleep("limit", 4000))]);
   },
 
-  async "long: an effect that replaces one behind a limiter is rejected"({ call }) {
+  async "long: an effect that replaces one behind a limiter is rejected"({ submit }) {
     const paid: string[] = [];
-    const outcome = call(async (run) => {
+    const handle = await submit(async (run) => {
       const key = run.attempt > 1 ? "primary" : await sleep(200, "fallback");
       await run.effect(key, () => paid.push(key));
       replay(run);
     });
-    await assert.rejects(outcome, /'primary' in place of the recorded 'fallback'/);
+    await assert.rejects(handle.result(), /'primary' in place of the recorded 'fallback'/);
     assert.deepEqual(paid, ["fallback"]);
   },
 
@@ -180,6 +180,15 @@ cases(0, {
       await pTimeout(run.signal("x"), { milliseconds: 50 }).catch(String);
       await run.step("send", () => signal(run, "x", 7));
       return run.signal("again", { name: "x" });
+    });
+    assert.equal(result, 7);
+  },
+
+  async "a step ends beside thousands of timers"({ call }) {
+    const ticked = gate();
+    const result = await call((run) => {
+      void Promise.all(Array.from({ length: 2500 }, () => sleep(200))).then(ticked.open);
+      return run.step("s", () => ticked.opened.then(() => 7));
     });
     assert.equal(result, 7);
   },

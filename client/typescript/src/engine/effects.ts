@@ -238,12 +238,14 @@ export class Effect {
   async #attempt(number: number, settled = ""): Promise<void> {
     const { live, operation, body } = this;
     const { probe } = live;
-    if (operation.displaces)
+    if (operation.displaces) {
+      live.replayAgain(`'${operation.displaces}' was not reached in time`, operation.scope);
       throw new FinalFailure(
         `a replay began effect '${this.#key}' in place of the recorded '${operation.displaces}'. ` +
           "A clock or a shared limiter must not decide which effect runs: choose before you wait for the limiter, and use run.sleep for deadlines. " +
           "If new code added the effect, put it behind run.version",
       );
+    }
     live.checkTimeFor(operation, this.options.holdFor === undefined ? undefined : Infinity);
     const item = { token: this.#token, begin: { number, settled, charges: this.#charges } };
     const intent = await untilAccepted(live, operation, JSON.stringify(this.#charges), () =>

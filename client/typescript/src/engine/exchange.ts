@@ -113,11 +113,13 @@ export class Exchange {
     for (const entry of entries.values()) this.learn(entry);
     this.through = Math.max(this.through, outcomes.through);
     this.stale ||= outcomes.entries.length > 0;
-    if (outcomes.unblocked) {
-      this.unblocked.set();
-      this.unblocked = new Latch();
-    }
+    if (outcomes.unblocked) this.unblock();
     for (const each of done) each.written.set();
+  }
+
+  unblock(): void {
+    this.unblocked.set();
+    this.unblocked = new Latch();
   }
 
   /** Omits the sleeps that cannot end first. */

@@ -89,6 +89,7 @@ export class Invocation {
       this.outcome =
         error instanceof StrayOperation ? new FinalFailure(error.message) : asError(error);
     }
+    root.timers?.explain(this.outcome);
     this.unwound.set();
     if (!(this.outcome instanceof HandlerExit)) this.#stir();
     const finishing = this.finish(root);
@@ -253,7 +254,7 @@ export class Invocation {
     else if (recorded !== kind)
       problem = `was recorded as ${kindName(recorded)}, but the handler now uses it as ${kindName(kind)}. Give the changed operation a new key`;
     if (problem) throw this.fail(new FinalFailure(`key '${key}' ${problem}`));
-    if (scope.queue.overtaken?.has(key)) this.#replayAgain(scope, key);
+    if (scope.queue.overtaken?.has(key)) this.#arrivedLate(scope, key);
     const timers = this.scheduler.timersOf(scope);
     timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
@@ -274,15 +275,21 @@ export class Invocation {
     );
   }
 
-  #replayAgain(scope: Scope, key: string): void {
-    const problem = `the handler reached '${key}' too late to observe it in its recorded order`;
+  /** Ends the attempt without charging it, and returns only if that has not helped. */
+  replayAgain(problem: string, scope: Scope): void {
+    this.check(scope);
     const count = replayedAgain.filter((id) => id === this.history.runId).length;
-    if (count < REPLAYS_MAX) {
-      if (replayedAgain.push(this.history.runId) > REPLAYS_REMEMBERED) replayedAgain.shift();
-      throw this.fail(
-        new RetryAfter(1000 * Math.random() * 4 ** count, problem, { charged: false }),
-      );
-    }
+    if (count >= REPLAYS_MAX) return;
+    if (replayedAgain.push(this.history.runId) > REPLAYS_REMEMBERED) replayedAgain.shift();
+    throw this.fail(
+      new RetryAfter(1000 * Math.random() * 4 ** count, problem, { charged: false }),
+      scope,
+    );
+  }
+
+  #arrivedLate(scope: Scope, key: string): void {
+    const problem = `the handler reached '${key}' too late to observe it in its recorded order`;
+    this.replayAgain(problem, scope);
     scope.queue.overtaken = undefined;
     warn(`run ${this.grant.taskId} continues as if its code had changed: ${problem}`);
   }

@@ -15,6 +15,7 @@ const LAG_MILLIS_MAX = 2 ** 30;
 export interface Ticket {
   readonly key: string;
   readonly isLocal: boolean;
+  readonly kind: pb.EntryKind;
   origin: pb.Origin;
   /** The number of its outcome, once that is known. */
   number?: number;
@@ -134,7 +135,7 @@ export class DeliveryQueue<T extends Ticket> {
     while ((first = this.#settled.at(-1)) && first[1].number !== first[0]) this.#settled.pop();
     const missing = this.#missing();
     if (!first) {
-      if (missing && this.#held.length && outsideWait && this.#isBehind(missing))
+      if (missing && this.#held.length && outsideWait && this.#waitsFor(missing))
         return Stall.BEHIND;
       this.#replaying = Boolean(missing);
       return this.#admit(this.#replaying);
@@ -151,7 +152,7 @@ export class DeliveryQueue<T extends Ticket> {
       return earliest ? this.#take(earliest, false) : this.#admit(true);
     }
     if (this.#inserted?.has(head)) return this.#take(head, false);
-    if (outsideWait && this.#isBehind(missing)) return Stall.BEHIND;
+    if (outsideWait && this.#waitsFor(missing)) return Stall.BEHIND;
     if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
@@ -168,6 +169,16 @@ export class DeliveryQueue<T extends Ticket> {
       this.deadline = this.#behindSince = 0;
     }
     return entry;
+  }
+
+  #waitsFor(missing: Entry): boolean {
+    if (this.#isBehind(missing)) return true;
+    return this.#held.some((each) => this.#displaces(each, missing)) && this.#isQueued(missing);
+  }
+
+  #displaces({ key, kind, origin }: T, missing: Entry): boolean {
+    if (kind !== pb.EntryKind.EFFECT || missing.kind !== kind) return false;
+    return origin.lagMillis + missing.origin.lagMillis > 0 && !this.history.entries.has(key);
   }
 
   #isBehind(missing: Entry): boolean {
@@ -201,9 +212,8 @@ export class DeliveryQueue<T extends Ticket> {
   #admit(inserted: boolean): Stall {
     for (let ticket; (ticket = this.#held.shift());) {
       if (inserted && this.open.has(ticket) && !this.history.entries.has(ticket.key)) {
-        const { key, kind, origin } = this.#missing()!;
-        if (kind === pb.EntryKind.EFFECT && origin.lagMillis + ticket.origin.lagMillis)
-          ticket.displaces = key;
+        const missing = this.#missing()!;
+        if (this.#displaces(ticket, missing)) ticket.displaces = missing.key;
         this.#insert(ticket, this.history.seen + 1);
       }
       ticket.admitted?.set();

@@ -1,7 +1,6 @@
 // Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
 // not tell a promise that it lost, so both functions are wrapped. Their results do not change.
 import { FinalFailure } from "../errors.js";
-
 import { current, type Operation, type Scope } from "./scope.js";
 
 /** Who would see the value of a promise. */

@@ -65,6 +65,7 @@ export class Scheduler {
       write: (item) => {
         if (this.journal.olderCluster || scope.returned) return undefined;
         this.exchange.queue(item);
+        this.advance();
         return this.exchange.written;
       },
     }));
@@ -78,6 +79,8 @@ export class Scheduler {
   learn(entry: Entry): void {
     this.history.learn(entry);
     const operation = this.operations.get(entry.key);
+    // The late result of an earlier try makes a question about that try needless.
+    if (operation?.waitingFor && isSettled(entry)) this.exchange.unblock();
     if (operation && isSettled(entry)) this.settle(operation, entry);
   }
 

@@ -20,7 +20,6 @@ export interface Waiter {
   readonly operation?: Operation;
   /** The value of `Activity.turn` when the wait began. */
   readonly turn: number;
-
   wake(): void;
 }
 

@@ -119,6 +119,14 @@ export class Timers {
     return lengths.length && Math.ceil(Math.min(...lengths));
   }
 
+  /** Call this with what the scope's code has thrown. */
+  explain(error: unknown): void {
+    if (this.#recorded && error instanceof Error && /timed? ?out/i.test(error.name + error.message))
+      warn(
+        "a plain timeout that other operations have followed expires in every retry. To try a slow call again, use its timeout option",
+      );
+  }
+
   hasPending(except?: Timeout): boolean {
     for (const timer of this.#pending) {
       if (timer._destroyed) this.#pending.delete(timer);

@@ -12,9 +12,8 @@ from caxton._log import log
 
 _HARMLESS = (type(None), bool, float, Enum, date, time, timedelta)
 _CONFIDENTIAL = re.compile(
-    r"(\b|_)((api)?key|token|secret|password|pwd|credentials?|auth|authorization|cookies?|headers"
-    r"|hash|pin|cvv|ssn|jwt|dsn)\b",
-    re.IGNORECASE,
+    "(api)?keys?|token|secrets?|pass(word|wd|phrase)?|pwd|credentials?|auth(orization)?|cookies?"
+    "|session|headers?|hash|pin|cvv|ssn|jwt|dsn|conn(ection)?|ur[il]"
 )
 
 
@@ -22,7 +21,7 @@ def is_withheld(cls: Any, name: str, value: Any) -> bool:
     field = pydantic_fields(cls).get(name)
     if (name in field_types(cls) and not (field and field.exclude)) or is_response(cls):
         return False
-    if field and field.repr and _is_plain(value) and not _CONFIDENTIAL.search(name):
+    if field and field.repr and _is_plain(value) and not _is_confidential(name):
         return False
     # A number that a class hides on purpose may be a PIN.
     if type(value) in (int, Decimal):
@@ -30,9 +29,14 @@ def is_withheld(cls: Any, name: str, value: Any) -> bool:
     return not isinstance(value, _HARMLESS)
 
 
+def _is_confidential(name: str) -> bool:
+    words = re.findall("[A-Z]?[a-z]+|[A-Z]+(?![a-z])", name)
+    return any(_CONFIDENTIAL.fullmatch(word.lower()) for word in words)
+
+
 def _is_plain(value: Any) -> bool:
     if type(value) is dict:
-        return not _CONFIDENTIAL.search(str([*value])) and all(map(_is_plain, value.values()))
+        return not _is_confidential(str([*value])) and all(map(_is_plain, value.values()))
     if type(value) in (list, tuple, set):
         return all(map(_is_plain, value))
     return isinstance(value, (str, int, Decimal, *_HARMLESS))

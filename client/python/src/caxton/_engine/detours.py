@@ -16,7 +16,7 @@ from caxton._engine.pauses import admit
 from caxton._engine.places import Detour
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
-from caxton._log import unwrap
+from caxton._log import log, unwrap
 from caxton._protocol import pb
 from caxton.errors import HandlerExit, RetryAfter
 
@@ -27,6 +27,10 @@ _CHAIN_MAX = 16
 _RECORDED_MAX = 1000
 _HOLD_SECONDS = 0.5
 _TOLERANCE_MILLIS = 10
+_PERMANENT = (
+    "a timeout in run %s will expire in every retry, because '%s' followed it. "
+    "To try a slow call again, use its timeout option"
+)
 _ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
 
 
@@ -40,7 +44,8 @@ class Detours:
 
     def __init__(self, live: Invocation, scope: Scope) -> None:
         self._live, self._scope = live, scope
-        self._deadlines: list[Operation] = []
+        # The expired ones, each with the key of an operation that was in progress.
+        self._deadlines: dict[Operation, str] = {}
 
     def start(self, detour: Detour) -> None:
         places.locate(detour)
@@ -66,7 +71,7 @@ class Detours:
         with self._live.lock:
             if detour.deadline and (missing := scope.queue.missing()):
                 # Changed code can move a timer, but then it expires at the same point again.
-                record = self._records.get(missing.key)
+                record = scope.queue.is_next(missing) and self._records.get(missing.key)
                 if record and _has_length(record, detour) and self._is_reached(record):
                     return self._open(detour, missing.key)
                 if scope.queue.holds_deadline(missing):
@@ -84,22 +89,29 @@ class Detours:
         seen = [each for each in self._deadlines if each.delivered]
         if not seen or not self._can_record():
             return
-        causes = (first := unwrap(error), first.__context__)
-        timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
+        timed_out = isinstance(first := unwrap(error), TimeoutError | asyncio.TimeoutError)
         with live.lock:
-            last = max(live.history.entries[each.key].outcome for each in seen)
+            entries = live.history.entries
+            last = max(entries[each.key].outcome for each in seen)
             begun = [*live.history.begun_in(scope.prefix), *scope.running]
-            later = [each for each in begun if each.origin.turn > last and _PREFIX not in each.key]
-            if any(each.kind in _ACTING_KINDS for each in later):
+            begun = [each for each in begun if _PREFIX not in each.key]
+            later = tuple(f"{each.key}/" for each in begun if each.origin.turn > last)
+            acting = (e.key for e in (*entries.values(), *begun) if e.kind in _ACTING_KINDS)
+            # A step in a finally block does not depend on the timeout that passes through it.
+            if later and (not timed_out or any(f"{key}/".startswith(later) for key in acting)):
+                if timed_out:
+                    log.warning(_PERMANENT, live.grant.task_id, later[0][:-1])
                 return
-            if not timed_out and (later or isinstance(first, RetryAfter)):
-                return
-            for each in self._deadlines:
-                if not each.delivered or live.history.entries[each.key].outcome == last:
-                    # The entry counts as nested, so no replay waits for the code to begin it.
-                    origin = pb.Origin(turn=1, scope_length=len(each.key))
-                    item = pb.RunItem(key=each.key + VOID, origin=origin, step={"value": True})
-                    live.scheduler.exchange.queue(item)
+            turn = min(last, max((each.origin.turn for each in begun), default=0))
+            for each, beside in self._deadlines.items():
+                if each.delivered and entries[each.key].outcome < turn:
+                    continue
+                if isinstance(first, RetryAfter) and live.history.settled(beside):
+                    continue
+                # The entry counts as nested, so no replay waits for the code to begin it.
+                origin = pb.Origin(turn=1, scope_length=len(each.key))
+                item = pb.RunItem(key=each.key + VOID, origin=origin, step={"value": True})
+                live.scheduler.exchange.queue(item)
 
     def thread_timed_out(self, seconds: float) -> None:
         """Makes a replay hold back the next outcome until this wait has expired again."""
@@ -115,7 +127,10 @@ class Detours:
             if last and last.outcome == scope.queue.position:
                 return
             self._last_timeout, self._recorded = key, self._recorded + 1
-            operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
+            try:
+                operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
+            except HandlerExit:
+                return
             operation.ready, operation.origin.lag_millis = True, int(1000 * seconds)
             start_remote(live, operation, None if known else pb.RunItem(step={"value": True}))
             live.scheduler.advance(scope)
@@ -147,7 +162,8 @@ class Detours:
         if detour.guards:
             return True
         if detour.deadline:
-            return bool(scope.queue.open or not scope.owner) and not self._is_full()
+            contested = bool(scope.queue.open or not scope.owner)
+            return contested and detour.depth < _CHAIN_MAX and not self._is_full()
         alone = not scope.queue.open and scope.activity.has_one_task()
         if alone and not scope.activity.has_timers():
             scope.queue.reacting = True
@@ -184,7 +200,7 @@ class Detours:
             return detour.resume() if detour.ended else None
         detour.claimed, self._recorded = True, self._recorded + 1
         if detour.deadline:
-            self._deadlines.append(operation)
+            self._deadlines[operation] = earlier["beside"] if earlier else beside
         assert waiter.future
         waiter.future.add_done_callback(delivered)
         start_local(live, operation, record)

@@ -208,6 +208,7 @@ class Effect:
         live.arguments.check(operation)
         # Threads take a lock in any order, so one of them can be ahead without any divergence.
         if operation.displaces and not operation.scope.activity.has_threads():
+            live.replay_again(operation.scope, f"'{operation.displaces}' was not reached in time")
             raise FinalFailure(
                 f"a replay began effect '{self._key}' in place of the recorded "
                 f"'{operation.displaces}'. A clock or a shared limiter must not decide which "

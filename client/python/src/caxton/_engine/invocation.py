@@ -286,18 +286,22 @@ class Invocation:
         self.check(scope)
         with self.lock:
             if key in scope.queue.overtaken:
-                self._replay_again(scope, key)
+                self._arrived_late(scope, key)
             scope.activity.enter()
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
             return operation
 
-    def _replay_again(self, scope: Scope, key: str) -> None:
-        problem = f"the handler reached '{key}' too late to observe it in its recorded order"
+    def replay_again(self, scope: Scope, problem: str) -> None:
+        """Ends the attempt without charging it, and returns only if that has not helped."""
         if (count := _replayed_again.count(self.history.run_id)) < _REPLAYS_MAX:
-            _replayed_again.append(self.history.run_id)
-            raise self.fail(RetryAfter(random.uniform(0, 4**count), problem, charged=False))
+            _replayed_again.extend([] if self.ended.done else [self.history.run_id])
+            raise self.fail(RetryAfter(random.uniform(0, 4**count), problem, charged=False), scope)
+
+    def _arrived_late(self, scope: Scope, key: str) -> None:
+        problem = f"the handler reached '{key}' too late to observe it in its recorded order"
+        self.replay_again(scope, problem)
         scope.queue.overtaken.clear()
         log.warning("run %s continues as if its code had changed: %s", self.grant.task_id, problem)
 

@@ -100,6 +100,11 @@ class DeliveryQueue(Generic[T]):
     def has_begun(self, key: str) -> bool:
         return key in self._begun
 
+    def is_next(self, missing: Message) -> bool:
+        """Whether the code has observed all outcomes that came before this entry."""
+        waiting = self._heap and self._heap[0][0] < missing.origin.turn
+        return not waiting and not self.reacting
+
     def holds_deadline(self, missing: Message) -> bool:
         """Whether the replay should still wait for an operation that met its deadline before."""
         waits = self._waited(missing) < _PATIENCE_SECONDS or time.monotonic() < self.deadline
@@ -133,7 +138,7 @@ class DeliveryQueue(Generic[T]):
             heapq.heappop(heap)
         missing = self.missing()
         if not heap:
-            if missing and self._held and self._is_behind(missing, outside_wait):
+            if missing and self._held and self._waits_for(missing, outside_wait):
                 return Stall.BEHIND
             self._replaying = bool(missing)
             self._admit(inserted=bool(missing))
@@ -149,7 +154,7 @@ class DeliveryQueue(Generic[T]):
                 self._admit(inserted=True)
                 return Stall.IDLE
             return self._take(min(settled, key=lambda each: each.number or 0), in_order=False)
-        if self._is_behind(missing, outside_wait):
+        if self._waits_for(missing, outside_wait):
             return Stall.BEHIND
         if self._held:
             self._admit(inserted=True)
@@ -181,6 +186,17 @@ class DeliveryQueue(Generic[T]):
     def _overtakes(self, head: T, missing: Message) -> bool:
         return bool(self._history.entries[head.key].origin.turn <= missing.outcome < head.number)
 
+    def _waits_for(self, missing: Message, outside_wait: Callable[[], float]) -> bool:
+        if self._is_behind(missing, outside_wait):
+            return True
+        contested = any(self._displaces(ticket, missing) for ticket in self._held)
+        return contested and bool(outside_wait()) and self._is_queued(missing)
+
+    def _displaces(self, ticket: T, missing: Message) -> bool:
+        lagged = missing.origin.lag_millis or ticket.origin.lag_millis
+        effects = ticket.kind == missing.kind == pb.ENTRY_KIND_EFFECT
+        return bool(lagged and effects) and ticket.key not in self._history.entries
+
     def _is_behind(self, missing: Message, outside_wait: Callable[[], float]) -> bool:
         self._waited(missing)
         if not self._patience or not (longest := outside_wait()):
@@ -203,9 +219,7 @@ class DeliveryQueue(Generic[T]):
         held, self._held = self._held, []
         for ticket in held:
             if inserted and ticket in self.open and ticket.key not in self._history.entries:
-                missing = self._expected[0]
-                lagged = missing.origin.lag_millis or ticket.origin.lag_millis
-                if lagged and missing.kind == pb.ENTRY_KIND_EFFECT:
+                if self._displaces(ticket, missing := self._expected[0]):
                     ticket.displaces = missing.key
                 ticket.origin.turn, ticket.origin.inserted_at = 0, self._history.seen + 1
                 self._inserted.add(ticket)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.client.durable.RunHandle;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,5 +48,31 @@ class MovedValuesTest extends WorkflowTestBase {
   void shouldFailInsteadOfPayingTwice() {
     assertThat(ended(pay("abc", "cba").id()).toString()).contains("by its item");
     assertThat(calls).containsExactly("a", "b");
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotBuyAgainWhenAFutureTimedOutOnlyInTheFirstPass() throws Exception {
+    start(
+            (run, input) -> {
+              var quote =
+                  CompletableFuture.supplyAsync(
+                          () -> run.step("quote", String.class, () -> after(4)),
+                          Thread::startVirtualThread)
+                      .completeOnTimeout("none", 1, TimeUnit.SECONDS);
+              run.step("other", String.class, () -> after(5));
+              String choice = quote.join();
+              run.effect("buy-" + choice, String.class, call -> note(choice));
+              replayOnce(run);
+              return "";
+            })
+        .result(PATIENCE);
+    assertThat(calls).hasSize(1);
+  }
+
+  private static String after(int seconds) {
+    return new CompletableFuture<String>()
+        .completeOnTimeout("quote", seconds, TimeUnit.SECONDS)
+        .join();
   }
 }

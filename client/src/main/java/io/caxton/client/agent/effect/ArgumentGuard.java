@@ -51,11 +51,11 @@ final class ArgumentGuard {
                 .formatted(live.history.runId, operation.key));
       }
       displaced.add(before);
-      rejectIfMoved(operation, digest);
+      check(operation);
     }
   }
 
-  /** The effect is about to act. */
+  /** Values have moved only if their own key has lost them. A rotated token merely spreads. */
   void check(Operation operation) {
     synchronized (live.lock) {
       int digest = operation.origin.getArgumentsDigest();

@@ -58,7 +58,7 @@ final class DeliveryQueue {
   private final History history;
   private final String prefix;
   private final Activity activity;
-  private final Pace pace;
+  final Pace pace;
   private final ExpiredWaits expiredWaits;
   private final long nestedPatienceMillis;
   private final Deque<RecordedEffect> expected;

@@ -240,6 +240,11 @@ final class Effect {
   /** Makes the call if the cluster lets this try begin. */
   private void attempt(int number, String settled) {
     live.arguments.check(operation);
+    synchronized (live.lock) {
+      if (operation.origin.getInsertedAt() > 0 && live.history.find(operation.key).isEmpty()) {
+        operation.scope.queue().pace.beforeInsertedEffect(operation);
+      }
+    }
     live.drain.pass(operation, policy);
     RunItem.Builder intent =
         RunItem.newBuilder()

@@ -17,6 +17,9 @@ final class ExpiredWaits {
   /** The first pass may have noticed the wait later than a replay does. */
   private static final long MARGIN_MILLIS = 1_000;
 
+  /** A loop that polls must not use up the run's entries. */
+  private static final int RECORDED_MAX = 500;
+
   private record Wait(Object blocker, List<StackTraceElement> place) {}
 
   private final Scope scope;
@@ -27,6 +30,7 @@ final class ExpiredWaits {
   private Optional<Wait> current = Optional.empty();
   private long sinceMillis;
   private boolean delivered;
+  private int recorded;
 
   ExpiredWaits(Scope scope) {
     this.scope = scope;
@@ -72,7 +76,8 @@ final class ExpiredWaits {
     Invocation live = scope.live;
     if (!current.equals(first)
         && live.history.find(key(next)).isEmpty()
-        && !live.journal.log.isOlder()) {
+        && !live.journal.log.isOlder()
+        && recorded++ < RECORDED_MAX) {
       ByteString millis = ByteString.copyFromUtf8(Long.toString(Threads.millis() - sinceMillis));
       live.scheduler.exchange.queue(
           RunItem.newBuilder()

@@ -19,6 +19,7 @@ public final class Operation {
   /** Completes when it has an outcome, or will not get one in this invocation. */
   final CompletableFuture<Void> ended = new CompletableFuture<>();
 
+  final long begunMillis = Threads.millis();
   Origin origin = Origin.getDefaultInstance();
 
   /** The number of its outcome, or 0 until that is known. */

@@ -1,6 +1,8 @@
 package io.caxton.client.agent.effect;
 
+import com.google.common.cache.CacheBuilder;
 import io.caxton.v1.RecordedEffect;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -20,7 +22,13 @@ final class Pace {
   /** For a thread that may be waiting for the very outcome that is held back. */
   private static final long WAIT_MILLIS_MAX = 5_000;
 
+  private static final long ORIGINAL_SPEED_MILLIS_MAX = 120_000;
+  private static final Map<String, Boolean> ORIGINAL_SPEED =
+      CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap();
+
   private final Scope scope;
+  private final long originalSpeedEndMillis;
+  private boolean sawBranch;
   private RecordedEffect last;
   private int spacings;
   private boolean spaced;
@@ -32,10 +40,15 @@ final class Pace {
   Pace(Scope scope, int replays) {
     handOver = new HandOver(scope.activity, replays);
     this.scope = scope;
+    originalSpeedEndMillis =
+        replays > 0 && ORIGINAL_SPEED.containsKey(scope.live.localId())
+            ? Threads.millis() + ORIGINAL_SPEED_MILLIS_MAX
+            : Long.MIN_VALUE;
   }
 
   void delivered(Operation operation) {
     if (operation.caller != null && isBranch(operation.caller)) {
+      sawBranch = true;
       handOver.begin();
     }
     RecordedEffect entry = operation.outcome;
@@ -45,7 +58,26 @@ final class Pace {
     offsetMillis = Math.max(offsetMillis, entry.getEndedWallMillis() - Threads.millis());
   }
 
+  /**
+   * A new effect in place of a recorded one may follow from a timer on a thread that is not in
+   * sight, as with completeOnTimeout. One replay at the original speed tells that from changed
+   * code.
+   */
+  void beforeInsertedEffect(Operation effect) {
+    if (sawBranch
+        && !isBranch(effect.caller == null ? scope.main : effect.caller)
+        && ORIGINAL_SPEED.putIfAbsent(scope.live.localId(), true) == null) {
+      scope.live.replayIfAllowed(
+          scope, "'" + effect.key + "' is new, so the replay is repeated at its original speed");
+    }
+  }
+
   boolean isEarly(Operation next) {
+    long took = next.outcome.getEndedWallMillis() - next.outcome.getBegunWallMillis();
+    if (next.hasCode()
+        && Threads.millis() < Math.min(originalSpeedEndMillis, next.begunMillis + took)) {
+      return true;
+    }
     if (last == null) {
       return false;
     }
