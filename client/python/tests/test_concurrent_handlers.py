@@ -482,6 +482,7 @@ async def test_a_timeout_that_expired_expires_in_a_replay(app, library):
     assert paid == ["fallback"]
 
 
+@pytest.mark.long
 async def test_no_deadline_overtakes_a_recorded_effect_that_queues_in_a_replay(app):
     paid = []
 

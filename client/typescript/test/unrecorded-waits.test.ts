@@ -10,7 +10,7 @@ import Bottleneck from "bottleneck";
 import { RetryAfter, type Run } from "caxton-sdk";
 import PQueue from "p-queue";
 import pTimeout from "p-timeout";
-import { cases, gate } from "./serving.js";
+import { cases, gate, untilSuspended } from "./serving.js";
 
 type Limit = (job: () => Promise<unknown>) => Promise<unknown>;
 
@@ -121,7 +121,7 @@ cases(0, {
     assert.deepEqual(result, [0, 1, 2, 3]);
   },
 
-  async "no deadline overtakes a recorded effect that queues in a replay"({ call }) {
+  async "long: no deadline overtakes a recorded effect that queues in a replay"({ call }) {
     const race = async (deadline: (run: Run) => Promise<void>) => {
       const paid: string[] = [];
       const queued = gate();
@@ -191,6 +191,20 @@ cases(0, {
       return run.step("s", () => ticked.opened.then(() => 7));
     });
     assert.equal(result, 7);
+  },
+
+  async "the late result of a held effect continues the run"({ server, submit }) {
+    const answer = gate();
+    const handle = await submit((run) =>
+      run.step(
+        "tool",
+        () => run.effect("pay", () => answer.opened.then(() => 7), { holdFor: "ops" }),
+        { timeout: 1000, backoff: 0 },
+      ),
+    );
+    await untilSuspended(server, handle);
+    answer.open();
+    assert.equal(await handle.result(), 7);
   },
 
   async "a loop of immediates sees the outcome that it polls for"({ call }) {

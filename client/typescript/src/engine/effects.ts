@@ -210,9 +210,12 @@ export class Effect {
       `${this.#idempotencyKey}). If it is done, give its result as the note.`;
     const key = `${this.#key}/unknown-${number}`;
     const ask = { text, to, choices: ["repeat", "done", "failed"] };
-    const asked = await untilAccepted(live, this.operation, key, () =>
-      live.holding(() => live.journal.send({ key, ask })),
-    );
+    const send = async () => {
+      const result = await live.holding(() => live.journal.send({ key, ask }));
+      // The try in doubt may have reported its result after all.
+      return live.history.settled(this.#key) ? { ...result, waitsFor: "" } : result;
+    };
+    const asked = await untilAccepted(live, this.operation, key, send);
     this.#error = undefined;
     if (live.history.settled(this.#key)) return;
     const { question } = await live.agent.call("GetQuestion", { questionId: asked.childId });

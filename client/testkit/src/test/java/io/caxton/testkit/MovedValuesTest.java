@@ -44,14 +44,14 @@ class MovedValuesTest extends WorkflowTestBase {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldFailInsteadOfPayingTwice() {
     assertThat(ended(pay("abc", "cba").id()).toString()).contains("by its item");
     assertThat(calls).containsExactly("a", "b");
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void shouldNotBuyAgainWhenAFutureTimedOutOnlyInTheFirstPass() throws Exception {
     start(
             (run, input) -> {
