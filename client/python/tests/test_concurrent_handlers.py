@@ -12,7 +12,7 @@ import anyio
 import pytest
 from waiting import until, until_suspended
 
-from caxton import Charge, RetryAfter, Run, RunFailed, StepFailed, SyncRun
+from caxton import Charge, RetryAfter, Run, RunFailed, StepFailed, SyncRun, WaitCancelled
 
 
 @pytest.fixture(params=[0, 1000], ids=["replayed", "cached"])
@@ -607,3 +607,22 @@ async def test_a_timeout_stays_once_its_fallback_has_run(app):
     async with app.worker():
         await buy.call()
     assert paid == ["fallback"]
+
+
+@pytest.mark.parametrize("kind", ["signal", "backoff"])
+def test_cancelling_a_step_frees_the_thread_of_a_nested_step(app, kind):
+    @app.task
+    def give_up(run: SyncRun):
+        def inner():
+            if kind == "signal":
+                run.signal("never")
+            run.step("failing", lambda: 1 / 0, backoff=3600)
+
+        step = run.start_step("outer", run.step, "inner", inner)
+        run.step("begun", until, lambda: len(give_up.handle(run.id).history_sync()) > 0)
+        step.cancel()
+        with pytest.raises(WaitCancelled):
+            step.result()
+
+    with app.worker(grace=0):
+        give_up.call_sync(timeout=20)

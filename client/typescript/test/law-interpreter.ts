@@ -2,7 +2,7 @@
 
 import { setImmediate, setTimeout } from "node:timers/promises";
 
-import { type Answer, FinalFailure, type Pending, type Run } from "caxton-sdk";
+import { type Answer, FinalFailure, HandlerExit, type Pending, type Run } from "caxton-sdk";
 
 import { app, operation } from "./law-operations.js";
 import { Context, type Node, recorded, write } from "./law-recording.js";
@@ -28,6 +28,8 @@ async function observe(context: Context, node: Node, digest: string, outcome: Pr
     const value = node.op === "question" ? (result as Answer).text : (result ?? null);
     context.see(node.id, { value }, digest);
   } catch (error) {
+    // Unwinding frees limiters, but the branches behind them can no longer do anything.
+    if (error instanceof HandlerExit) context.observer.returned = true;
     context.seeFailure(node.id, error, digest);
     throw error;
   }

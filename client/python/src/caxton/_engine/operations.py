@@ -84,6 +84,7 @@ async def _perform(live: Invocation, operation: Operation, work: Work) -> None:
             live.scheduler.settle(operation, live.history.entries[operation.key])
         else:
             scope.queue.remove(operation)
+            operation.release_threads()
         live.scheduler.advance(scope)
 
 
@@ -100,6 +101,8 @@ async def observe(
         if operation.scope.closed:
             problem = f"'{operation.key}' was started inside a step or effect that has ended"
             raise live.fail(FinalFailure(problem))
+        if remote and scope.is_stopped() and is_blocking():
+            raise scope.exit()
         operation.racing = False
         operation.waiters.append(waiter := Waiter(scope))
         if remote:

@@ -75,6 +75,9 @@ class Scope(KeySpace):
             and not self.activity.active_for()
         )
 
+    def is_stopped(self) -> bool:
+        return self.owner is not None and self.owner.stopped.done
+
     def note_wait(self) -> None:
         self.waited_until = time.monotonic()
         if self.owner:
@@ -131,6 +134,14 @@ class Operation(Ticket):
         self.stopped.set(None)
         for nested in list(self.inner.running) if self.inner else ():
             nested.abandon()
+        for nested in self.inner.queue.open - self.inner.running if self.inner else ():
+            nested.release_threads()
+
+    def release_threads(self) -> None:
+        """The code of a stopped step must not wait for this, and a thread cannot be cancelled."""
+        for waiter in self.waiters if self.scope.is_stopped() else ():
+            if not waiter.future:
+                waiter.wake()
 
     def is_idle(self, writes_stalled: bool) -> bool:
         if self.racing and not self.contests:
