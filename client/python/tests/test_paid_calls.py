@@ -323,7 +323,12 @@ def test_results_survive_an_outage_that_outlasts_the_lease(cluster, late):
 
         @app.task
         async def both(run: Run):
-            return await asyncio.gather(run.step("s", paid), run.effect("e", paid, hold_for="ops"))
+            def speaks():
+                return paid() and (late or not run.say("Draft."))
+
+            return await asyncio.gather(
+                run.step("s", speaks), run.effect("e", paid, hold_for="ops")
+            )
 
         with app.worker(lease=3) as worker:
             handle = both.submit_sync()
@@ -336,6 +341,7 @@ def test_results_survive_an_outage_that_outlasts_the_lease(cluster, late):
             until(lambda: lease.ended.done)
             cluster.start()
             assert handle.result_sync(60) == [True, True]
+            assert late or [part.text for part in handle.follow_sync()] == ["Draft."]
     assert sorted(calls) == [0, 1]
 
 
@@ -369,3 +375,24 @@ async def test_what_a_stopped_call_returns_is_not_its_result(app, blocking):
 
     async with app.worker():
         assert await write.call() == "whole"
+
+
+async def test_a_cancelled_effect_that_loses_its_client_stays_unknown(app):
+    begun, closed, calls = asyncio.Event(), asyncio.Event(), []
+
+    async def model(call):
+        calls.append(begun.set())
+        await closed.wait()
+        raise ConnectionResetError
+
+    @app.task
+    async def reply(run: Run):
+        slow = asyncio.create_task(run.effect("model", model))
+        await run.step("quick", begun.wait)
+        slow.cancel()
+        closed.set()
+        return "fallback"
+
+    async with app.worker():
+        assert await reply.call() == "fallback"
+    assert len(calls) == 1

@@ -207,6 +207,25 @@ cases(0, {
     assert.equal(await handle.result(), 7);
   },
 
+  async "aborting the loser of a hedged request does not fail the run"({ call }) {
+    const result = await call(async (run) => {
+      const hedge = new AbortController();
+      const slow = run.effect("slow", () => sleep(60_000, "slow", { signal: hedge.signal }));
+      const winner = await Promise.any([slow, run.effect("quick", () => "quick")]);
+      hedge.abort();
+      return winner;
+    }, 1);
+    assert.equal(result, "quick");
+  },
+
+  async "effects that share an aborted signal get a new one in the next attempt"({ call }) {
+    const result = await call((run) => {
+      const signal = run.attempt === 1 ? AbortSignal.abort() : undefined;
+      return Promise.all([0, 1].map((i) => run.effect(`m${i}`, () => sleep(1, i, { signal }))));
+    });
+    assert.deepEqual(result, [0, 1]);
+  },
+
   async "a loop of immediates sees the outcome that it polls for"({ call }) {
     const result = await call(async (run) => {
       const seen: number[] = [];

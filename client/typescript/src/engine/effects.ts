@@ -17,6 +17,7 @@ import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
 import { newToken } from "./journal.js";
 import { checkNotMoved } from "./lost-context.js";
+import { Dropped } from "./operations.js";
 import { backOff, untilAccepted } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import type { Operation } from "./scope.js";
@@ -161,6 +162,8 @@ export class Effect {
         ? new RetryAfter(this.#retryAfter, text)
         : new EffectUnknown(text, { cause });
       this.#unknowns = 0;
+      if (/Abort/.test(cause.name + cause.constructor.name) || cause instanceof DOMException)
+        this.#aborted(later);
       await this.#tries.postpone(live, operation, later);
     } else {
       const millis = this.#unknowns && this.#tries.pause(this.#unknowns, this.#retryAfter);
@@ -168,6 +171,18 @@ export class Effect {
       return millis > 0 || Boolean(live.history.pausedTries?.has(this.#key));
     }
     return true;
+  }
+
+  /** The handler's own signal may have ended the try, and would end each repeat in this pass. */
+  #aborted(doubt: Error): void {
+    const { live } = this;
+    const { scope, interest } = this.operation;
+    if (interest?.lost || (scope.returned && scope.raced)) {
+      if (interest) interest.changed = () => interest.lost || live.fail(doubt, scope);
+      warn(`run ${live.grant.taskId} leaves an aborted effect: ${doubt.message}`);
+      throw new Dropped();
+    }
+    if (!scope.owner && ![...scope.running].some(({ inner }) => inner?.used)) throw doubt;
   }
 
   async #found(number: number): Promise<boolean> {

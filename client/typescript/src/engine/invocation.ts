@@ -139,7 +139,8 @@ export class Invocation {
     // No replay follows a handler's result, so nothing needs the steps that lost its races.
     const completed = !scope.owner && this.outcome instanceof Buffer;
     const needed = [...scope.running].filter(
-      (each) => !completed || !each.interest?.lost || each.inner?.used,
+      (each) =>
+        !completed || each.kind !== pb.EntryKind.STEP || !each.interest?.lost || each.inner?.used,
     );
     return this.until(scope, ...needed.map(({ ended }) => ended), written);
   }

@@ -2,11 +2,10 @@
 import { FinalFailure, HandlerExit, InvalidArgument, OperationFailed } from "../errors.js";
 import { asError } from "../failures.js";
 import { handled } from "../latch.js";
-import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import type { Invocation } from "./invocation.js";
 import type { Item } from "./journal.js";
-import { findLostSignal, steps, watchSignal } from "./races.js";
+import { findLostSignal, localCalls, watchSignal } from "./races.js";
 import { containRejections } from "./rejections.js";
 import { current, type Operation, type Scope, type Waiter } from "./scope.js";
 
@@ -101,7 +100,7 @@ class Observer<T> implements Waiter {
     operation.waiters.push(this);
     this.#watch(!operation.isLocal);
     scheduler.advance();
-    if (operation.kind === pb.EntryKind.STEP) steps.set(this.promise, operation);
+    if (operation.isLocal) localCalls.set(this.promise, operation);
     if (!operation.signal) return;
     operation.signal.turn = this.turn;
     watchSignal(scope, operation, this.promise, (lost) => {

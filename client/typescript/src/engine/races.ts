@@ -26,8 +26,8 @@ interface Waits {
 
 const interests = new WeakMap<object, Interest>();
 const waits = new WeakMap<Scope, Map<string, Waits>>();
-/** The steps of handlers, by their promises. */
-export const steps = new WeakMap<object, Operation>();
+/** The steps and effects of handlers, by their promises. */
+export const localCalls = new WeakMap<object, Operation>();
 let subscribing = false;
 
 export function watchRaces(): void {
@@ -102,6 +102,7 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
     }
   };
   const decided = () => count(-1);
+  scope.raced = true;
   count(1);
   race.then(decided, decided);
   return race;
@@ -114,8 +115,8 @@ function isPlainPromise(value: unknown): value is Promise<unknown> {
 /** A branch may act on a signal itself. Only one that returns the payload has missed it. */
 function trackBranch(scope: Scope, branch: Promise<unknown>): Interest {
   const interest = track(branch);
-  const step = steps.get(branch);
-  if (step) step.interest = interest;
+  const call = localCalls.get(branch);
+  if (call) call.interest = interest;
   const fulfilled = (result: unknown) => {
     const cause = scope.delivering;
     if (!interest.lost || !cause?.signal || cause.value === undefined) return;

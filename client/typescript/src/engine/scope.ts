@@ -40,6 +40,8 @@ export class Scope {
   /** The outcome to which its code is reacting. */
   delivering?: Operation;
   timers?: Timers;
+  /** Its code has used `Promise.race` or `Promise.any`. */
+  raced = false;
   // These are created on demand, because most steps need none of them.
   #running?: Set<Operation>;
   #waiters?: Set<Waiter>;
@@ -144,8 +146,8 @@ export class Operation implements Ticket {
   signal?: { name: string; timed: boolean; turn: number };
   /** A wait for a signal that lost a race, so that nothing would read its outcome. */
   abandoned = false;
-  /** For a step that entered `Promise.race` or `Promise.any`: whether nothing would read it. */
-  interest?: { readonly lost: boolean };
+  /** For a call that entered `Promise.race` or `Promise.any`: whether nothing would read it. */
+  interest?: { readonly lost: boolean; changed?: () => unknown };
   /** It began in an async context that does not belong to its run. */
   lostContext = false;
   delivered = false;

@@ -136,11 +136,18 @@ class Effect:
                 later = RetryAfter(self._retry_after, str(later))
             later.__cause__, self._unknowns = error, 0
         if later:
-            await self.body.postpone(live, operation, later)
+            await self._postpone(later)
             return True
         seconds = self.body.pause(self._unknowns, self._retry_after) if self._unknowns else 0
         await pauses.back_off(live, operation, number, seconds)
         return seconds > 0 or self._key in live.history.paused_tries
+
+    async def _postpone(self, doubt: Exception) -> None:
+        # Code that cancels an effect often closes its client too, so a repeat could never succeed.
+        if self.operation.abandoned:
+            log.warning("run %s leaves a cancelled effect: %s", self.live.grant.task_id, doubt)
+            raise Dropped
+        await self.body.postpone(self.live, self.operation, doubt)
 
     async def _found(self, number: int) -> bool:
         while self.look_up:
@@ -151,7 +158,7 @@ class Effect:
             except Exception as error:
                 doubt = EffectUnknown(f"the look-up of '{self._key}' failed: {describe(error)}")
                 doubt.__cause__ = error
-                await self.body.postpone(self.live, self.operation, doubt)
+                await self._postpone(doubt)
                 continue
             if found is not None and (found is not False or self._type.admits_false()):
                 await self._done(call, found, "done, says the other side")

@@ -192,8 +192,7 @@ class Invocation:
 
     async def _send_part(self, part: Message) -> None:
         try:
-            await self.journal.held
-            await self.journal.send(pb.RunItem(part=part))
+            await self.journal.report(pb.RunItem(part=part), None)
         except Exception as error:
             self.scheduler.fail(error)
 

@@ -97,7 +97,7 @@ class Journal:
             await self.agent.item("ReleaseTasks", "releases", release)
 
     async def report(self, item: Message, after: Promise[None] | None) -> Message:
-        """Sends the result of a call, which is worth recording even if the lease has ended."""
+        """Sends a call's result or text, which is worth recording even if the lease has ended."""
         self.agent.reports.add(report := object())
         try:
             if after:

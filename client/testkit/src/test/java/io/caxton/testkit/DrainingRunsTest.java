@@ -9,6 +9,8 @@ import io.caxton.client.durable.WorkflowHandler;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +66,47 @@ class DrainingRunsTest extends WorkflowTestBase {
     gate.complete(" again");
     serve(FLOW, handler);
     assertThat(handle.result(PATIENCE)).isEqualTo("try again");
+  }
+
+  @Test
+  void shouldStartNoHeldEffectOnABusyPool() throws Exception {
+    var refused = new CompletableFuture<Boolean>();
+    Agent old =
+        closing(
+            Agent.builder(client)
+                .id("old")
+                .queues("flow")
+                .handler(
+                    FLOW.taskHandler(
+                        (run, input) -> {
+                          try (var pool = Executors.newFixedThreadPool(2)) {
+                            var busy =
+                                pool.submit(
+                                    () ->
+                                        run.step(
+                                            "busy",
+                                            String.class,
+                                            () -> note("busy") + refused.join()));
+                            var unused =
+                                gate.thenApplyAsync(
+                                        open ->
+                                            run.effect(
+                                                "pay",
+                                                String.class,
+                                                EffectPolicy.holdFor("ops"),
+                                                call -> note("pay")),
+                                        pool)
+                                    .whenComplete((paid, exit) -> refused.complete(exit != null));
+                            return busy.get();
+                          }
+                        }))
+                .start());
+    FLOW.submit(client, "");
+    soon().until(() -> calls.size() == 1);
+    old.drain();
+    gate.complete("");
+    assertThat(refused).succeedsWithin(PATIENCE).isEqualTo(true);
+    assertThat(calls).containsExactly("busy");
   }
 
   private WorkflowHandler<String, String> handler(String worker, EffectPolicy policy) {

@@ -14,8 +14,9 @@ final class AwaitChecks {
   private AwaitChecks() {}
 
   static void item(Checks checks, Path path, RunItem item, boolean late) {
-    if (late && (item.hasMessage() || !(item.hasEnd() || item.hasStep()))) {
-      checks.fail(Path.ROOT, "late", "true", "it applies only to end and step items of tasks");
+    if (late && (item.hasMessage() || !(item.hasEnd() || item.hasStep() || item.hasPart()))) {
+      checks.fail(
+          Path.ROOT, "late", "true", "it applies only to end, step and part items of tasks");
     }
     if (item.hasUnread() && !item.getUnread()) {
       checks.fail(path, "unread", "false", "it must be true");

@@ -309,8 +309,15 @@ final class Invocation {
         replayAgain(scope, key);
       }
       scheduler.operations.put(key, operation);
+      // If a pool has called a try, the other threads of that pool are its siblings.
       operation.mayBeNested =
-          ThreadScope.current().in(this).isEmpty() && root.tries().findAny().isPresent();
+          ThreadScope.current().in(this).isEmpty()
+              && root.tries()
+                  .anyMatch(
+                      each ->
+                          each.caller == null
+                              || each.caller.isVirtual()
+                              || each.caller.equals(root.main));
       scope.queue().add(operation, isReplayed(scope));
     }
     Contention.note(operation);

@@ -79,7 +79,7 @@ public final class RunLine implements RunLog {
 
   @Override
   public RunResult record(RunItem item) {
-    if (item.hasMessage() || !(item.hasStep() || item.hasEnd())) {
+    if (item.hasMessage() || !(item.hasStep() || item.hasEnd() || item.hasPart())) {
       return send(item);
     }
     CompletableFuture<Void> report = new CompletableFuture<>();
