@@ -44,7 +44,7 @@ export class Invocation {
   /** Set when the handler has ended, even if it was stopped earlier. */
   readonly unwound = new Latch();
   readonly output = new OutputWriter((part) =>
-    outside(() => this.holding(() => this.journal.send({ part }))).catch((error: unknown) =>
+    outside(() => this.holding(() => this.journal.send({ part }, true))).catch((error: unknown) =>
       this.scheduler.fail(asError(error)),
     ),
   );
