@@ -626,3 +626,53 @@ def test_cancelling_a_step_frees_the_thread_of_a_nested_step(app, kind):
 
     with app.worker(grace=0):
         give_up.call_sync(timeout=20)
+
+
+async def test_an_inserted_step_keeps_its_place_in_later_replays(app):
+    passes = []
+
+    @app.task
+    async def changing(run: Run):
+        passes.append(seen := [])
+
+        async def branch(keys):
+            for key in keys:
+                seen.append(await run.step(key, str, key))
+
+        await asyncio.gather(*map(branch, ["a b", "a xb", "a b x"][run.attempt - 1].split()))
+        if run.attempt < 3:
+            raise RetryAfter(0)
+
+    async with app.worker():
+        await changing.call()
+    assert passes[1] == passes[2] == ["x", *passes[0]]
+
+
+@pytest.mark.long
+@pytest.mark.timeout(180)
+async def test_another_order_at_a_lock_does_not_choose_another_effect(app):
+    bought = []
+
+    @app.task
+    def buy(run: SyncRun):
+        first, second = "ab" if run.attempt == 1 else "ba"
+        begun, seen = threading.Event(), threading.Event()
+
+        def follow():
+            # In the first pass both steps overlap. In a replay, one holds the other's permit.
+            assert run.attempt == 1 or seen.wait(60)
+            run.step(second, lambda: begun.set() or seen.wait(60))
+
+        with ThreadPoolExecutor() as pool:
+            pool.submit(follow)
+            try:
+                run.step(first, begun.wait, 60)
+            finally:
+                seen.set()
+        run.effect(f"buy-{first}", lambda call: bought.append(first))
+        replay(run)
+
+    async with app.worker():
+        with pytest.raises(RunFailed, match="in place of the recorded 'buy-a'"):
+            await buy.call()
+    assert bought == ["a"]

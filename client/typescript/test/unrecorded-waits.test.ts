@@ -142,6 +142,21 @@ cases(0, {
     await Promise.all([race(() => sleep(4000)), race((run) => run.sleep("limit", 4000))]);
   },
 
+  async "long: an inserted step keeps its place in later replays"({ call }) {
+    const passes: string[] = [];
+    await call(async (run) => {
+      const seen: string[] = [];
+      const branches = ["a b", "a xb", "a b x"][run.attempt - 1]!.split(" ");
+      await Promise.all(
+        branches.map(async (keys) => {
+          for (const key of keys) seen.push(await run.step(key, () => key));
+        }),
+      );
+      if (passes.push(seen.join("")) < 3) throw new RetryAfter(0);
+    });
+    assert.deepEqual(passes, ["ab", "xab", "xab"]);
+  },
+
   async "long: an effect that replaces one behind a limiter is rejected"({ submit }) {
     const paid: string[] = [];
     const handle = await submit(async (run) => {

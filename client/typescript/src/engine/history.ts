@@ -89,7 +89,8 @@ export class History {
   /** Returns the entries that earlier passes of a scope began, in the order of their turns. */
   begunIn(prefix: string): Entry[] {
     const entries = this.#byScope.get(prefix)?.map((key) => this.known(key));
-    return entries?.sort((a, b) => a.origin.turn - b.origin.turn) ?? [];
+    const place = ({ origin }: Entry) => origin.turn - (origin.insertedAt ? 0.5 : 0);
+    return entries?.sort((a, b) => place(a) - place(b)) ?? [];
   }
 
   /** Whether the entries without a turn show that an earlier pass got further. */

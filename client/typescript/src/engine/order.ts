@@ -14,7 +14,7 @@ const LAG_MILLIS_MAX = 2 ** 30;
 /** An operation's place in the order. */
 export interface Ticket {
   readonly key: string;
-  readonly isLocal: boolean;
+
   readonly kind: pb.EntryKind;
   origin: pb.Origin;
   /** The number of its outcome, once that is known. */
@@ -48,6 +48,8 @@ export class DeliveryQueue<T extends Ticket> {
   deadline = 0;
   /** The keys that were skipped although their branch may only have been slow. */
   overtaken?: Set<string>;
+  /** One of them was begun after all, so the code has seen another order than before. */
+  reordered = false;
   /** The code is reacting to its start or to an outcome. */
   reacting: boolean;
   // Both lists have their first element at the end.
@@ -67,7 +69,9 @@ export class DeliveryQueue<T extends Ticket> {
     private readonly prefix: string,
   ) {
     const expected = history.begunIn(prefix);
-    this.#patience = isSequential(expected) ? SEQUENTIAL_PATIENCE_MILLIS : PATIENCE_MILLIS;
+    this.#patience = isSequential(expected.filter((each) => !each.origin.insertedAt))
+      ? SEQUENTIAL_PATIENCE_MILLIS
+      : PATIENCE_MILLIS;
     this.#expected = expected.reverse();
     this.#replaying = (prefix ? expected.length : history.entries.size) > 0;
     this.reacting = !prefix;
@@ -87,7 +91,7 @@ export class DeliveryQueue<T extends Ticket> {
     this.open.add(ticket);
     this.begun.add(ticket.key);
     const known = this.history.entries.get(ticket.key)?.origin;
-    if (known?.insertedAt) return this.#insert(ticket, known.insertedAt);
+    if (known?.insertedAt) return this.#insert(ticket, known.turn, known.insertedAt);
     ticket.origin.turn = this.#position + 1;
     ticket.origin.scopeLength = this.prefix.length;
     if (!this.reacting) ticket.origin.lagMillis = Math.min(1 + now() - this.#since, LAG_MILLIS_MAX);
@@ -141,23 +145,33 @@ export class DeliveryQueue<T extends Ticket> {
       return this.#admit(this.#replaying);
     }
     const [number, head] = first;
-    if (!missing || missing.origin.turn > number) return this.#take(head, true);
-    // An operation that newer code added may be what keeps a branch from the missing one.
-    const added = [...(this.#inserted ?? [])].filter(
-      // A call also precedes newer outcomes, such as a sleep that once lost and is now overdue.
-      (each) => (each.isLocal ? missing.origin.turn - 1 : number) < each.origin.insertedAt,
-    );
-    if (added.length) {
-      const [earliest] = added.filter((each) => each.number).sort((a, b) => a.number! - b.number!);
-      return earliest ? this.#take(earliest, false) : this.#admit(true);
-    }
-    if (this.#inserted?.has(head)) return this.#take(head, false);
+    // An inserted operation comes first in its turn, because the recorded ones may follow it.
+    let last = number;
+    for (const each of this.#inserted ?? []) last = Math.min(last, each.origin.turn - 1);
+    if (!missing || missing.origin.turn > last)
+      return last === number ? this.#take(head, true) : this.#takeInserted(last + 1, outsideWait);
     if (outsideWait && this.#waitsFor(missing)) return Stall.BEHIND;
     if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
-    else this.#skip(head, number);
+    else this.#skip(head, last);
     return this.next(outsideWait);
+  }
+
+  #takeInserted(turn: number, outsideWait: boolean): T | Stall {
+    const [first] = [...this.#inserted!]
+      .filter((each) => each.origin.turn === turn && each.number)
+      .sort((a, b) => a.number! - b.number!);
+    if (!first) return this.#admit(true);
+    const missing = this.#missing();
+    const earlier =
+      missing?.origin.turn === turn &&
+      missing.origin.insertedAt &&
+      first.origin.insertedAt <= missing.outcome &&
+      missing.outcome < first.number!;
+    return earlier && outsideWait && this.#isBehind(missing)
+      ? Stall.BEHIND
+      : this.#take(first, false);
   }
 
   #missing(): Entry | undefined {
@@ -178,7 +192,8 @@ export class DeliveryQueue<T extends Ticket> {
 
   #displaces({ key, kind, origin }: T, missing: Entry): boolean {
     if (kind !== pb.EntryKind.EFFECT || missing.kind !== kind) return false;
-    return origin.lagMillis + missing.origin.lagMillis > 0 && !this.history.entries.has(key);
+    const lagged = this.reordered || origin.lagMillis + missing.origin.lagMillis > 0;
+    return lagged && !this.history.entries.has(key);
   }
 
   #isBehind(missing: Entry): boolean {
@@ -212,17 +227,17 @@ export class DeliveryQueue<T extends Ticket> {
   #admit(inserted: boolean): Stall {
     for (let ticket; (ticket = this.#held.shift());) {
       if (inserted && this.open.has(ticket) && !this.history.entries.has(ticket.key)) {
-        const missing = this.#missing()!;
-        if (this.#displaces(ticket, missing)) ticket.displaces = missing.key;
-        this.#insert(ticket, this.history.seen + 1);
+        const missing = this.#missing();
+        if (missing && this.#displaces(ticket, missing)) ticket.displaces = missing.key;
+        this.#insert(ticket, this.#position + 1, this.history.seen + 1);
       }
       ticket.admitted?.set();
     }
     return Stall.IDLE;
   }
 
-  #insert(ticket: T, insertedAt: number): void {
-    ticket.origin = { ...ticket.origin, turn: 0, insertedAt };
+  #insert(ticket: T, turn: number, insertedAt: number): void {
+    ticket.origin = { ...ticket.origin, turn, insertedAt };
     (this.#inserted ??= new Set()).add(ticket);
   }
 

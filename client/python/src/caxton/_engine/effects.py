@@ -213,8 +213,7 @@ class Effect:
         live, operation = self.live, self.operation
         _codec.check_type(self._type.type, self._type.what)
         live.arguments.check(operation)
-        # Threads take a lock in any order, so one of them can be ahead without any divergence.
-        if operation.displaces and not operation.scope.activity.has_threads():
+        if operation.displaces and not operation.scope.may_be_ahead():
             live.replay_again(operation.scope, f"'{operation.displaces}' was not reached in time")
             raise FinalFailure(
                 f"a replay began effect '{self._key}' in place of the recorded "

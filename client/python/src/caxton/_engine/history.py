@@ -77,7 +77,7 @@ class History:
         entries = [
             self.entries[k] for k in keys if "caxton-" not in k or k + VOID not in self.entries
         ]
-        return sorted(entries, key=lambda entry: entry.origin.turn)
+        return sorted(entries, key=lambda entry: (entry.origin.turn, not entry.origin.inserted_at))
 
     def has_unreached(self, prefix: str) -> bool:
         """Whether the entries without a turn show that an earlier pass got further."""

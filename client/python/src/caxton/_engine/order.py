@@ -63,6 +63,8 @@ class DeliveryQueue(Generic[T]):
         self.deadline = 0.0
         # The keys that were skipped although their branch may only have been slow.
         self.overtaken: set[str] = set()
+        # One of them was begun after all, so the code has seen another order than before.
+        self.reordered = False
 
         self._history = history
         self._prefix = prefix
@@ -144,16 +146,13 @@ class DeliveryQueue(Generic[T]):
             self._admit(inserted=bool(missing))
             return Stall.IDLE
         number, _, head = heap[0]
-        if not missing or missing.origin.turn > number:
-            return self._take(head, in_order=True)
-        # An operation that newer code added may be what keeps a branch from the missing one.
-        added = [each for each in self._inserted if _precedes(each, number, missing)]
-        if added or head in self._inserted:
-            settled = [each for each in added or [head] if each.number is not None]
-            if not settled:
-                self._admit(inserted=True)
-                return Stall.IDLE
-            return self._take(min(settled, key=lambda each: each.number or 0), in_order=False)
+        # An inserted operation comes first in its turn, because the recorded ones may follow it.
+        turn = min((each.origin.turn for each in self._inserted), default=number + 1)
+        last = min(number, turn - 1)
+        if not missing or missing.origin.turn > last:
+            if last == number:
+                return self._take(head, in_order=True)
+            return self._take_inserted(turn, outside_wait)
         if self._waits_for(missing, outside_wait):
             return Stall.BEHIND
         if self._held:
@@ -161,8 +160,24 @@ class DeliveryQueue(Generic[T]):
         elif self._overtakes(head, missing) and outside_wait() and self._is_queued(missing):
             return Stall.BEHIND
         else:
-            self._skip(head, number, doubtful=bool(outside_wait()))
+            self._skip(head, last, doubtful=bool(outside_wait()))
         return self.next(outside_wait)
+
+    def _take_inserted(self, turn: int, outside_wait: Callable[[], float]) -> T | Stall:
+        settled = [each for each in self._inserted if each.origin.turn == turn and each.number]
+        if not settled:
+            self._admit(inserted=True)
+            return Stall.IDLE
+        first, missing = min(settled, key=lambda each: each.number or 0), self.missing()
+        if (
+            missing
+            and missing.origin.turn == turn
+            and missing.origin.inserted_at
+            and first.origin.inserted_at <= missing.outcome < first.number
+            and self._is_behind(missing, outside_wait)
+        ):
+            return Stall.BEHIND
+        return self._take(first, in_order=False)
 
     def missing(self) -> Message | None:
         while self._expected and self._expected[0].key in self._begun:
@@ -193,7 +208,7 @@ class DeliveryQueue(Generic[T]):
         return contested and bool(outside_wait()) and self._is_queued(missing)
 
     def _displaces(self, ticket: T, missing: Message) -> bool:
-        lagged = missing.origin.lag_millis or ticket.origin.lag_millis
+        lagged = missing.origin.lag_millis or ticket.origin.lag_millis or self.reordered
         effects = ticket.kind == missing.kind == pb.ENTRY_KIND_EFFECT
         return bool(lagged and effects) and ticket.key not in self._history.entries
 
@@ -219,9 +234,10 @@ class DeliveryQueue(Generic[T]):
         held, self._held = self._held, []
         for ticket in held:
             if inserted and ticket in self.open and ticket.key not in self._history.entries:
-                if self._displaces(ticket, missing := self._expected[0]):
+                if (missing := self.missing()) and self._displaces(ticket, missing):
                     ticket.displaces = missing.key
-                ticket.origin.turn, ticket.origin.inserted_at = 0, self._history.seen + 1
+                ticket.origin.turn = self.position + 1
+                ticket.origin.inserted_at = self._history.seen + 1
                 self._inserted.add(ticket)
             assert ticket.admitted
             ticket.admitted.set(None)
@@ -242,15 +258,9 @@ class DeliveryQueue(Generic[T]):
         return ticket
 
 
-def _precedes(inserted: Ticket, number: int, missing: Message) -> bool:
-    """A call also precedes newer outcomes, such as a sleep that once lost and is now overdue."""
-    is_call = inserted.kind <= pb.ENTRY_KIND_VALUE
-    return bool((missing.origin.turn - 1 if is_call else number) < inserted.origin.inserted_at)
-
-
 def _patience(expected: deque[Message]) -> float:
     sequential = all(
         0 < one.outcome < other.origin.turn and not one.origin.lag_millis + other.origin.lag_millis
-        for one, other in itertools.pairwise(expected)
+        for one, other in itertools.pairwise(e for e in expected if not e.origin.inserted_at)
     )
     return _SEQUENTIAL_PATIENCE_SECONDS if sequential else _PATIENCE_SECONDS

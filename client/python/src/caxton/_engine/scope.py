@@ -75,6 +75,11 @@ class Scope(KeySpace):
             and not self.activity.active_for()
         )
 
+    def may_be_ahead(self) -> bool:
+        """Threads take a lock in any order, so one of them can be ahead without any divergence."""
+        joins_them = threading.current_thread().name.startswith("caxton-")
+        return self.activity.has_threads() and not (joins_them and self.queue.reordered)
+
     def is_stopped(self) -> bool:
         return self.owner is not None and self.owner.stopped.done
 

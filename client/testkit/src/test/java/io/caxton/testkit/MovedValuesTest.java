@@ -1,6 +1,7 @@
 package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.client.durable.RunHandle;
 import java.util.List;
@@ -68,6 +69,40 @@ class MovedValuesTest extends WorkflowTestBase {
             })
         .result(PATIENCE);
     assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  @Tag("long")
+  void shouldNotBuyAgainWhenThreadsPassALimiterInAnotherOrder() {
+    AtomicInteger passes = new AtomicInteger();
+    var handle =
+        start(
+            (run, input) -> {
+              boolean replay = passes.incrementAndGet() > 1;
+              var begun = new CompletableFuture<String>();
+              var seen = new CompletableFuture<String>();
+              var permit = replay ? seen : CompletableFuture.completedFuture("");
+              var second =
+                  CompletableFuture.supplyAsync(
+                      () ->
+                          run.step(
+                              permit.join() + (replay ? "a" : "b"),
+                              String.class,
+                              () -> {
+                                begun.complete("");
+                                return seen.join();
+                              }),
+                      Thread::startVirtualThread);
+              String first = replay ? "b" : "a";
+              seen.complete(run.step(first, String.class, begun::join));
+              second.join();
+              run.effect("buy-" + first, String.class, call -> note(first));
+              replayOnce(run);
+              return "";
+            });
+    assertThatThrownBy(() -> handle.result(PATIENCE.multipliedBy(4)))
+        .hasMessageContaining("in place of the recorded 'buy-a'");
+    assertThat(calls).containsExactly("a");
   }
 
   private static String after(int seconds) {

@@ -1,5 +1,6 @@
 package io.caxton.client.agent.effect;
 
+import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayDeque;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Delivers a scope's outcomes by number, each after the operations that began before it in the
@@ -52,13 +52,16 @@ final class DeliveryQueue {
   /** The keys that were skipped although their thread may only have been slow. */
   final Set<String> overtaken = new HashSet<>();
 
+  /** One of them was begun after all, so the code has seen another order than before. */
+  boolean reordered;
+
   /** When {@link Status#BEHIND} ends. */
   long deadlineMillis;
 
   private final History history;
   private final String prefix;
   private final Activity activity;
-  final Pace pace;
+  private final Pace pace;
   private final ExpiredWaits expiredWaits;
   private final long nestedPatienceMillis;
   private final Deque<RecordedEffect> expected;
@@ -161,34 +164,58 @@ final class DeliveryQueue {
       return admit(replaying);
     }
     Operation head = heap.peek().operation;
-    if (missing == null || missing.getOrigin().getTurn() > head.number) {
-      return take(head, true, deliver);
+    // An inserted operation comes first in its turn, because the recorded ones may follow it.
+    int last = head.number;
+    for (Operation each : inserted) {
+      last = Math.min(last, each.origin.getTurn() - 1);
     }
-    // An operation that newer code added may be what keeps a thread from the missing one.
-    List<Operation> added =
-        inserted.stream().filter(each -> precedes(each, head, missing)).toList();
-    if (!added.isEmpty() || inserted.contains(head)) {
-      return (added.isEmpty() ? Stream.of(head) : added.stream())
-          .filter(each -> each.number != 0)
-          .min(Comparator.comparingInt(each -> each.number))
-          .map(first -> take(first, false, deliver))
-          .orElseGet(() -> admit(true));
+    if (missing == null || missing.getOrigin().getTurn() > last) {
+      return last == head.number ? take(head, true, deliver) : takeInserted(last + 1, deliver);
     }
     if (isBehind(missing) || (held.isEmpty() && isQueued(head))) {
       return Status.BEHIND;
     }
     if (held.isEmpty()) {
-      skipUpTo(head);
+      skipUpTo(head, last);
     } else {
       admit(true);
     }
     return next(deliver);
   }
 
-  /** A call also precedes newer outcomes, such as a sleep that once lost and is now overdue. */
-  private static boolean precedes(Operation inserted, Operation head, RecordedEffect missing) {
-    return (inserted.isLocal() ? missing.getOrigin().getTurn() - 1 : head.number)
-        < inserted.origin.getInsertedAt();
+  private Status takeInserted(int turn, Consumer<Operation> deliver) {
+    return inserted.stream()
+        .filter(each -> each.origin.getTurn() == turn && each.number != 0)
+        .min(Comparator.comparingInt(each -> each.number))
+        .map(first -> followsMissing(first) ? Status.BEHIND : take(first, false, deliver))
+        .orElseGet(() -> admit(true));
+  }
+
+  private boolean followsMissing(Operation added) {
+    RecordedEffect missing = missing();
+    return missing != null
+        && missing.getOrigin().getTurn() == added.origin.getTurn()
+        && missing.getOrigin().getInsertedAt() > 0
+        && added.origin.getInsertedAt() <= missing.getOutcome()
+        && missing.getOutcome() < added.number
+        && isBehind(missing);
+  }
+
+  /** Rejects a new effect that another order of outcomes has chosen instead of a recorded one. */
+  void beforeInsertedEffect(Operation effect) {
+    RecordedEffect missing = missing();
+    // Another thread may merely have got its permit earlier.
+    if (reordered
+        && missing != null
+        && missing.getKind() == effect.kind
+        && (effect.caller == null || effect.scope.main.equals(effect.caller))) {
+      throw new FinalFailure(
+          ("a replay began effect '%s' in place of the recorded '%s', because its threads passed a"
+               + " limiter in another order. Take the permit inside the step or effect, or limit"
+               + " the size of the thread pool")
+              .formatted(effect.key, missing.getKey()));
+    }
+    pace.beforeInsertedEffect(effect);
   }
 
   /** Returns the first recorded operation that the code has not begun, or null. */
@@ -265,10 +292,10 @@ final class DeliveryQueue {
         && missing.getOutcome() < head.number;
   }
 
-  private void skipUpTo(Operation head) {
+  private void skipUpTo(Operation head, int last) {
     boolean onlyNested = patient && mayBeNested(missing());
     while (missing() != null
-        && expected.peek().getOrigin().getTurn() <= head.number
+        && expected.peek().getOrigin().getTurn() <= last
         && (!onlyNested || mayBeNested(expected.peek()))) {
       RecordedEffect skipped = expected.remove();
       behindMillis = 0;
@@ -282,7 +309,11 @@ final class DeliveryQueue {
     for (Operation operation : held) {
       if (insert && open.contains(operation) && !history.entries.containsKey(operation.key)) {
         operation.origin =
-            operation.origin.toBuilder().clearTurn().setInsertedAt(history.seen + 1).build();
+            operation.origin.toBuilder()
+                .setTurn(position + 1)
+                .setScopeLength(prefix.length())
+                .setInsertedAt(history.seen + 1)
+                .build();
         inserted.add(operation);
       }
       operation.admitted.complete(null);

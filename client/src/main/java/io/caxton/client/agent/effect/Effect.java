@@ -242,7 +242,7 @@ final class Effect {
     live.arguments.check(operation);
     synchronized (live.lock) {
       if (operation.origin.getInsertedAt() > 0 && live.history.find(operation.key).isEmpty()) {
-        operation.scope.queue().pace.beforeInsertedEffect(operation);
+        operation.scope.queue().beforeInsertedEffect(operation);
       }
     }
     live.drain.pass(operation, policy);

@@ -5,6 +5,7 @@ import static io.caxton.v1.EffectState.EFFECT_STATE_FAILED;
 
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.GetRunResponse;
+import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,8 +71,7 @@ final class History {
         pauses
             .computeIfAbsent(key.substring(0, retry), unused -> new ArrayList<>())
             .add(key.substring(retry + Keys.RETRY.length()));
-      } else if ((!entry.hasOrigin() && !key.startsWith(Keys.TIMER))
-          || entry.getOrigin().getInsertedAt() > 0) {
+      } else if (!entry.hasOrigin() && !key.startsWith(Keys.TIMER)) {
         withoutTurn.add(entry);
       }
     }
@@ -137,7 +137,11 @@ final class History {
   List<RecordedEffect> begunIn(String prefix) {
     return byScope.getOrDefault(prefix, List.of()).stream()
         .map(entries::get)
-        .sorted(Comparator.comparingInt(entry -> entry.getOrigin().getTurn()))
+        .sorted(
+            Comparator.comparing(
+                RecordedEffect::getOrigin,
+                Comparator.comparingInt(Origin::getTurn)
+                    .thenComparing(origin -> origin.getInsertedAt() == 0)))
         .toList();
   }
 
