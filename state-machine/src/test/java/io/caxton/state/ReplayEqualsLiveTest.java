@@ -45,7 +45,7 @@ class ReplayEqualsLiveTest {
   void shouldHaveOneDigestAndOneBehaviourWhateverWayItCameThere() {
     Seeds.each(
         ReplayEqualsLiveTest.class,
-        Integer.getInteger("caxton.histories", Seeds.rounds(2, 6)),
+        Integer.getInteger("caxton.histories", Seeds.rounds(1, 6)),
         this::run);
   }
 

@@ -92,6 +92,7 @@ class StateBytesTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
+  @Tag("long")
   void shouldSayAboutWhatTheHeapHolds(Kind kind) throws Exception {
     StateMachine machine = new StateMachine(LIMITS);
     long before = usedBytes();

@@ -1,6 +1,6 @@
 package io.caxton.state.budget;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.ZoneOffsets;
@@ -37,9 +37,8 @@ class CalendarResetsTest {
     long start = first.atStartOfDay(zone).toInstant().toEpochMilli();
     long end = next.atStartOfDay(zone).toInstant().toEpochMilli();
     for (long now : new long[] {start, end - 1}) {
-      assertThat(CalendarResets.after(now, period, offsets))
-          .as("%s %s %s", period, first, zone)
-          .isEqualTo(end);
+      assertEquals(
+          end, CalendarResets.after(now, period, offsets), () -> period + " " + first + " " + zone);
     }
   }
 }

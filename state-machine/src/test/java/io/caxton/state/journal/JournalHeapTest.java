@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A journal of a million events of 200 bytes, in a process whose heap could not hold them: grown
  * with snapshots and merges, loaded again, and read from its runs. Prints what that takes.
  */
-@Tag("slow")
+@Tag("long")
 class JournalHeapTest {
   private static final int EVENTS = 1_000_000;
   private static final int EVENTS_PER_RECORD = 500;

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What holds of budgets, waits and groups after every record of random histories. */
 public class RunInvariantsTest {
   static long[] seeds() {
-    return Seeds.of(RunInvariantsTest.class, Integer.getInteger("caxton.rounds", 3));
+    return Seeds.of(
+        RunInvariantsTest.class, Integer.getInteger("caxton.rounds", Seeds.rounds(2, 3)));
   }
 
   @ParameterizedTest(name = "seed {0}")

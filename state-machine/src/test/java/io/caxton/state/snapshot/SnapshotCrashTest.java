@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.caxton.state.snapshot.run.Disk;
 import io.caxton.state.snapshot.run.Pacer;
-import io.caxton.state.testing.Seeds;
 import io.caxton.v1.SnapshotManifest;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,18 +75,17 @@ class SnapshotCrashTest {
   }
 
   @Test
+  @Tag("long")
   void shouldHaveTheOldOrTheNewSnapshotWheneverTheNodeCrashesWhileMerging() throws Exception {
     List<String> steps = new ArrayList<>();
-    int stride = Seeds.rounds(23, 1);
+
     for (int index = 2; !steps.contains("create base.run.tmp"); index++) {
       int newest = index;
       disk.hook(
           step -> {
             steps.add(step);
-            // Every step of the merge is tried, and a sample of the many deltas before it.
-            if (steps.contains("create base.run.tmp") || steps.size() % stride == 0) {
-              crash(newest - 1, newest);
-            }
+
+            crash(newest - 1, newest);
           });
       state.mutate(new Random(index), 100, 150);
       write(index);

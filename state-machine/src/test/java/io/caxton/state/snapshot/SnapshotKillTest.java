@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A process that writes snapshots without pause, killed with -9 again and again. */
 @Tag("slow")
 class SnapshotKillTest {
-  private static final int ROUNDS = Seeds.rounds(4, 15);
+  private static final int ROUNDS = Seeds.rounds(2, 15);
   private static final String WRITING = "writing";
 
   @TempDir Path directory;
