@@ -676,3 +676,87 @@ async def test_another_order_at_a_lock_does_not_choose_another_effect(app):
         with pytest.raises(RunFailed, match="in place of the recorded 'buy-a'"):
             await buy.call()
     assert bought == ["a"]
+
+
+@pytest.mark.parametrize("deadline", [False, True])
+async def test_a_long_polling_loop_has_the_same_length_in_a_replay(app, deadline):
+    counts, enough = [], asyncio.Event()
+
+    @app.task
+    async def poll(run: Run):
+        slow, count = asyncio.create_task(run.step("slow", enough.wait)), 0
+        while not slow.done():
+            await (asyncio.wait([slow], timeout=0.02) if deadline else asyncio.sleep(0.02))
+            if (count := count + 1) == 30:
+                enough.set()
+        await run.step("next", int)
+        counts.append(count)
+        replay(run)
+
+    async with app.worker():
+        await poll.call()
+    assert counts[0] == counts[1] >= 30
+
+
+async def test_a_removed_step_does_not_keep_later_waits_behind_later_steps(app):
+    @app.task
+    async def changed(run: Run):
+        if run.attempt == 1:
+            await run.step("old", int)
+        replay(run)
+        slept = asyncio.Event()
+        step = asyncio.create_task(run.step("new", slept.wait))
+        await run.sleep("pause", 0.3)
+        slept.set()
+        return await step
+
+    async with app.worker():
+        assert await changed.call()
+
+
+async def test_a_step_that_reported_a_withdrawn_timeout_is_not_expected_again(app):
+    @app.task(backoff=0)
+    async def retried(run: Run):
+        try:
+            await asyncio.wait_for(run.step("fetch", asyncio.Semaphore(run.attempt - 1).acquire), 1)
+        except asyncio.TimeoutError as error:
+            await run.step("log", int)
+            raise RuntimeError("slow") from error
+        return await run.version("v", 1)
+
+    async with app.worker():
+        assert await retried.call() == 1
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("change", ["removed before", "removed inside", "added", "longer", "none"])
+async def test_a_deployment_does_not_reverse_a_timeout(app, change):
+    paid = []
+
+    @app.task
+    async def buy(run: Run):
+        now = change if run.attempt > 1 else ""
+
+        async def quote():
+            if now == "added":
+                await run.version("v", 1)
+            if now != "removed inside":
+                await run.step("inside", int)
+            return await run.step("slow", asyncio.Semaphore(run.attempt - 1).acquire)
+
+        if now != "removed before":
+            await run.step("before", int)
+        try:
+            quoted = await asyncio.wait_for(quote(), {"longer": 60, "none": None}.get(now, 2))
+        except asyncio.TimeoutError:
+            quoted = False
+        await run.effect(f"pay-{quoted}", lambda call: paid.append(quoted))
+        replay(run)
+
+    async with app.worker():
+        if change == "none":
+            with pytest.raises(RunFailed, match="in place of the recorded 'pay-False'"):
+                await buy.call()
+        else:
+            await buy.call()
+    assert paid == [False]

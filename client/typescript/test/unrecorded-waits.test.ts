@@ -7,7 +7,7 @@ import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import Bottleneck from "bottleneck";
-import { RetryAfter, type Run } from "caxton-sdk";
+import { EffectUnknown, RetryAfter, type Run } from "caxton-sdk";
 import PQueue from "p-queue";
 import pTimeout from "p-timeout";
 import { cases, gate, untilSuspended } from "./serving.js";
@@ -222,15 +222,95 @@ cases(0, {
     assert.equal(await handle.result(), 7);
   },
 
-  async "aborting the loser of a hedged request does not fail the run"({ call }) {
+  async "the aborted loser of a hedged request stays unknown and is not called again"({ call }) {
+    let calls = 0;
     const result = await call(async (run) => {
       const hedge = new AbortController();
-      const slow = run.effect("slow", () => sleep(60_000, "slow", { signal: hedge.signal }));
-      const winner = await Promise.any([slow, run.effect("quick", () => "quick")]);
+      const begun = gate();
+      const ask = async () =>
+        await run.effect("slow", () => {
+          calls++;
+          begun.open();
+          return sleep(60_000, "slow", { signal: hedge.signal });
+        });
+      const slow = ask();
+      await Promise.any([slow, run.effect("quick", () => begun.opened)]);
       hedge.abort();
-      return winner;
-    }, 1);
-    assert.equal(result, "quick");
+      const unknown = await slow.catch((error) => error instanceof EffectUnknown);
+      replay(run);
+      return unknown;
+    }, 2);
+    assert.deepEqual([result, calls], [true, 1]);
+  },
+
+  async "an effect that lost a race is repeated after its own timeout"({ call }) {
+    const result = await call(async (run) => {
+      const both = [
+        run.effect("slow", ({ number }) =>
+          number > 1 ? 1 : sleep(60_000, 0, { signal: AbortSignal.timeout(300) }),
+        ),
+        run.effect("quick", () => 2),
+      ];
+      const all = Promise.all(both);
+      await Promise.race(both);
+      return all;
+    });
+    assert.deepEqual(result, [1, 2]);
+  },
+
+  async "the timeout of a queue's job keeps its outcome"({ call }) {
+    const limits: Limit[] = [
+      (job) => new PQueue({ timeout: 200 }).add(job),
+      (job) => new Bottleneck().schedule({ expiration: 200 }, job),
+    ];
+    for (const limit of limits) {
+      const late = gate();
+      const result = await call(async (run) => {
+        let slow;
+        const seen = await limit(() => (slow = run.step("slow", () => late.opened))).catch(
+          () => "late",
+        );
+        late.open();
+        await Promise.resolve(slow);
+        replay(run);
+        return seen;
+      });
+      assert.equal(result, "late");
+    }
+  },
+
+  async "long: a race keeps its winner when the step before it is removed"({ call }) {
+    const limits = [(run: Run) => run.sleep("limit", 200), () => sleep(200)];
+    for (const limit of limits) {
+      const paid: unknown[] = [];
+      const late = gate();
+      await call(async (run) => {
+        if (run.attempt === 1) await run.step("old", () => 1);
+        const slow = await run.startStep("slow", () => late.opened);
+        const winner = await Promise.race([
+          slow.result().then(() => "slow"),
+          limit(run).then(() => "late"),
+        ]);
+        await run.effect(`pay-${winner}`, () => paid.push(winner));
+        late.open();
+        replay(run);
+      });
+      assert.deepEqual(paid, ["late"]);
+    }
+  },
+
+  async "a removed step does not keep later waits behind later steps"({ call }) {
+    const result = await call(async (run) => {
+      if (run.attempt === 1) await run.step("old", () => 1);
+      replay(run);
+      const slept = gate();
+      await Promise.all([
+        run.step("new", () => slept.opened),
+        run.sleep("z", 500).then(slept.open),
+      ]);
+      return run.attempt;
+    });
+    assert.equal(result, 2);
   },
 
   async "effects that share an aborted signal get a new one in the next attempt"({ call }) {

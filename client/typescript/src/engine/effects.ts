@@ -12,15 +12,18 @@ import { classify, Kind, read, record } from "../failure/index.js";
 import { asError, describe, warn } from "../failures.js";
 import { checkOptions } from "../options.js";
 import { type Init, pb } from "../protocol/index.js";
+import { now } from "../time.js";
+import { abortOf } from "./aborts.js";
 import { type EffectCall, spender } from "./effect-call.js";
 import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
 import { newToken } from "./journal.js";
+import { ABORTED } from "./keys.js";
 import { checkNotMoved } from "./lost-context.js";
-import { Dropped } from "./operations.js";
+import { Aborted } from "./operations.js";
 import { backOff, untilAccepted } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
-import type { Operation } from "./scope.js";
+import { Operation } from "./scope.js";
 import { asksForLater, STEP_OPTIONS, type StepOptions, Tries, TRIES_DEFAULT } from "./tries.js";
 
 // A failure with this prefix is not retried.
@@ -54,6 +57,8 @@ export class Effect {
   #spent: pb.Charge[] = [];
   #unknowns = 0;
   #error?: Error;
+  #abort: ReturnType<typeof abortOf>;
+  #staleSignals = 0;
   #retryAfter?: number;
   #stored?: Stored;
 
@@ -73,6 +78,7 @@ export class Effect {
   async run(): Promise<unknown> {
     const { history } = this.live;
     let entry = history.entries.get(this.#key);
+    if (entry && history.settled(this.#key + ABORTED)) throw this.#aborted();
     if (entry && history.pausedTries?.get(this.#key) === entry.tries)
       this.#unknowns = Math.min(entry.unknowns, this.#triesMax - 1);
     if (!entry && history.effectsByName.size)
@@ -155,6 +161,13 @@ export class Effect {
   async #pauseAfterUnknown(number: number): Promise<boolean> {
     const { live, operation } = this;
     const cause = this.#error;
+    if (this.#abort === "deliberate") {
+      const marker = new Operation(operation.scope, this.#key + ABORTED, pb.EntryKind.VALUE);
+      // The entry counts as nested, so no replay waits for the handler to begin it.
+      Object.assign(marker.origin, { turn: 1, scopeLength: this.#key.length });
+      await write(live, marker, { step: { value: true } });
+      throw this.#aborted();
+    }
     if (asksForLater(cause)) await this.#tries.postpone(live, operation, cause);
     else if (cause && this.#unknowns >= this.#triesMax) {
       const text = `the outcome of '${this.#key}' is unknown: ${describe(cause)}`;
@@ -162,8 +175,15 @@ export class Effect {
         ? new RetryAfter(this.#retryAfter, text)
         : new EffectUnknown(text, { cause });
       this.#unknowns = 0;
-      if (/Abort/.test(cause.name + cause.constructor.name) || cause instanceof DOMException)
-        this.#aborted(later);
+      // A signal that the handler has created is replaced only by a new attempt.
+      const { owner, running } = operation.scope;
+      if (
+        this.#abort &&
+        ++this.#staleSignals > 1 &&
+        !owner &&
+        ![...running].some(({ inner }) => inner?.used)
+      )
+        throw later;
       await this.#tries.postpone(live, operation, later);
     } else {
       const millis = this.#unknowns && this.#tries.pause(this.#unknowns, this.#retryAfter);
@@ -173,16 +193,8 @@ export class Effect {
     return true;
   }
 
-  /** The handler's own signal may have ended the try, and would end each repeat in this pass. */
-  #aborted(doubt: Error): void {
-    const { live } = this;
-    const { scope, interest } = this.operation;
-    if (interest?.lost || (scope.returned && scope.raced)) {
-      if (interest) interest.changed = () => interest.lost || live.fail(doubt, scope);
-      warn(`run ${live.grant.taskId} leaves an aborted effect: ${doubt.message}`);
-      throw new Dropped();
-    }
-    if (!scope.owner && ![...scope.running].some(({ inner }) => inner?.used)) throw doubt;
+  #aborted(): Error {
+    return new Aborted(`the outcome of '${this.#key}' is unknown, because the handler aborted it`);
   }
 
   async #found(number: number): Promise<boolean> {
@@ -271,6 +283,7 @@ export class Effect {
     );
     if (!intent.begun) return;
     if (operation.stopped.done && settled !== REPEATED) await this.#notMade(number);
+    const begun = now();
     let value;
     try {
       value = await this.#call(
@@ -280,6 +293,7 @@ export class Effect {
     } catch (error) {
       // An effect that was interrupted may have acted, so its outcome stays unknown.
       if (error instanceof HandlerExit) throw error;
+      this.#abort = abortOf(asError(error), operation.scope, begun);
       return void (await this.#threw(number, error, settled === REPEATED));
     }
     await this.#done(number, await this.#type.store(value));

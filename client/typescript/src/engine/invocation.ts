@@ -89,7 +89,6 @@ export class Invocation {
       this.outcome =
         error instanceof StrayOperation ? new FinalFailure(error.message) : asError(error);
     }
-    root.timers?.explain(this.outcome);
     this.unwound.set();
     if (!(this.outcome instanceof HandlerExit)) this.#stir();
     const finishing = this.finish(root);

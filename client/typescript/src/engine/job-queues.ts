@@ -3,9 +3,16 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { current, outside } from "./scope.js";
+import { current, outside, type Scope } from "./scope.js";
 
 type Method = (...args: unknown[]) => unknown;
+
+interface Timed {
+  timeout?: number;
+}
+
+/** The timeout that a queue is about to set for a job. */
+let deadline: { scope: Scope; millis: number } | undefined;
 
 const METHODS = { "p-queue": ["add"], bottleneck: ["schedule", "submit"] };
 
@@ -15,9 +22,11 @@ export async function bindJobQueues(): Promise<void> {
     const copies = [import.meta.url, resolve(process.argv[1] ?? "main")].map((from) =>
       findPrototype(name, from).catch(() => undefined),
     );
-    for (const prototype of new Set(await Promise.all(copies)))
+    for (const prototype of new Set(await Promise.all(copies))) {
       for (const method of methods)
         if (prototype?.[method]) prototype[method] = binding(prototype[method]);
+      if (prototype?._run) prototype._run = withExpiration(prototype._run);
+    }
   }
 }
 
@@ -36,8 +45,39 @@ function binding(add: Method): Method {
     const scope = current.getStore();
     const index = args.findIndex((each) => typeof each === "function");
     const job = args[index] as Method | undefined;
-    if (job) args[index] = (...given: unknown[]) => current.run(scope, job, ...given);
+    const timeout =
+      index === 0 ? { timeout: (this as Timed).timeout, ...(args[1] as Timed) }.timeout : undefined;
+    const bound = (...given: unknown[]) => {
+      const result = current.run(scope, job!, ...given);
+      expectDeadline(scope, timeout);
+      return result;
+    };
+    if (job) args[index] = Object.assign(bound, { scope });
     // The queue's own timers serve all runs.
     return outside(() => add.apply(this, args));
   };
+}
+
+function withExpiration(run: Method): Method {
+  return function (this: unknown, ...args) {
+    const [, { task, options }, wait] = args as [
+      unknown,
+      { task: { scope?: Scope }; options: { expiration?: number } },
+      number,
+    ];
+    expectDeadline(task.scope, options.expiration && wait + options.expiration);
+    return run.apply(this, args);
+  };
+}
+
+function expectDeadline(scope: Scope | undefined, millis: number | undefined): void {
+  deadline = scope && millis ? { scope, millis } : undefined;
+  if (deadline) queueMicrotask(() => (deadline = undefined));
+}
+
+/** Returns the scope of the job that a new timer of this length limits, if there is one. */
+export function scopeOfDeadline(millis: number): Scope | undefined {
+  const scope = deadline?.millis === millis ? deadline.scope : undefined;
+  if (scope) deadline = undefined;
+  return scope;
 }

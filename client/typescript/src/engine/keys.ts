@@ -16,3 +16,6 @@ export function escape(key: string): string {
 export function kindName(kind: pb.EntryKind): string {
   return enumName(pb.EntryKind, kind).toLowerCase();
 }
+
+/** Ends the key of the entry that takes the place of an aborted effect's outcome. */
+export const ABORTED = "/caxton-aborted";

@@ -1,16 +1,28 @@
 // Starts operations, and lets the handler's code wait for their outcomes.
-import { FinalFailure, HandlerExit, InvalidArgument, OperationFailed } from "../errors.js";
+import {
+  EffectUnknown,
+  FinalFailure,
+  HandlerExit,
+  InvalidArgument,
+  OperationFailed,
+} from "../errors.js";
 import { asError } from "../failures.js";
 import { handled } from "../latch.js";
+import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
+import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
 import type { Item } from "./journal.js";
+import { ABORTED } from "./keys.js";
 import { findLostSignal, localCalls, watchSignal } from "./races.js";
 import { containRejections } from "./rejections.js";
 import { current, type Operation, type Scope, type Waiter } from "./scope.js";
 
 /** The operation ends without an outcome, because nothing would read it. */
 export class Dropped extends HandlerExit {}
+
+/** The only unknown outcome that a handler observes, because no repeat could settle it. */
+export class Aborted extends EffectUnknown {}
 
 export type Work = (live: Invocation, operation: Operation) => Promise<unknown>;
 
@@ -29,12 +41,21 @@ export function startRemote(
 }
 
 export function startLocal(live: Invocation, operation: Operation, work: Work): Operation {
-  const entry = live.history.settled(operation.key);
+  const entry = outcomeOf(live, operation);
   operation.scope.running.add(operation);
   operation.after = live.scheduler.exchange.promised;
   if (entry) live.scheduler.settle(operation, entry);
   void current.run(undefined, perform, live, operation, work);
   return operation;
+}
+
+function outcomeOf({ history }: Invocation, { key, kind }: Operation): Entry | undefined {
+  const aborted = kind === pb.EntryKind.EFFECT ? history.settled(key + ABORTED) : undefined;
+  return aborted ?? history.settled(key);
+}
+
+function isOutcome(error: unknown): error is Error {
+  return error instanceof OperationFailed || error instanceof Aborted;
 }
 
 /** Lets a handler continue only from a recorded outcome, because a replay has no other. */
@@ -44,7 +65,7 @@ async function perform(live: Invocation, operation: Operation, work: Work): Prom
     operation.value = await work(live, operation);
     operation.ready = true;
   } catch (error) {
-    if (error instanceof OperationFailed && live.history.settled(key)) {
+    if (isOutcome(error) && outcomeOf(live, operation)) {
       operation.failure = error;
       operation.ready = true;
     } else if (error instanceof InvalidArgument) {
@@ -53,7 +74,7 @@ async function perform(live: Invocation, operation: Operation, work: Work): Prom
       live.fail(asError(error), scope);
   }
   scope.running.delete(operation);
-  if (operation.ready) live.scheduler.settle(operation, live.history.known(key));
+  if (operation.ready) live.scheduler.settle(operation, outcomeOf(live, operation)!);
   else scope.queue.remove(operation);
   operation.ended.set();
   live.scheduler.advance(scope);
@@ -120,7 +141,7 @@ class Observer<T> implements Waiter {
     containRejections();
     void handled(this.promise);
     if (delivered && failure)
-      this.#reject(failure instanceof OperationFailed ? failure : this.live.fail(failure, scope));
+      this.#reject(isOutcome(failure) ? failure : this.live.fail(failure, scope));
     else
       this.#reject(
         scope.returned ? new HandlerExit("the handler or step has returned") : scope.exit(),

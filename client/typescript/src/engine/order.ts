@@ -9,12 +9,13 @@ import type { Entry, History } from "./history.js";
 const PATIENCE_MILLIS = 5000;
 const SEQUENTIAL_PATIENCE_MILLIS = 100;
 const QUEUED_MILLIS = 1000;
+const INSERTED_MILLIS = 60_000;
 const LAG_MILLIS_MAX = 2 ** 30;
 
 /** An operation's place in the order. */
 export interface Ticket {
   readonly key: string;
-
+  readonly isLocal: boolean;
   readonly kind: pb.EntryKind;
   origin: pb.Origin;
   /** The number of its outcome, once that is known. */
@@ -57,6 +58,8 @@ export class DeliveryQueue<T extends Ticket> {
   readonly #settled: [number, T][] = [];
   readonly #held: T[] = [];
   #inserted?: Set<T>;
+  /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
+  #added?: Set<T>;
   #replaying: boolean;
   #patience: number;
   #position = 0;
@@ -95,6 +98,8 @@ export class DeliveryQueue<T extends Ticket> {
     ticket.origin.turn = this.#position + 1;
     ticket.origin.scopeLength = this.prefix.length;
     if (!this.reacting) ticket.origin.lagMillis = Math.min(1 + now() - this.#since, LAG_MILLIS_MAX);
+    if (!ticket.isLocal && !known && (this.#inserted?.size || this.#missing()))
+      this.#insert(ticket, this.#position + 1, this.history.seen + 1);
     noteBegun(ticket.key, !this.reacting);
   }
 
@@ -103,6 +108,7 @@ export class DeliveryQueue<T extends Ticket> {
     const missing = this.#missing();
     if (!missing) return false;
     const { turn, lagMillis, timerMillis } = missing.origin;
+    if (this.#inserted?.size && this.#precedesEffect()) return true;
     const origin = guarded && this.history.entries.get(guarded.key)?.origin;
     const stalled = origin
       ? (origin.turn - turn || origin.lagMillis - lagMillis) > 0
@@ -131,6 +137,7 @@ export class DeliveryQueue<T extends Ticket> {
     ticket.number = undefined;
     this.open.delete(ticket);
     this.#inserted?.delete(ticket);
+    this.#added?.delete(ticket);
   }
 
   /** Call this when the code is idle. With `outsideWait`, it may advance without an outcome. */
@@ -151,7 +158,11 @@ export class DeliveryQueue<T extends Ticket> {
     if (!missing || missing.origin.turn > last)
       return last === number ? this.#take(head, true) : this.#takeInserted(last + 1, outsideWait);
     if (outsideWait && this.#waitsFor(missing)) return Stall.BEHIND;
-    if (this.#held.length) this.#admit(true);
+    // If the code has passed it, a step without an entry may be an old loser, and not new.
+    const passed =
+      missing.outcome > 0 && missing.outcome < this.history.known(head.key).origin.turn;
+    if (this.#held.length && passed) this.#expected.pop();
+    else if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
     else this.#skip(head, last);
@@ -159,8 +170,8 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   #takeInserted(turn: number, outsideWait: boolean): T | Stall {
-    const [first] = [...this.#inserted!]
-      .filter((each) => each.origin.turn === turn && each.number)
+    const [first] = [...this.#inserted!, ...(this.#added ?? [])]
+      .filter((each) => (!each.isLocal || each.origin.turn === turn) && each.number)
       .sort((a, b) => a.number! - b.number!);
     if (!first) return this.#admit(true);
     const missing = this.#missing();
@@ -183,6 +194,14 @@ export class DeliveryQueue<T extends Ticket> {
       this.deadline = this.#behindSince = 0;
     }
     return entry;
+  }
+
+  /** The time of a call that new code has added must not lead away from a recorded effect. */
+  #precedesEffect(): boolean {
+    return (
+      now() - this.#behindSince < INSERTED_MILLIS &&
+      this.#expected.some(({ key, kind }) => kind === pb.EntryKind.EFFECT && !this.begun.has(key))
+    );
   }
 
   #waitsFor(missing: Entry): boolean {
@@ -238,7 +257,8 @@ export class DeliveryQueue<T extends Ticket> {
 
   #insert(ticket: T, turn: number, insertedAt: number): void {
     ticket.origin = { ...ticket.origin, turn, insertedAt };
-    (this.#inserted ??= new Set()).add(ticket);
+    if (ticket.isLocal) (this.#inserted ??= new Set()).add(ticket);
+    else (this.#added ??= new Set()).add(ticket);
   }
 
   #take(ticket: T, inOrder: boolean): T | Stall {

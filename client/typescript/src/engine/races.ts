@@ -1,6 +1,7 @@
 // Keeps a wait that lost `Promise.race` or `Promise.any` from swallowing a signal. JavaScript does
 // not tell a promise that it lost, so both functions are wrapped. Their results do not change.
 import { FinalFailure } from "../errors.js";
+import { now } from "../time.js";
 import { current, type Operation, type Scope } from "./scope.js";
 
 /** Who would see the value of a promise. */
@@ -101,8 +102,10 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
       interest.changed?.();
     }
   };
-  const decided = () => count(-1);
-  scope.raced = true;
+  const decided = () => {
+    scope.racedAt = now();
+    count(-1);
+  };
   count(1);
   race.then(decided, decided);
   return race;

@@ -40,8 +40,10 @@ export class Scope {
   /** The outcome to which its code is reacting. */
   delivering?: Operation;
   timers?: Timers;
-  /** Its code has used `Promise.race` or `Promise.any`. */
-  raced = false;
+  /** When its last `Promise.race` or `Promise.any` was decided. */
+  racedAt = 0;
+  /** When its code last aborted a signal because of an outcome or a race. */
+  abortedAt = 0;
   // These are created on demand, because most steps need none of them.
   #running?: Set<Operation>;
   #waiters?: Set<Waiter>;
@@ -147,7 +149,7 @@ export class Operation implements Ticket {
   /** A wait for a signal that lost a race, so that nothing would read its outcome. */
   abandoned = false;
   /** For a call that entered `Promise.race` or `Promise.any`: whether nothing would read it. */
-  interest?: { readonly lost: boolean; changed?: () => unknown };
+  interest?: { readonly lost: boolean };
   /** It began in an async context that does not belong to its run. */
   lostContext = false;
   delivered = false;

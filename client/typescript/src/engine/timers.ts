@@ -4,11 +4,12 @@ import { warn } from "../failures.js";
 import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
 import type { Item } from "./journal.js";
-import { KEY_CHARACTERS_MAX } from "./keys.js";
 
 const PREFIX = "caxton-timer-";
 // Polling loops and timeouts that are never cleared must not use up the run's entries.
-const MARKERS_MAX = 500;
+const MARKERS_MAX = 1500;
+// The rest is kept for timeouts.
+const JITTER_MARKERS_MAX = 500;
 const NAMES_MAX = 1000;
 const PRUNED_AT = 256;
 const DEADLINES_MAX = 8;
@@ -58,8 +59,10 @@ export class Timers {
   readonly #byEvent = new Map<string, Watched[]>();
   #peers: { count: number; next?: string } = { count: 0 };
   #eventBeforeBegin = "";
+  readonly #latest = new Map<number, Watched>();
   #recorded?: Map<string, Marker[]>;
   #markers = 0;
+  #warnedAt = 0;
   #next: Marker = { delivered: "", begun: "", names: [] };
   #lastEvent = "";
   #contested = false;
@@ -103,7 +106,11 @@ export class Timers {
       if (this.#next.names.push([event, index, peers.count, millis]) === NAMES_MAX) this.#flush();
       call();
     };
-    this.#byEvent.get(event)?.push({ timer, millis, end: AsyncResource.bind(call) });
+    if (this.#recorded) {
+      const watched = { timer, millis, end: AsyncResource.bind(call) };
+      this.#byEvent.get(event)?.push(watched);
+      if (isRound(millis)) this.#latest.set(millis, watched);
+    }
     if (this.#pending.add(timer).size % PRUNED_AT === 0)
       for (const each of this.#pending) if (each._destroyed) this.#pending.delete(each);
     if (this.#recorded) this.engine.advance();
@@ -117,14 +124,6 @@ export class Timers {
       else if (lengths.push(timer._idleTimeout) === DEADLINES_MAX) break;
     }
     return lengths.length && Math.ceil(Math.min(...lengths));
-  }
-
-  /** Call this with what the scope's code has thrown. */
-  explain(error: unknown): void {
-    if (this.#recorded && error instanceof Error && /timed? ?out/i.test(error.name + error.message))
-      warn(
-        "a plain timeout that other operations have followed expires in every retry. To try a slow call again, use its timeout option",
-      );
   }
 
   hasPending(except?: Timeout): boolean {
@@ -178,11 +177,16 @@ export class Timers {
 
   /** A length may be random. An index shifts if a library sets a timer in only one of the passes. */
   #find([event, index, peers, millis]: Name): Watched | undefined {
+    // New code may have removed the operation after which the timer was set.
+    if (event && !this.engine.hasBegun(event.slice(event.indexOf(" ") + 1)))
+      return this.#latest.get(millis);
     const timers = this.#byEvent.get(event)!;
     // Another length in whole seconds suggests another timer, such as a library's timeout.
     const placed = timers.length === peers ? timers[index] : undefined;
     if (placed && (placed.millis === millis || placed.millis % 1000)) return placed;
-    return timers.find((each) => each.millis === millis && !each.timer._destroyed);
+    const equal = timers.find((each) => each.millis === millis && !each.timer._destroyed);
+    // New code may have changed the length of a timeout.
+    return equal ?? (isRound(millis) ? placed : undefined);
   }
 
   #flush(): void {
@@ -192,13 +196,19 @@ export class Timers {
   }
 
   #record(): void {
-    if (++this.#markers === MARKERS_MAX + 1)
-      warn(
-        `run ${this.history.runId} has recorded plain timers ${MARKERS_MAX} times, so later ones may end ` +
-          "in another order in a replay. Use run.sleep or the timeout option of a step",
-      );
-    const key = this.prefix + PREFIX + this.#markers;
-    if (this.#markers > MARKERS_MAX || key.length > KEY_CHARACTERS_MAX) return;
+    const limit = this.#next.names.some((name) => isRound(name[3]))
+      ? MARKERS_MAX
+      : JITTER_MARKERS_MAX;
+    if (this.#markers >= limit) {
+      if (this.#warnedAt < limit)
+        warn(
+          `run ${this.history.runId} has recorded plain timers ${limit} times, so later ones may end ` +
+            "in another order in a replay. Use run.sleep or the timeout option of a step",
+        );
+      this.#warnedAt = Math.max(this.#warnedAt, limit);
+      return;
+    }
+    const key = this.prefix + PREFIX + ++this.#markers;
     this.written = this.engine.write({
       key,
       step: { value: true, result: Buffer.from(JSON.stringify(this.#next)) },
@@ -206,4 +216,9 @@ export class Timers {
       origin: { turn: 1, scopeLength: this.prefix.length + PREFIX.length },
     });
   }
+}
+
+/** A length that a programmer has chosen, rather than a limiter or a random generator. */
+function isRound(millis: number): boolean {
+  return millis % 100 === 0;
 }

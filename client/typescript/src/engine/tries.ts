@@ -180,7 +180,6 @@ function inside(
   const call = () => current.run(scope, body, new Call(scope));
   const threw = async (error: unknown) => {
     if (error instanceof HandlerExit) scope.incomplete = true;
-    scope.timers?.explain(error);
     await live.finish(scope);
     throw error;
   };

@@ -12,9 +12,11 @@ from caxton._log import log
 
 _HARMLESS = (type(None), bool, float, Enum, date, time, timedelta)
 _CONFIDENTIAL = re.compile(
-    "(api)?keys?|token|secrets?|pass(word|wd|phrase)?|pwd|credentials?|auth(orization)?|cookies?"
-    "|session|headers?|hash|pin|cvv|ssn|jwt|dsn|conn(ection)?|ur[il]"
+    r"\b(secrets?|pass(word|wd|phrase)|pwd|credentials?|authorization|cookies?|cvv|ssn|jwt|dsn"
+    r"|(api|private) ?keys?|conn(ection)? str(ing)?|(db|database|webhook) ur[il])\b"
+    r"|\b(keys?|token|pass|auth|session|headers?|hash|pin|conn(ection)?)$"
 )
+_URL_WITH_PASSWORD = re.compile(r"[\w+]+://[^/@:]*:[^/@]*@")
 
 
 def is_withheld(cls: Any, name: str, value: Any) -> bool:
@@ -31,15 +33,19 @@ def is_withheld(cls: Any, name: str, value: Any) -> bool:
 
 def _is_confidential(name: str) -> bool:
     words = re.findall("[A-Z]?[a-z]+|[A-Z]+(?![a-z])", name)
-    return any(_CONFIDENTIAL.fullmatch(word.lower()) for word in words)
+    return bool(_CONFIDENTIAL.search(" ".join(words).lower()))
 
 
 def _is_plain(value: Any) -> bool:
     if type(value) is dict:
-        return not _is_confidential(str([*value])) and all(map(_is_plain, value.values()))
+        return all(
+            _is_plain(item) and not _is_confidential(str(key)) for key, item in value.items()
+        )
     if type(value) in (list, tuple, set):
         return all(map(_is_plain, value))
-    return isinstance(value, (str, int, Decimal, *_HARMLESS))
+    if isinstance(value, str):
+        return not _URL_WITH_PASSWORD.match(value)
+    return isinstance(value, (int, Decimal, *_HARMLESS))
 
 
 @functools.lru_cache(maxsize=1024)

@@ -29,6 +29,7 @@ class Activity:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
         self.task_count = 0
+        self.first_thread = 0
         self.detours: Recorder | None = None
         self.in_call = False
         self.closed = False
@@ -50,6 +51,7 @@ class Activity:
         self.watched = True
         if is_blocking():
             self._threads.add(thread := threading.get_ident())
+            self.first_thread = self.first_thread or thread
             self._blocked.discard(thread)
             self._active_until[thread] = time.monotonic() + _THREAD_SECONDS
             return

@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import json
+from collections.abc import Callable
 from contextvars import Context, copy_context
 from functools import cached_property
 from typing import Any
@@ -10,19 +11,19 @@ from typing import Any
 from caxton._engine import places
 from caxton._engine.history import VOID
 from caxton._engine.invocation import Invocation
-from caxton._engine.keys import KEY_CHARACTERS_MAX
 from caxton._engine.operations import start_local, start_remote
 from caxton._engine.pauses import admit
 from caxton._engine.places import Detour
 from caxton._engine.results import write
 from caxton._engine.scope import Operation, Scope, Waiter
+from caxton._engine.ticks import Ticks
 from caxton._log import log, unwrap
 from caxton._protocol import pb
 from caxton.errors import HandlerExit, RetryAfter
 
 _PREFIX = "caxton-timer-"
-_NAME_CHARACTERS_MAX = 32
-# A ticker must not record without end.
+
+# Beyond these limits, timers share entries: see Ticks.
 _CHAIN_MAX = 16
 _RECORDED_MAX = 1000
 _HOLD_SECONDS = 0.5
@@ -52,13 +53,32 @@ class Detours:
         if not self._scope.owner and self._chain[0] == self._scope.queue.position:
             detour.depth = self._chain[1]
         if detour.millis is not None:
-            self._claim(detour, detour.name, same_length=detour.deadline)
+            self._claim(detour, detour.name, _has_length if detour.deadline else None)
+            self._ticks().started(detour)
 
     def began(self, key: str) -> None:
-        for detour in places.reach(key):
-            detour.guards = key
-            if not detour.claimed and asyncio._get_running_loop() is detour.loop:
-                self._claim(detour, key, same_length=True)
+        around = places.reach(key)
+        for detour in around:
+            detour.guarded.append(key)
+        # New code may have changed a timeout's length, or put another one around it.
+        for fits in (_has_length, _has_nesting) if key in self._keys_by_mark else ():
+            for detour in reversed(around):
+                if not detour.claimed and asyncio._get_running_loop() is detour.loop:
+                    self._claim(detour, key, fits)
+        queue = self._scope.queue
+        if key not in self._live.history.entries and queue.missing():
+            queue.reordered |= any(map(self._was_bypassed, self._records))
+
+    def _was_bypassed(self, key: str) -> bool:
+        """Whether the code has seen the outcome that this timeout once came before."""
+        queue, beside = self._scope.queue, self._records[key]["beside"]
+        delivered = queue.has_begun(beside) and beside not in self._live.scheduler.operations
+        return delivered and not queue.has_begun(key)
+
+    def _interrupted(self, detour: Detour) -> str:
+        """Returns the operation that a deadline ends, or else the last one under it."""
+        running = (key for key in detour.guarded if key in self._live.scheduler.operations)
+        return next(running, detour.guarded[-1] if detour.guarded else "")
 
     def end(self, detour: Detour, held: bool = False) -> None:
         detour.ended, scope = True, self._scope
@@ -66,7 +86,7 @@ class Detours:
             return None
         if not self._can_record() or not scope.activity.watched:
             return detour.resume()
-        if self._claim(detour, detour.guards) or self._claim(detour, detour.name):
+        if self._claim(detour, self._interrupted(detour)) or self._claim(detour, detour.name):
             return None
         with self._live.lock:
             if detour.deadline and (missing := scope.queue.missing()):
@@ -81,6 +101,8 @@ class Detours:
                 return self._end_in((detour.millis or 0) / 1000, detour, held=False)
             if self._matters(detour):
                 return self._open(detour, self._new_key(detour.name))
+            if detour.millis is not None and scope.queue.open:
+                self._ticks().ended(detour)
         return detour.resume()
 
     def failed(self, error: Exception) -> None:
@@ -89,7 +111,10 @@ class Detours:
         seen = [each for each in self._deadlines if each.delivered]
         if not seen or not self._can_record():
             return
-        timed_out = isinstance(first := unwrap(error), TimeoutError | asyncio.TimeoutError)
+        first = unwrap(error)
+        causes = (first, first.__cause__ or first.__context__)
+        timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
+        timed_out = timed_out and not isinstance(first, RetryAfter)
         with live.lock:
             entries = live.history.entries
             last = max(entries[each.key].outcome for each in seen)
@@ -108,10 +133,15 @@ class Detours:
                     continue
                 if isinstance(first, RetryAfter) and live.history.settled(beside):
                     continue
-                # The entry counts as nested, so no replay waits for the code to begin it.
-                origin = pb.Origin(turn=1, scope_length=len(each.key))
-                item = pb.RunItem(key=each.key + VOID, origin=origin, step={"value": True})
-                live.scheduler.exchange.queue(item)
+                self._withdraw(each.key)
+            for prefix in set(later):
+                self._withdraw(prefix[:-1])
+
+    def _withdraw(self, key: str) -> None:
+        # The entry counts as nested, so no replay waits for the code to begin it.
+        origin = pb.Origin(turn=1, scope_length=len(key))
+        item = pb.RunItem(key=key + VOID, origin=origin, step={"value": True})
+        self._live.scheduler.exchange.queue(item)
 
     def thread_timed_out(self, seconds: float) -> None:
         """Makes a replay hold back the next outcome until this wait has expired again."""
@@ -149,17 +179,19 @@ class Detours:
             keys.setdefault(record["mark"], []).append(key)
         return keys
 
-    def _claim(self, detour: Detour, mark: str, same_length: bool = False) -> bool:
+    def _claim(
+        self, detour: Detour, mark: str, fits: Callable[[Any, Detour], bool] | None = None
+    ) -> bool:
         for key in self._keys_by_mark.get(mark, ()):
-            fits = not same_length or _has_length(self._records[key], detour)
-            if fits and not self._scope.queue.has_begun(key) and self._can_record():
+            suits = not fits or fits(self._records[key], detour)
+            if suits and not self._scope.queue.has_begun(key) and self._can_record():
                 self._open(detour, key)
                 return True
         return False
 
     def _matters(self, detour: Detour) -> bool:
         scope = self._scope
-        if detour.guards:
+        if detour.guarded:
             return True
         if detour.deadline:
             contested = bool(scope.queue.open or not scope.owner)
@@ -176,7 +208,11 @@ class Detours:
         async def record() -> None:
             if not earlier:
                 await admit(live, operation)
-                fields = {"mark": detour.guards or detour.name, "millis": detour.millis}
+                fields = {
+                    "mark": guarded or detour.name,
+                    "nesting": detour.nesting,
+                    "millis": detour.millis,
+                }
                 result = json.dumps({**fields, "beside": beside}).encode()
                 await write(live, operation, pb.RunItem(step={"value": True, "result": result}))
 
@@ -192,7 +228,8 @@ class Detours:
         try:
             with live.lock:
                 others = (each.key for each in scope.queue.open if _PREFIX not in each.key)
-                beside = detour.guards or (next(others, "") if detour.deadline else "")
+                guarded = self._interrupted(detour)
+                beside = guarded or (next(others, "") if detour.deadline else "")
                 operation = live.open(scope, key, pb.ENTRY_KIND_VALUE)
                 operation.origin.lag_millis = detour.millis or operation.origin.lag_millis
                 operation.waiters.append(waiter := Waiter(scope))
@@ -216,15 +253,24 @@ class Detours:
     def _end_in(self, seconds: float, detour: Detour, held: bool) -> None:
         Context().run(detour.loop.call_later, seconds, copy_context().run, self.end, detour, held)
 
+    def _ticks(self) -> Ticks:
+        live, scope = self._live, self._scope
+        if not scope.ticks:
+            prefix, write = scope.prefix + _PREFIX, live.scheduler.exchange.queue
+            scope.ticks = Ticks(live.history, prefix, scope.activity, write)
+        return scope.ticks
+
     def _is_full(self) -> bool:
         return self._recorded >= _RECORDED_MAX
 
     def _can_record(self) -> bool:
         live, scope = self._live, self._scope
-        if len(scope.prefix) + _NAME_CHARACTERS_MAX > KEY_CHARACTERS_MAX:
-            return False
         over = scope.returned or scope.closed or (live.ended.done and not scope.owner)
         return not (over or live.journal.older_cluster or live.framework_keys)
+
+
+def _has_nesting(record: Any, detour: Detour) -> bool:
+    return bool(record["nesting"] == detour.nesting)
 
 
 def _has_length(record: Any, detour: Detour) -> bool:

@@ -30,6 +30,7 @@ from caxton.errors import (
 # A failure with this prefix is not retried.
 _FAILED_BY = "failed, says "
 _REPEATED = "repeated with the same key"
+_CANCELLED = "interrupted after its caller was cancelled"
 _STRAGGLER_SECONDS = 60
 _DONE, _FAILED, _UNKNOWN = pb.EFFECT_STATE_DONE, pb.EFFECT_STATE_FAILED, pb.EFFECT_STATE_UNKNOWN
 
@@ -121,6 +122,8 @@ class Effect:
             return await self._ask_person(number)
         if await self._found(number):
             return None
+        if entry.failure == _CANCELLED and self.operation.abandoned and not self._error:
+            raise Dropped
         if await self._pause_after_unknown(number) and await self._found(number):
             return None
         settled = "repeated: the other side did not have it" if self.look_up else _REPEATED
@@ -256,7 +259,7 @@ class Effect:
             or isinstance(later, QuotaExceeded)
         ):
             self._unknowns += 1
-            await self._end(call, _UNKNOWN)
+            await self._end(call, _UNKNOWN, failure=_CANCELLED if self.operation.abandoned else "")
         elif later:
             await self._not_made(call)
         else:

@@ -10,8 +10,9 @@ def is_settled(entry: Message) -> bool:
     return entry.state in (pb.EFFECT_STATE_DONE, pb.EFFECT_STATE_FAILED)
 
 
-# Ends the key of an entry that withdraws a recorded timeout.
-VOID = ":void"
+# Ends the key of an entry that withdraws a recorded timeout, or a step that followed it.
+# It is short because a key has at most 128 characters.
+VOID = "/:v"
 
 
 class History:
@@ -74,9 +75,7 @@ class History:
     def begun_in(self, prefix: str) -> list[Message]:
         """Returns the entries that earlier passes of a scope began, in the order of their turns."""
         keys = self._by_scope.get(prefix, ())
-        entries = [
-            self.entries[k] for k in keys if "caxton-" not in k or k + VOID not in self.entries
-        ]
+        entries = [self.entries[k] for k in keys if k + VOID not in self.entries]
         return sorted(entries, key=lambda entry: (entry.origin.turn, not entry.origin.inserted_at))
 
     def has_unreached(self, prefix: str) -> bool:

@@ -113,6 +113,20 @@ class Invocation:
         if any(map(_is_unstarted, list(root.activity.tasks))) and not root.overlapped:
             self.scheduler.drained = Promise()
             await self.until(root, self.scheduler.drained)
+        with self.lock:
+            left = [
+                each.key
+                for each in root.queue.open
+                if "caxton-" not in each.key
+                and any(waiter.future and not waiter.future.done() for waiter in each.waiters)
+            ]
+        if left and not self.ended.done:
+            log.warning(
+                "run %s returned while a task was waiting for '%s', so the rest of that task is "
+                "not run. Await or cancel every task",
+                self.grant.task_id,
+                min(left),
+            )
 
     async def finish(self, scope: Scope) -> None:
         """Waits for running steps and effects, because a replay might not reach them."""
@@ -295,7 +309,8 @@ class Invocation:
     def replay_again(self, scope: Scope, problem: str) -> None:
         """Ends the attempt without charging it, and returns only if that has not helped."""
         if (count := _replayed_again.count(self.history.run_id)) < _REPLAYS_MAX:
-            _replayed_again.extend([] if self.ended.done else [self.history.run_id])
+            if not self.ended.done:
+                _replayed_again.append(self.history.run_id)
             raise self.fail(RetryAfter(random.uniform(0, 4**count), problem, charged=False), scope)
 
     def _arrived_late(self, scope: Scope, key: str) -> None:

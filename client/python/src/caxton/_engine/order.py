@@ -17,6 +17,7 @@ from caxton._runtime import Promise
 _PATIENCE_SECONDS = 5
 _SEQUENTIAL_PATIENCE_SECONDS = 0.1
 _QUEUED_SECONDS = 1
+_INSERTED_SECONDS = 60
 
 
 class Ticket:
@@ -63,7 +64,7 @@ class DeliveryQueue(Generic[T]):
         self.deadline = 0.0
         # The keys that were skipped although their branch may only have been slow.
         self.overtaken: set[str] = set()
-        # One of them was begun after all, so the code has seen another order than before.
+        # The code is known to have seen another order than before.
         self.reordered = False
 
         self._history = history
@@ -76,6 +77,8 @@ class DeliveryQueue(Generic[T]):
         self._arrivals = itertools.count()
         self._held: list[T] = []
         self._inserted: set[T] = set()
+        # The waits that began beside inserted calls. They compete with those, but delay nothing.
+        self._added: set[T] = set()
         self.position = 0
         self._behind_since, self._queued = 0.0, False
 
@@ -87,9 +90,10 @@ class DeliveryQueue(Generic[T]):
         self.open.add(ticket)
         self._begun.add(ticket.key)
         known = self._history.entries.get(ticket.key)
+        is_wait = ticket.kind > pb.ENTRY_KIND_VALUE
         if known and known.origin.inserted_at:
             ticket.origin = known.origin
-            self._inserted.add(ticket)
+            (self._added if is_wait else self._inserted).add(ticket)
             return
         lag = 0 if self.reacting else 1 + int(1000 * (time.monotonic() - self._since))
         ticket.origin = pb.Origin(
@@ -97,6 +101,9 @@ class DeliveryQueue(Generic[T]):
             scope_length=len(self._prefix),
             lag_millis=min(lag, 1 << 30),
         )
+        if is_wait and not known and (self._inserted or self.missing()):
+            ticket.origin.inserted_at = self._history.seen + 1
+            self._added.add(ticket)
         contention.note_begun(ticket.key, not self.reacting)
 
     def has_begun(self, key: str) -> bool:
@@ -109,6 +116,9 @@ class DeliveryQueue(Generic[T]):
 
     def holds_deadline(self, missing: Message) -> bool:
         """Whether the replay should still wait for an operation that met its deadline before."""
+        # The time of a call that new code has added must not lead away from a recorded effect.
+        if self._inserted and self._waited(missing) < _INSERTED_SECONDS and self._missing_effect():
+            return True
         waits = self._waited(missing) < _PATIENCE_SECONDS or time.monotonic() < self.deadline
         return waits or self._is_queued(missing)
 
@@ -128,6 +138,7 @@ class DeliveryQueue(Generic[T]):
         ticket.number = None
         self.open.discard(ticket)
         self._inserted.discard(ticket)
+        self._added.discard(ticket)
 
     def is_empty(self) -> bool:
         return not self._heap and not self._held
@@ -155,7 +166,10 @@ class DeliveryQueue(Generic[T]):
             return self._take_inserted(turn, outside_wait)
         if self._waits_for(missing, outside_wait):
             return Stall.BEHIND
-        if self._held:
+        if self._held and 0 < missing.outcome < self._history.entries[head.key].origin.turn:
+            # The code has passed it. A step without an entry may be an old loser, and not new.
+            self._expected.popleft()
+        elif self._held:
             self._admit(inserted=True)
         elif self._overtakes(head, missing) and outside_wait() and self._is_queued(missing):
             return Stall.BEHIND
@@ -165,6 +179,7 @@ class DeliveryQueue(Generic[T]):
 
     def _take_inserted(self, turn: int, outside_wait: Callable[[], float]) -> T | Stall:
         settled = [each for each in self._inserted if each.origin.turn == turn and each.number]
+        settled += [each for each in self._added if each.number]
         if not settled:
             self._admit(inserted=True)
             return Stall.IDLE
@@ -187,6 +202,10 @@ class DeliveryQueue(Generic[T]):
             self.deadline, self._behind_since, self._queued = 0, 0, False
         return self._expected[0] if self._expected else None
 
+    def _missing_effect(self) -> str:
+        effects = (each.key for each in self._expected if each.kind == pb.ENTRY_KIND_EFFECT)
+        return next((key for key in effects if key not in self._begun), "")
+
     def _waited(self, missing: Message) -> float:
         contention.watch(missing.key)
         self._behind_since = self._behind_since or time.monotonic()
@@ -208,7 +227,7 @@ class DeliveryQueue(Generic[T]):
         return contested and bool(outside_wait()) and self._is_queued(missing)
 
     def _displaces(self, ticket: T, missing: Message) -> bool:
-        lagged = missing.origin.lag_millis or ticket.origin.lag_millis or self.reordered
+        lagged = missing.origin.lag_millis or ticket.origin.lag_millis
         effects = ticket.kind == missing.kind == pb.ENTRY_KIND_EFFECT
         return bool(lagged and effects) and ticket.key not in self._history.entries
 
@@ -236,6 +255,8 @@ class DeliveryQueue(Generic[T]):
             if inserted and ticket in self.open and ticket.key not in self._history.entries:
                 if (missing := self.missing()) and self._displaces(ticket, missing):
                     ticket.displaces = missing.key
+                elif self.reordered and ticket.kind == pb.ENTRY_KIND_EFFECT:
+                    ticket.displaces = self._missing_effect()
                 ticket.origin.turn = self.position + 1
                 ticket.origin.inserted_at = self._history.seen + 1
                 self._inserted.add(ticket)

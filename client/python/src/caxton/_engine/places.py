@@ -6,7 +6,7 @@ import asyncio
 import zlib
 from collections.abc import Callable
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 
@@ -22,8 +22,9 @@ class Detour:
     # It limits something else.
     deadline: bool = False
     name: str = ""
-    # The first operation that its branch began under a deadline.
-    guards: str = ""
+    # The operations that began under a deadline, and the number of deadlines around it.
+    guarded: list[str] = field(default_factory=list)
+    nesting: int = 0
     # How many timers in a row led to it.
     depth: int = 0
     # It has an entry, whose delivery resumes it.
@@ -39,7 +40,7 @@ class Place(NamedTuple):
     # These are counted apart, because a limiter may sleep in only one of the passes.
     sleeps: int = 0
     deadlines: int = 0
-    unused: tuple[Detour, ...] = ()
+    enclosing: tuple[Detour, ...] = ()
 
 
 place: ContextVar[Place] = ContextVar("caxton_place", default=Place())  # noqa: B039
@@ -52,7 +53,7 @@ def _digest(text: str) -> str:
 def fork() -> Place:
     """Moves to the place of a new task, and returns that at which its parent continues."""
     here = place.get()
-    place.set(Place(_digest(f"{here.after} {here.tasks}"), unused=here.unused))
+    place.set(Place(_digest(f"{here.after} {here.tasks}"), enclosing=here.enclosing))
     return here._replace(tasks=here.tasks + 1)
 
 
@@ -60,15 +61,18 @@ def locate(detour: Detour) -> None:
     here = place.get()
     if detour.deadline:
         detour.name = _digest(f"{here.after} deadline {here.deadlines}")
-        unused = (each for each in here.unused if not (each.guards or each.cancelled()))
-        place.set(here._replace(deadlines=here.deadlines + 1, unused=(*unused, detour)))
+        detour.nesting = len(outer := _pending(here))
+        place.set(here._replace(deadlines=here.deadlines + 1, enclosing=(*outer, detour)))
     else:
         detour.name = _digest(f"{here.after} sleep {here.sleeps}")
         place.set(here._replace(sleeps=here.sleeps + 1))
 
 
-def reach(key: str) -> list[Detour]:
-    """Moves past an operation, and returns the deadlines under which it is the first."""
-    first = [each for each in place.get().unused if not (each.guards or each.cancelled())]
-    place.set(Place(key))
-    return first
+def reach(key: str) -> tuple[Detour, ...]:
+    """Moves past an operation, and returns the deadlines around it."""
+    place.set(Place(key, enclosing=(around := _pending(place.get()))))
+    return around
+
+
+def _pending(here: Place) -> tuple[Detour, ...]:
+    return tuple(each for each in here.enclosing if not each.cancelled())

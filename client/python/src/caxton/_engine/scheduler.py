@@ -133,6 +133,9 @@ class Scheduler:
                 elif seconds < math.inf:
                     break
                 return Stall.LOADING
+            position = queue.position
+            if scope.ticks and scope.ticks.replay_next(position):
+                continue
             operation = queue.next(scope.outside_wait)
             if operation is Stall.IDLE:
                 break
@@ -140,6 +143,8 @@ class Scheduler:
                 self._wake_in(queue.deadline - time.monotonic())
             if isinstance(operation, Stall):
                 return operation
+            if scope.ticks:
+                scope.ticks.record(position)
             self._idle_since, operation.delivered = 0, True
             self.operations.pop(operation.key, None)
             if operation.abandoned and operation.kind == pb.ENTRY_KIND_SIGNAL:

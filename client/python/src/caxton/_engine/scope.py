@@ -15,6 +15,7 @@ from caxton._engine.activity import Activity
 from caxton._engine.history import History
 from caxton._engine.keys import KeySpace
 from caxton._engine.order import DeliveryQueue, Ticket
+from caxton._engine.ticks import Ticks
 from caxton._protocol import pb
 from caxton._runtime import Promise, is_blocking
 from caxton.errors import HandlerExit
@@ -38,6 +39,7 @@ class Scope(KeySpace):
     overlapped = False
     # When a wait for the cluster last ended inside it.
     waited_until = 0.0
+    ticks: Ticks | None = None
 
     def __init__(
         self, history: History, on_quiet: Callable[[Scope], None], owner: Operation | None = None
@@ -77,7 +79,7 @@ class Scope(KeySpace):
 
     def may_be_ahead(self) -> bool:
         """Threads take a lock in any order, so one of them can be ahead without any divergence."""
-        joins_them = threading.current_thread().name.startswith("caxton-")
+        joins_them = threading.get_ident() == self.activity.first_thread
         return self.activity.has_threads() and not (joins_them and self.queue.reordered)
 
     def is_stopped(self) -> bool:

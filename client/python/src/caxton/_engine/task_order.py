@@ -8,12 +8,19 @@ import asyncio
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
+from caxton.errors import HandlerExit
+
 
 class NumberedTask(asyncio.Task[Any]):
     def __init__(self, number: int, *args: Any, **options: Any) -> None:
         # The low bits decide its place in a set. The high bits separate the tasks of other runs.
         self._hash = number | (id(self) >> 4 & 0xFFFFF) << 40
         super().__init__(*args, **options)
+
+    def __del__(self) -> None:
+        # asyncio would log each task that an unwound handler leaves behind.
+        if not isinstance(getattr(self, "_exception", None), HandlerExit):
+            super().__del__()
 
     def __hash__(self) -> int:
         return self._hash

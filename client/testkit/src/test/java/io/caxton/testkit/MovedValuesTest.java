@@ -51,24 +51,33 @@ class MovedValuesTest extends WorkflowTestBase {
     assertThat(calls).containsExactly("a", "b");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("long")
-  void shouldNotBuyAgainWhenAFutureTimedOutOnlyInTheFirstPass() throws Exception {
-    start(
-            (run, input) -> {
-              var quote =
-                  CompletableFuture.supplyAsync(
-                          () -> run.step("quote", String.class, () -> after(4)),
+  void shouldKeepTheChoiceOfAFutureThatTimedOut(boolean oneKey) throws Exception {
+    String result =
+        start(
+                (run, input) -> {
+                  var quote =
+                      CompletableFuture.supplyAsync(
+                              () -> run.step("quote", String.class, () -> after(4)),
+                              Thread::startVirtualThread)
+                          .completeOnTimeout("none", 1, TimeUnit.SECONDS);
+                  run.step("other", String.class, () -> after(5));
+                  String choice = quote.join();
+                  CompletableFuture.runAsync(
+                          () ->
+                              run.effect(
+                                  oneKey ? "buy" : "buy-" + choice,
+                                  String.class,
+                                  call -> note(choice)),
                           Thread::startVirtualThread)
-                      .completeOnTimeout("none", 1, TimeUnit.SECONDS);
-              run.step("other", String.class, () -> after(5));
-              String choice = quote.join();
-              run.effect("buy-" + choice, String.class, call -> note(choice));
-              replayOnce(run);
-              return "";
-            })
-        .result(PATIENCE);
-    assertThat(calls).hasSize(1);
+                      .join();
+                  replayOnce(run);
+                  return choice;
+                })
+            .result(PATIENCE);
+    assertThat(calls).containsExactly(result);
   }
 
   @Test

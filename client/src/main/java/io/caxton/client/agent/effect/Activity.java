@@ -172,6 +172,11 @@ final class Activity {
         .anyMatch(thread -> thread.isAlive() && !JOIN.matcher(blocker(thread)).find());
   }
 
+  /** Whether a thread waits for a task that it has submitted to an executor. */
+  boolean waitsForTask() {
+    return outside.keySet().stream().anyMatch(thread -> blocker(thread).endsWith("Task"));
+  }
+
   private static String blocker(Thread thread) {
     Object blocker = LockSupport.getBlocker(thread);
     return blocker == null ? "" : blocker.getClass().getName();

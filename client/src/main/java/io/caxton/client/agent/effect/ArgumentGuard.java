@@ -51,6 +51,7 @@ final class ArgumentGuard {
                 .formatted(live.history.runId, operation.key));
       }
       displaced.add(before);
+      operation.scope.queue().pace.doubt(operation);
       check(operation);
     }
   }
@@ -59,21 +60,16 @@ final class ArgumentGuard {
   void check(Operation operation) {
     synchronized (live.lock) {
       int digest = operation.origin.getArgumentsDigest();
-      if (displaced.contains(digest)) {
-        rejectIfMoved(operation, digest);
-      }
-    }
-  }
 
-  private void rejectIfMoved(Operation operation, int digest) {
-    List<String> keys = recorded.get(digest);
-    // Values that several effects share do not identify an item.
-    if (keys.size() == 1 && !keys.contains(operation.key)) {
-      String problem =
-          "effect '%s' got the values that were recorded for '%s', because the handler's order changed in a replay. %s"
-              .formatted(operation.key, keys.getFirst(), ADVICE);
-      live.replayIfAllowed(operation.scope, problem);
-      throw live.fail(new FinalFailure(problem), operation.scope);
+      List<String> keys = recorded.get(digest);
+      // Values that several effects share do not identify an item.
+      if (displaced.contains(digest) && keys.size() == 1 && !keys.contains(operation.key)) {
+        String problem =
+            "effect '%s' got the values that were recorded for '%s', because the handler's order changed in a replay. %s"
+                .formatted(operation.key, keys.getFirst(), ADVICE);
+        live.replayIfAllowed(operation.scope, problem);
+        throw live.fail(new FinalFailure(problem), operation.scope);
+      }
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Delivers a scope's outcomes by number, each after the operations that began before it in the
@@ -28,6 +29,7 @@ final class DeliveryQueue {
   /** The same for an operation that a step or effect may have begun on a pool's thread. */
   private static final long NESTED_PATIENCE_MILLIS = 250;
 
+  private static final long TIMEOUT_MILLIS_MIN = 250;
   private static final long LAG_MILLIS_MAX = 60_000;
   private static final long QUEUED_MILLIS_MAX = 600_000;
   private static final long QUEUED_CHECK_MILLIS = 1_000;
@@ -61,12 +63,16 @@ final class DeliveryQueue {
   private final History history;
   private final String prefix;
   private final Activity activity;
-  private final Pace pace;
+  final Pace pace;
   private final ExpiredWaits expiredWaits;
   private final long nestedPatienceMillis;
   private final Deque<RecordedEffect> expected;
   private final Set<Operation> open = new HashSet<>();
   private final Set<Operation> inserted = new HashSet<>();
+
+  /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
+  private final Set<Operation> addedWaits = new HashSet<>();
+
   private final Set<String> begun = new HashSet<>();
   private final List<Operation> held = new ArrayList<>();
   private final PriorityQueue<Place> heap =
@@ -108,7 +114,7 @@ final class DeliveryQueue {
     RecordedEffect known = history.entries.get(operation.key);
     if (known != null && known.getOrigin().getInsertedAt() > 0) {
       operation.origin = known.getOrigin();
-      inserted.add(operation);
+      (operation.isLocal() ? inserted : addedWaits).add(operation);
     } else if (awaited) {
       // A lag also tells a replay to expect a pool's thread, which it cannot see in advance.
       boolean prompt = reacting && Thread.currentThread().equals(operation.scope.main);
@@ -118,6 +124,10 @@ final class DeliveryQueue {
               .setScopeLength(prefix.length())
               .setLagMillis(prompt ? 0 : Math.clamp(Threads.millis() - sinceMillis, 1, 1 << 30))
               .build();
+      if (!operation.isLocal() && known == null && (!inserted.isEmpty() || missing() != null)) {
+        operation.origin = operation.origin.toBuilder().setInsertedAt(history.seen + 1).build();
+        addedWaits.add(operation);
+      }
     }
   }
 
@@ -142,6 +152,7 @@ final class DeliveryQueue {
     operation.number = 0;
     open.remove(operation);
     inserted.remove(operation);
+    addedWaits.remove(operation);
   }
 
   boolean isEmpty() {
@@ -177,6 +188,11 @@ final class DeliveryQueue {
     }
     if (held.isEmpty()) {
       skipUpTo(head, last);
+    } else if (missing.getOutcome() > 0
+        && missing.getOutcome() < history.entries.get(head.key).getOrigin().getTurn()) {
+      // The code has passed it. A step without an entry may be an old loser, and not new.
+      expected.remove();
+      behindMillis = 0;
     } else {
       admit(true);
     }
@@ -184,8 +200,9 @@ final class DeliveryQueue {
   }
 
   private Status takeInserted(int turn, Consumer<Operation> deliver) {
-    return inserted.stream()
-        .filter(each -> each.origin.getTurn() == turn && each.number != 0)
+    return Stream.concat(
+            inserted.stream().filter(each -> each.origin.getTurn() == turn), addedWaits.stream())
+        .filter(each -> each.number != 0)
         .min(Comparator.comparingInt(each -> each.number))
         .map(first -> followsMissing(first) ? Status.BEHIND : take(first, false, deliver))
         .orElseGet(() -> admit(true));
@@ -203,19 +220,25 @@ final class DeliveryQueue {
 
   /** Rejects a new effect that another order of outcomes has chosen instead of a recorded one. */
   void beforeInsertedEffect(Operation effect) {
-    RecordedEffect missing = missing();
+    // A timeout has expired while a call that new code added was running.
+    boolean timedOut =
+        effect.origin.getLagMillis() > TIMEOUT_MILLIS_MIN
+            && inserted.stream()
+                .anyMatch(each -> each.begunMillis + TIMEOUT_MILLIS_MIN < effect.begunMillis);
     // Another thread may merely have got its permit earlier.
-    if (reordered
-        && missing != null
-        && missing.getKind() == effect.kind
+    if ((reordered || timedOut)
         && (effect.caller == null || effect.scope.main.equals(effect.caller))) {
-      throw new FinalFailure(
-          ("a replay began effect '%s' in place of the recorded '%s', because its threads passed a"
-               + " limiter in another order. Take the permit inside the step or effect, or limit"
-               + " the size of the thread pool")
-              .formatted(effect.key, missing.getKey()));
+      for (RecordedEffect each : expected) {
+        if (each.getKind() == effect.kind && !begun.contains(each.getKey())) {
+          throw new FinalFailure(
+              ("a replay began effect '%s' in place of the recorded '%s'. Take a limiter's permit"
+                   + " inside the step or effect, and put new operations under a timeout behind"
+                   + " run.version")
+                  .formatted(effect.key, each.getKey()));
+        }
+      }
     }
-    pace.beforeInsertedEffect(effect);
+    pace.doubt(effect);
   }
 
   /** Returns the first recorded operation that the code has not begun, or null. */

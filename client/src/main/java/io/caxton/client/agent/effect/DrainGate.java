@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Releases the run of a draining worker before a call that its grace period might cut off. */
 final class DrainGate {
+  private static final long CHECK_MILLIS = 100;
+
   private final Invocation live;
   private volatile long longestCallMillis;
 
@@ -36,7 +38,21 @@ final class DrainGate {
     synchronized (live.lock) {
       others = live.root.tries().map(each -> each.ended).toArray(CompletableFuture<?>[]::new);
     }
-    new TryPauses(live, operation).await(CompletableFuture.allOf(others), left.getAsLong());
+    CompletableFuture<?> finished = CompletableFuture.allOf(others);
+    long end = Threads.millis() + left.getAsLong();
+    while (!finished.isDone() && Threads.millis() < end) {
+      new TryPauses(live, operation).await(finished, CHECK_MILLIS);
+      if (aTryWaitsForPool()) {
+        return;
+      }
+    }
     throw RetryAfter.release(Duration.ofMillis(1), "the agent is stopping");
+  }
+
+  /** Such a try may be waiting for the very operation that is held back. */
+  private boolean aTryWaitsForPool() {
+    synchronized (live.lock) {
+      return live.root.tries().anyMatch(each -> each.inner.activity.waitsForTask());
+    }
   }
 }

@@ -59,16 +59,14 @@ final class Pace {
   }
 
   /**
-   * A new effect in place of a recorded one may follow from a timer on a thread that is not in
-   * sight, as with completeOnTimeout. One replay at the original speed tells that from changed
-   * code.
+   * A new effect, or one with other values, may follow from a timer on a thread that is not in
+   * sight, as with completeOnTimeout. A replay at the original speed tells that from changed code.
    */
-  void beforeInsertedEffect(Operation effect) {
-    if (sawBranch
-        && !isBranch(effect.caller == null ? scope.main : effect.caller)
-        && ORIGINAL_SPEED.putIfAbsent(scope.live.localId(), true) == null) {
+  void doubt(Operation effect) {
+    if (sawBranch && ORIGINAL_SPEED.putIfAbsent(scope.live.localId(), true) == null) {
       scope.live.replayIfAllowed(
-          scope, "'" + effect.key + "' is new, so the replay is repeated at its original speed");
+          scope,
+          "'" + effect.key + "' has changed, so the replay is repeated at its original speed");
     }
   }
 
