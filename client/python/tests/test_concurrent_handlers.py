@@ -760,3 +760,72 @@ async def test_a_deployment_does_not_reverse_a_timeout(app, change):
         else:
             await buy.call()
     assert paid == [False]
+
+
+@pytest.mark.long
+async def test_a_shortened_branch_does_not_ship_a_refunded_order(app):
+    acted = []
+
+    @app.task
+    async def order(run: Run):
+        async def prepare():
+            await run.step("quote", int)
+            if run.attempt == 1:
+                await run.step("audit", asyncio.Event().wait)
+
+        tasks = [asyncio.create_task(each) for each in (prepare(), run.sleep("limit", 1))]
+        _, (loser,) = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        loser.cancel()
+        action = "refund" if loser is tasks[0] else "ship"
+        await run.effect(action, lambda call: acted.append(action))
+        replay(run)
+
+    async with app.worker():
+        with pytest.raises(RunFailed, match="in place of the recorded 'refund'"):
+            await order.call()
+    assert acted == ["refund"]
+
+
+async def test_a_look_up_follows_a_hidden_timeout_and_waits_as_asked(app):
+    times = []
+
+    def pay(call):
+        try:
+            raise TimeoutError
+        except TimeoutError:
+            raise RuntimeError("gateway") from None
+
+    def find(call):
+        times.append(time.monotonic())
+        if len(times) == 1:
+            raise RetryAfter(1)
+        return "paid"
+
+    @app.task(backoff=0)
+    async def buy(run: Run):
+        return await run.effect("pay", pay, look_up=find)
+
+    async with app.worker():
+        assert await buy.call() == "paid"
+    assert times[1] - times[0] > 0.9
+
+
+async def test_nested_timeouts_of_equal_length_do_not_swap(app):
+    seen = []
+
+    @app.task
+    async def nested(run: Run):
+        async def inner():
+            await run.step("first", asyncio.sleep, 0.4)
+            with anyio.move_on_after(1):
+                await run.signal("never")
+
+        with anyio.move_on_after(1) as outer:
+            await inner()
+        seen.append(outer.cancelled_caught)
+        await run.step("next", int)
+        replay(run)
+
+    async with app.worker():
+        await nested.call()
+    assert seen[0] == seen[1]

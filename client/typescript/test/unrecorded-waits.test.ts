@@ -243,6 +243,25 @@ cases(0, {
     assert.deepEqual([result, calls], [true, 1]);
   },
 
+  async "an effect that a failing handler aborts is repeated in the next attempt"({ call }) {
+    const result = await call(async (run) => {
+      const stop = new AbortController();
+      const begun = gate();
+      const slow = run.effect("slow", ({ number }) => {
+        begun.open();
+        return number > 1 ? 1 : sleep(60_000, 0, stop);
+      });
+      try {
+        await run.step("other", () => begun.opened);
+        replay(run);
+        return await slow;
+      } finally {
+        stop.abort();
+      }
+    });
+    assert.equal(result, 1);
+  },
+
   async "an effect that lost a race is repeated after its own timeout"({ call }) {
     const result = await call(async (run) => {
       const both = [

@@ -1,17 +1,23 @@
 // Tells an abort that the handler repeats in every pass from the timeout of one call.
 import { now } from "../time.js";
-import { current, type Scope } from "./scope.js";
+import { current, type Operation } from "./scope.js";
 
-// Clients report an abort at once, but most of them do not say which signal caused it.
 const PROMPT_MILLIS = 250;
+
+const deliberateReasons = new WeakSet<object>();
+/** When the code of a try last aborted a signal itself. */
+const ownAborts = new WeakMap<Operation, number>();
 
 export function watchAborts(): void {
   const { prototype } = AbortController;
   prototype.abort = new Proxy(Reflect.get(prototype, "abort"), {
-    apply(plain, self, [reason]) {
-      const scope = current.getStore();
-      if (scope?.used && (scope.delivering || isRecent(scope.racedAt))) scope.abortedAt = now();
+    apply(plain, self: AbortController, [reason]) {
+      const scope = self.signal.aborted ? undefined : current.getStore();
       plain.call(self, reason);
+      if (scope?.owner) ownAborts.set(scope.owner, now());
+      if (!scope?.used || !(scope.delivering || isRecent(scope.racedAt))) return;
+      scope.abortedAt = now();
+      deliberateReasons.add(Object(self.signal.reason) as object);
     },
   });
 }
@@ -19,15 +25,17 @@ export function watchAborts(): void {
 /** Returns "stale" if the try that began then had a signal that was already aborted. */
 export function abortOf(
   error: Error,
-  scope: Scope,
+  operation: Operation,
   begun: number,
 ): "deliberate" | "stale" | undefined {
-  const timedOut = [error, error.cause].some(
-    (each) => each instanceof DOMException && each.name === "TimeoutError",
-  );
-  if (!timedOut && !/Abort|Canceled/.test(error.name + error.constructor.name)) return undefined;
-  if (!timedOut && scope.abortedAt && isRecent(Math.max(begun, scope.abortedAt)))
-    return "deliberate";
+  const { abortedAt } = operation.scope;
+  const reason = [error, error.cause].find((each) => each instanceof DOMException);
+  if (!reason && !/Abort|Canceled/.test(error.name + error.constructor.name)) return undefined;
+  // Some clients do not pass on the signal's reason, but they report an abort at once.
+  const deliberate = reason
+    ? deliberateReasons.has(reason)
+    : isRecent(Math.max(begun, abortedAt)) && !isRecent(ownAborts.get(operation) ?? 0);
+  if (abortedAt && deliberate) return "deliberate";
   return isRecent(begun) ? "stale" : undefined;
 }
 

@@ -20,7 +20,7 @@ import type { Invocation } from "./invocation.js";
 import { newToken } from "./journal.js";
 import { ABORTED } from "./keys.js";
 import { checkNotMoved } from "./lost-context.js";
-import { Aborted } from "./operations.js";
+import { Aborted, Dropped } from "./operations.js";
 import { backOff, untilAccepted } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import { Operation } from "./scope.js";
@@ -162,6 +162,8 @@ export class Effect {
     const { live, operation } = this;
     const cause = this.#error;
     if (this.#abort === "deliberate") {
+      // If the code has failed, its next pass may need this effect.
+      if (operation.scope.returned) throw new Dropped();
       const marker = new Operation(operation.scope, this.#key + ABORTED, pb.EntryKind.VALUE);
       // The entry counts as nested, so no replay waits for the handler to begin it.
       Object.assign(marker.origin, { turn: 1, scopeLength: this.#key.length });
@@ -207,10 +209,11 @@ export class Effect {
         found = await this.#call(lookUp, number, "look-up");
       } catch (cause) {
         if (cause instanceof HandlerExit) throw cause;
-        const doubt = new EffectUnknown(
-          `the look-up of '${this.#key}' failed: ${describe(cause)}`,
-          { cause },
-        );
+        const text = `the look-up of '${this.#key}' failed: ${describe(cause)}`;
+        const { retryAfter } = classify(cause);
+        const doubt = retryAfter
+          ? new RetryAfter(retryAfter, text)
+          : new EffectUnknown(text, { cause });
         await this.#tries.postpone(this.live, this.operation, doubt);
         continue;
       }
@@ -273,7 +276,7 @@ export class Effect {
       throw new FinalFailure(
         `a replay began effect '${this.#key}' in place of the recorded '${operation.displaces}'. ` +
           "A clock or a shared limiter must not decide which effect runs: choose before you wait for the limiter, and use run.sleep for deadlines. " +
-          "If new code added the effect, put it behind run.version",
+          "If the code has changed, put the change behind run.version",
       );
     }
     live.checkTimeFor(operation, this.options.holdFor === undefined ? undefined : Infinity);
@@ -293,7 +296,7 @@ export class Effect {
     } catch (error) {
       // An effect that was interrupted may have acted, so its outcome stays unknown.
       if (error instanceof HandlerExit) throw error;
-      this.#abort = abortOf(asError(error), operation.scope, begun);
+      this.#abort = abortOf(asError(error), operation, begun);
       return void (await this.#threw(number, error, settled === REPEATED));
     }
     await this.#done(number, await this.#type.store(value));

@@ -291,7 +291,7 @@ export class Invocation {
     const problem = `the handler reached '${key}' too late to observe it in its recorded order`;
     this.replayAgain(problem, scope);
     scope.queue.overtaken = undefined;
-    scope.queue.reordered = true;
+
     warn(`run ${this.grant.taskId} continues as if its code had changed: ${problem}`);
   }
 }

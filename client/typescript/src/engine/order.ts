@@ -49,8 +49,8 @@ export class DeliveryQueue<T extends Ticket> {
   deadline = 0;
   /** The keys that were skipped although their branch may only have been slow. */
   overtaken?: Set<string>;
-  /** One of them was begun after all, so the code has seen another order than before. */
-  reordered = false;
+  /** The code is known to have seen another order than before. */
+  #reordered = false;
   /** The code is reacting to its start or to an outcome. */
   reacting: boolean;
   // Both lists have their first element at the end.
@@ -63,6 +63,7 @@ export class DeliveryQueue<T extends Ticket> {
   #replaying: boolean;
   #patience: number;
   #position = 0;
+  #race?: { turn: number; losers: number[] };
   #behindSince = 0;
   #queued = false;
   #since = now();
@@ -125,6 +126,11 @@ export class DeliveryQueue<T extends Ticket> {
     this.#held.push(ticket);
   }
 
+  raceDecided(): void {
+    if (this.#replaying && !this.#held.length)
+      this.#race = { turn: this.#position + 1, losers: this.#settled.map(([number]) => number) };
+  }
+
   settle(ticket: T, number: number): void {
     if (ticket.number === number || !this.open.has(ticket)) return;
     ticket.number = number;
@@ -159,9 +165,9 @@ export class DeliveryQueue<T extends Ticket> {
       return last === number ? this.#take(head, true) : this.#takeInserted(last + 1, outsideWait);
     if (outsideWait && this.#waitsFor(missing)) return Stall.BEHIND;
     // If the code has passed it, a step without an entry may be an old loser, and not new.
-    const passed =
-      missing.outcome > 0 && missing.outcome < this.history.known(head.key).origin.turn;
-    if (this.#held.length && passed) this.#expected.pop();
+    const began = this.history.known(head.key).origin.turn;
+    const passed = (entry?: Entry) => entry && entry.outcome > 0 && entry.outcome < began;
+    if (this.#held.length && passed(missing)) while (passed(this.#missing())) this.#expected.pop();
     else if (this.#held.length) this.#admit(true);
     else if (outsideWait && this.#overtakes(head, missing) && this.#isQueued(missing))
       return Stall.BEHIND;
@@ -211,8 +217,19 @@ export class DeliveryQueue<T extends Ticket> {
 
   #displaces({ key, kind, origin }: T, missing: Entry): boolean {
     if (kind !== pb.EntryKind.EFFECT || missing.kind !== kind) return false;
-    const lagged = this.reordered || origin.lagMillis + missing.origin.lagMillis > 0;
+    const lagged = origin.lagMillis + missing.origin.lagMillis > 0;
     return lagged && !this.history.entries.has(key);
+  }
+
+  /** Returns the recorded effect that another order, or another winner of a race, has replaced. */
+  #rivalOf({ kind, origin }: T): string | undefined {
+    const losers = this.#race?.turn === origin.turn ? this.#race.losers : [];
+    return this.#expected.findLast(
+      (each) =>
+        each.kind === kind &&
+        !this.begun.has(each.key) &&
+        (this.#reordered || losers.includes(each.origin.turn - 1)),
+    )?.key;
   }
 
   #isBehind(missing: Entry): boolean {
@@ -239,7 +256,9 @@ export class DeliveryQueue<T extends Ticket> {
   #skip(head: T, number: number): void {
     for (let missing; (missing = this.#missing()) && missing.origin.turn <= number;) {
       this.#expected.pop();
-      if (this.#overtakes(head, missing)) (this.overtaken ??= new Set()).add(missing.key);
+      if (!this.#overtakes(head, missing)) continue;
+      this.#reordered = true;
+      (this.overtaken ??= new Set()).add(missing.key);
     }
   }
 
@@ -248,6 +267,7 @@ export class DeliveryQueue<T extends Ticket> {
       if (inserted && this.open.has(ticket) && !this.history.entries.has(ticket.key)) {
         const missing = this.#missing();
         if (missing && this.#displaces(ticket, missing)) ticket.displaces = missing.key;
+        else if (ticket.kind === pb.EntryKind.EFFECT) ticket.displaces = this.#rivalOf(ticket);
         this.#insert(ticket, this.#position + 1, this.history.seen + 1);
       }
       ticket.admitted?.set();

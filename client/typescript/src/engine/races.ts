@@ -104,6 +104,7 @@ function follow(scope: Scope, members: unknown[], race: Promise<unknown>): Promi
   };
   const decided = () => {
     scope.racedAt = now();
+    scope.queue.raceDecided();
     count(-1);
   };
   count(1);

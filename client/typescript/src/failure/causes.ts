@@ -49,8 +49,14 @@ export function messageOf(error: unknown): string {
 export function capture(error: unknown, size: number, depth = 0): object {
   // A thrown value that is not an error becomes the cause of one.
   const source = isError(error) ? error : { cause: error };
-  const names = [...Object.keys(source), "name", "code", "status", "cause", "errors"];
-  return { classes: classNames(source), properties: encodeAll(source, names, size, depth) };
+  const names = [...Object.keys(source), "name", "code", "status", "cause", "errors", "issues"];
+  // Zod implements `instanceof` with a set of names.
+  const traits = get(source, "_zod.traits");
+  return {
+    classes: classNames(source),
+    zod: traits instanceof Set ? Array.from(traits, String) : undefined,
+    properties: encodeAll(source, names, size, depth),
+  };
 }
 
 export function rebuild(type: string, message: string, data?: unknown): Error {
@@ -65,6 +71,8 @@ export function rebuild(type: string, message: string, data?: unknown): Error {
   if (error.constructor.name !== name)
     define("constructor", { [name]: class extends Error {} }[name]);
   define("name", name);
+  const traits = get(data, "zod");
+  if (Array.isArray(traits)) define("_zod", { traits: new Set(traits) });
   define("stack", `${name}: ${message}`);
   for (const [key, value] of Object.entries(decode(get(data, "properties")) ?? {})) {
     define(key, value, !["name", "cause", "errors"].includes(key));

@@ -12,11 +12,12 @@ from caxton._log import log
 
 _HARMLESS = (type(None), bool, float, Enum, date, time, timedelta)
 _CONFIDENTIAL = re.compile(
-    r"\b(secrets?|pass(word|wd|phrase)|pwd|credentials?|authorization|cookies?|cvv|ssn|jwt|dsn"
-    r"|(api|private) ?keys?|conn(ection)? str(ing)?|(db|database|webhook) ur[il])\b"
-    r"|\b(keys?|token|pass|auth|session|headers?|hash|pin|conn(ection)?)$"
+    r"\b((api)?keys?|token|secrets?|pass(word|wd|phrase)?|pwd|credentials?|auth(orization)?|cookies?"
+    r"|session|headers?|hash|pin|cvv|ssn|jwt|dsn|conn(ection)?|webhook|(pre)?signed)\b"
+    r"(?! (count|limit|budget|usage|rate|points|facts|findings)\b)"
 )
-_URL_WITH_PASSWORD = re.compile(r"[\w+]+://[^/@:]*:[^/@]*@")
+# A password or a query can grant access.
+_PRIVATE_URL = re.compile(r"[\w+]+://\S*[@?]")
 
 
 def is_withheld(cls: Any, name: str, value: Any) -> bool:
@@ -44,7 +45,7 @@ def _is_plain(value: Any) -> bool:
     if type(value) in (list, tuple, set):
         return all(map(_is_plain, value))
     if isinstance(value, str):
-        return not _URL_WITH_PASSWORD.match(value)
+        return not _PRIVATE_URL.match(value)
     return isinstance(value, (int, Decimal, *_HARMLESS))
 
 

@@ -32,7 +32,7 @@ _PERMANENT = (
     "a timeout in run %s will expire in every retry, because '%s' followed it. "
     "To try a slow call again, use its timeout option"
 )
-_ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
+_PASSIVE_KINDS = (pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
 
 
 class Detours:
@@ -47,6 +47,7 @@ class Detours:
         self._live, self._scope = live, scope
         # The expired ones, each with the key of an operation that was in progress.
         self._deadlines: dict[Operation, str] = {}
+        self._replayed: dict[str, Detour] = {}
 
     def start(self, detour: Detour) -> None:
         places.locate(detour)
@@ -55,25 +56,29 @@ class Detours:
         if detour.millis is not None:
             self._claim(detour, detour.name, _has_length if detour.deadline else None)
             self._ticks().started(detour)
+        if detour.deadline and self._records and self._scope.queue.missing():
+            self._replayed[detour.name] = detour
 
     def began(self, key: str) -> None:
         around = places.reach(key)
         for detour in around:
             detour.guarded.append(key)
         # New code may have changed a timeout's length, or put another one around it.
-        for fits in (_has_length, _has_nesting) if key in self._keys_by_mark else ():
+        for fits in (_is_unchanged, _has_length, _has_nesting) if key in self._keys_by_mark else ():
             for detour in reversed(around):
                 if not detour.claimed and asyncio._get_running_loop() is detour.loop:
                     self._claim(detour, key, fits)
-        queue = self._scope.queue
-        if key not in self._live.history.entries and queue.missing():
-            queue.reordered |= any(map(self._was_bypassed, self._records))
+        live, queue = self._live, self._scope.queue
+        if key not in live.history.entries and queue.missing() and not queue.reordered:
+            acts = live.scheduler.operations[key].kind == pb.ENTRY_KIND_EFFECT
+            queue.reordered = acts and any(map(self._was_bypassed, self._records))
 
     def _was_bypassed(self, key: str) -> bool:
-        """Whether the code has seen the outcome that this timeout once came before."""
+        """Whether the code has met a deadline that once expired."""
         queue, beside = self._scope.queue, self._records[key]["beside"]
         delivered = queue.has_begun(beside) and beside not in self._live.scheduler.operations
-        return delivered and not queue.has_begun(key)
+        timer = self._replayed.get(self._records[key].get("name"))
+        return (delivered or bool(timer and timer.cancelled())) and not queue.has_begun(key)
 
     def _interrupted(self, detour: Detour) -> str:
         """Returns the operation that a deadline ends, or else the last one under it."""
@@ -108,11 +113,16 @@ class Detours:
     def failed(self, error: Exception) -> None:
         """A timeout that only made the code fail gets its full time again in the next try."""
         live, scope = self._live, self._scope
+        if scope.ticks and self._can_record() and not isinstance(unwrap(error), RetryAfter):
+            with live.lock:
+                own = (e for e in live.history.begun_in(scope.prefix) if _PREFIX not in e.key)
+                for key in scope.ticks.since(max((each.origin.turn for each in own), default=0)):
+                    self._withdraw(key)
         seen = [each for each in self._deadlines if each.delivered]
         if not seen or not self._can_record():
             return
         first = unwrap(error)
-        causes = (first, first.__cause__ or first.__context__)
+        causes = (first, first.__cause__)
         timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
         timed_out = timed_out and not isinstance(first, RetryAfter)
         with live.lock:
@@ -121,7 +131,7 @@ class Detours:
             begun = [*live.history.begun_in(scope.prefix), *scope.running]
             begun = [each for each in begun if _PREFIX not in each.key]
             later = tuple(f"{each.key}/" for each in begun if each.origin.turn > last)
-            acting = (e.key for e in (*entries.values(), *begun) if e.kind in _ACTING_KINDS)
+            acting = (e.key for e in (*entries.values(), *begun) if e.kind not in _PASSIVE_KINDS)
             # A step in a finally block does not depend on the timeout that passes through it.
             if later and (not timed_out or any(f"{key}/".startswith(later) for key in acting)):
                 if timed_out:
@@ -211,6 +221,7 @@ class Detours:
                 fields = {
                     "mark": guarded or detour.name,
                     "nesting": detour.nesting,
+                    "name": detour.name,
                     "millis": detour.millis,
                 }
                 result = json.dumps({**fields, "beside": beside}).encode()
@@ -269,8 +280,12 @@ class Detours:
         return not (over or live.journal.older_cluster or live.framework_keys)
 
 
+def _is_unchanged(record: Any, detour: Detour) -> bool:
+    return _has_length(record, detour) and _has_nesting(record, detour)
+
+
 def _has_nesting(record: Any, detour: Detour) -> bool:
-    return bool(record["nesting"] == detour.nesting)
+    return bool(record.get("nesting") == detour.nesting)
 
 
 def _has_length(record: Any, detour: Detour) -> bool:

@@ -159,7 +159,9 @@ class Effect:
                 call = self._call(number)
                 found = await self.body.once(self.live, self.operation, self.look_up, (call,))
             except Exception as error:
-                doubt = EffectUnknown(f"the look-up of '{self._key}' failed: {describe(error)}")
+                text = f"the look-up of '{self._key}' failed: {describe(error)}"
+                delay = _failures.classify(error).retry_after
+                doubt = RetryAfter(delay, text) if delay else EffectUnknown(text)
                 doubt.__cause__ = error
                 await self._postpone(doubt)
                 continue
@@ -222,7 +224,7 @@ class Effect:
                 f"a replay began effect '{self._key}' in place of the recorded "
                 f"'{operation.displaces}'. A clock or a shared limiter must not decide which "
                 "effect runs: choose before you wait for the limiter, and use run.sleep for "
-                "deadlines. If new code added the effect, put it behind run.version"
+                "deadlines. If the code has changed, put the change behind run.version"
             )
         live.check_time_for(operation, held=self.hold_for is not None)
         begin = pb.BeginEffect(number=number, settled=settled, charges=_messages(self.charges))

@@ -317,7 +317,6 @@ class Invocation:
         problem = f"the handler reached '{key}' too late to observe it in its recorded order"
         self.replay_again(scope, problem)
         scope.queue.overtaken.clear()
-        scope.queue.reordered = True
         log.warning("run %s continues as if its code had changed: %s", self.grant.task_id, problem)
 
 

@@ -134,5 +134,6 @@ def abandon(live: Invocation, operation: Operation) -> None:
         return
     with live.lock:
         operation.abandon()
+        operation.scope.queue.abandon(operation)
         if operation.kind == pb.ENTRY_KIND_SIGNAL and operation.delivered:
             live.scheduler.exchange.queue(pb.RunItem(key=operation.key, unread=True))

@@ -71,6 +71,7 @@ class DeliveryQueue(Generic[T]):
         self._prefix = prefix
         self._expected = deque(history.begun_in(prefix))
         self._begun: set[str] = set()
+        self._causes = {e.origin.turn - 1 for e in self._expected if not e.origin.lag_millis}
         self._replaying = bool(self._expected if prefix else history.entries)
         self._patience = _patience(self._expected)
         self._heap: list[tuple[int, int, T]] = []
@@ -105,6 +106,10 @@ class DeliveryQueue(Generic[T]):
             ticket.origin.inserted_at = self._history.seen + 1
             self._added.add(ticket)
         contention.note_begun(ticket.key, not self.reacting)
+
+    def abandon(self, ticket: T) -> None:
+        """If the code once reacted to this outcome, a race now has another winner."""
+        self.reordered |= ticket.number in self._causes
 
     def has_begun(self, key: str) -> bool:
         return key in self._begun
@@ -166,9 +171,11 @@ class DeliveryQueue(Generic[T]):
             return self._take_inserted(turn, outside_wait)
         if self._waits_for(missing, outside_wait):
             return Stall.BEHIND
-        if self._held and 0 < missing.outcome < self._history.entries[head.key].origin.turn:
-            # The code has passed it. A step without an entry may be an old loser, and not new.
-            self._expected.popleft()
+        began = self._history.entries[head.key].origin.turn
+        if self._held and 0 < missing.outcome < began:
+            # The code has passed these. A step without an entry may be an old loser, and not new.
+            while (missing := self.missing()) and 0 < missing.outcome < began:
+                self._expected.popleft()
         elif self._held:
             self._admit(inserted=True)
         elif self._overtakes(head, missing) and outside_wait() and self._is_queued(missing):
@@ -246,8 +253,10 @@ class DeliveryQueue(Generic[T]):
     def _skip(self, head: T, number: int, doubtful: bool) -> None:
         while (missing := self.missing()) and missing.origin.turn <= number:
             self._expected.popleft()
-            if doubtful and self._overtakes(head, missing):
-                self.overtaken.add(missing.key)
+            if self._overtakes(head, missing):
+                self.reordered = True
+                if doubtful:
+                    self.overtaken.add(missing.key)
 
     def _admit(self, inserted: bool) -> None:
         held, self._held = self._held, []

@@ -73,9 +73,8 @@ def _search(
         return _UNKNOWN
     seen.add(id(error))
     own = _NOT_SENT if connecting and isinstance(error, OSError) else _judge(error)
-    # A client's `from None` must not hide an earlier call's timeout. The user's may.
-    hidden = error.__suppress_context__ and own is None
-    cause = error.__cause__ or (None if hidden else error.__context__)
+    # `from None` tidies a traceback, but does not undo a call that may have acted.
+    cause = error.__cause__ or error.__context__
     below = _search(cause, seen, is_a(error, _CONNECTING))
     if (below is _NOT_SENT or below is _INVALID) and is_a(error, _WRAPPERS):
         own = own if own and own.status else below

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * Checks that a handler survives interruptions. It runs the handler once without any, once with a
- * replay after each operation, and once with a lost response for each effect. Sleeps and backoffs
- * are skipped by advancing the cluster's clock.
+ * replay after each operation, and once with a lost response for each step and effect. Sleeps and
+ * backoffs are skipped by advancing the cluster's clock.
  *
  * <pre>{@code
  * caxton.check(REFUND, refunds::handle, "A7")

@@ -45,6 +45,7 @@ final class Trial {
   // Operations are chosen by number, from 1, because keys can differ between runs.
   private final int replayAfter;
   private final int loseResponse;
+  private final int loseResult;
 
   // Guarded by this.
   private final Set<String> observed = new HashSet<>();
@@ -52,25 +53,28 @@ final class Trial {
   private final Set<String> begun = new LinkedHashSet<>();
   private final Map<String, String> requests = new HashMap<>();
   private final List<Object> results = new ArrayList<>();
+  private int steps;
   private int finalReplays;
   private String interruption = "";
   private Optional<String> divergence = Optional.empty();
 
-  private Trial(int replayAfter, int loseResponse, int finalReplays) {
+  private Trial(int replayAfter, int loseResponse, int loseResult, int finalReplays) {
     this.replayAfter = replayAfter;
     this.loseResponse = loseResponse;
+    this.loseResult = loseResult;
     this.finalReplays = finalReplays;
   }
 
   static Trial uninterrupted() {
-    return new Trial(0, 0, 0);
+    return new Trial(0, 0, 0, 0);
   }
 
   /** Returns a trial for each point at which this one could have been interrupted. */
   synchronized List<Trial> interruptions() {
-    List<Trial> trials = new ArrayList<>(List.of(new Trial(0, 0, FINAL_REPLAYS)));
-    IntStream.rangeClosed(1, observed.size()).forEach(n -> trials.add(new Trial(n, 0, 0)));
-    IntStream.rangeClosed(1, calls.size()).forEach(n -> trials.add(new Trial(0, n, 0)));
+    List<Trial> trials = new ArrayList<>(List.of(new Trial(0, 0, 0, FINAL_REPLAYS)));
+    IntStream.rangeClosed(1, observed.size()).forEach(n -> trials.add(new Trial(n, 0, 0, 0)));
+    IntStream.rangeClosed(1, calls.size()).forEach(n -> trials.add(new Trial(0, n, 0, 0)));
+    IntStream.rangeClosed(1, steps).forEach(n -> trials.add(new Trial(0, 0, n, 0)));
     return trials;
   }
 
@@ -178,6 +182,17 @@ final class Trial {
           interruption = "a lost response of effect '" + key + "'";
           throw new TimeoutException("the check dropped this response");
         }
+      }
+    }
+
+    @Override
+    public boolean losesResult(String key) {
+      synchronized (Trial.this) {
+        if (++steps != loseResult) {
+          return false;
+        }
+        interruption = "a lost result of step '" + key + "', which then ran again";
+        return true;
       }
     }
 

@@ -31,6 +31,9 @@ class RunCheckTest extends WorkflowTestBase {
   @Test
   void shouldNameTheOperationOfEachMistake() {
     assertFinds(
+        check((run, input) -> run.step("pay", String.class, () -> note("paid"))),
+        "a lost result of step 'pay'");
+    assertFinds(
         check((run, input) -> run.effect("pay", String.class, call -> note("paid"))),
         "a lost response of effect 'pay'",
         "completed 2 times");
@@ -76,7 +79,7 @@ class RunCheckTest extends WorkflowTestBase {
               runs.incrementAndGet();
               assertThat(Set.copyOf(calls)).hasSize(10);
             });
-    assertThat(runs).hasValue(2 + 20 + 10);
+    assertThat(runs).hasValue(2 + 20 + 20);
   }
 
   @Test

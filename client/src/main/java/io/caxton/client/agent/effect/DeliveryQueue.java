@@ -1,6 +1,7 @@
 package io.caxton.client.agent.effect;
 
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayDeque;
@@ -54,8 +55,11 @@ final class DeliveryQueue {
   /** The keys that were skipped although their thread may only have been slow. */
   final Set<String> overtaken = new HashSet<>();
 
-  /** One of them was begun after all, so the code has seen another order than before. */
-  boolean reordered;
+  /** The code is known to have seen another order than before. */
+  private boolean reordered;
+
+  /** The recorded outcomes that other threads awaited when the handler last began a new effect. */
+  private Set<Integer> losers = Set.of();
 
   /** When {@link Status#BEHIND} ends. */
   long deadlineMillis;
@@ -112,6 +116,16 @@ final class DeliveryQueue {
     begun.add(operation.key);
     expiredWaits.began();
     RecordedEffect known = history.entries.get(operation.key);
+    if (replaying
+        && known == null
+        && operation.kind == EntryKind.ENTRY_KIND_EFFECT
+        && Thread.currentThread().equals(operation.scope.main)) {
+      losers =
+          open.stream()
+              .filter(each -> expiredWaits.joined && each.number > 0 && !each.waiters.isEmpty())
+              .map(each -> each.number)
+              .collect(Collectors.toSet());
+    }
     if (known != null && known.getOrigin().getInsertedAt() > 0) {
       operation.origin = known.getOrigin();
       (operation.isLocal() ? inserted : addedWaits).add(operation);
@@ -188,15 +202,22 @@ final class DeliveryQueue {
     }
     if (held.isEmpty()) {
       skipUpTo(head, last);
-    } else if (missing.getOutcome() > 0
-        && missing.getOutcome() < history.entries.get(head.key).getOrigin().getTurn()) {
-      // The code has passed it. A step without an entry may be an old loser, and not new.
-      expected.remove();
+    } else if (hasPassed(head)) {
+      // A step without an entry may be an old loser, and not new.
+      while (hasPassed(head)) {
+        expected.remove();
+      }
       behindMillis = 0;
     } else {
       admit(true);
     }
     return next(deliver);
+  }
+
+  /** Whether the code has begun an operation that once followed the first missing one. */
+  private boolean hasPassed(Operation head) {
+    int outcome = missing() == null ? 0 : expected.peek().getOutcome();
+    return outcome > 0 && outcome < history.entries.get(head.key).getOrigin().getTurn();
   }
 
   private Status takeInserted(int turn, Consumer<Operation> deliver) {
@@ -222,18 +243,20 @@ final class DeliveryQueue {
   void beforeInsertedEffect(Operation effect) {
     // A timeout has expired while a call that new code added was running.
     boolean timedOut =
-        effect.origin.getLagMillis() > TIMEOUT_MILLIS_MIN
+        expiredWaits.joined
+            && effect.origin.getLagMillis() > TIMEOUT_MILLIS_MIN
             && inserted.stream()
                 .anyMatch(each -> each.begunMillis + TIMEOUT_MILLIS_MIN < effect.begunMillis);
     // Another thread may merely have got its permit earlier.
-    if ((reordered || timedOut)
-        && (effect.caller == null || effect.scope.main.equals(effect.caller))) {
+    if (effect.caller == null || effect.scope.main.equals(effect.caller)) {
       for (RecordedEffect each : expected) {
-        if (each.getKind() == effect.kind && !begun.contains(each.getKey())) {
+        if ((reordered || timedOut || losers.contains(each.getOrigin().getTurn() - 1))
+            && each.getKind() == effect.kind
+            && !begun.contains(each.getKey())) {
           throw new FinalFailure(
               ("a replay began effect '%s' in place of the recorded '%s'. Take a limiter's permit"
-                   + " inside the step or effect, and put new operations under a timeout behind"
-                   + " run.version")
+                      + " inside the step or effect, and put changes to concurrent code behind"
+                      + " run.version")
                   .formatted(effect.key, each.getKey()));
         }
       }
@@ -324,6 +347,7 @@ final class DeliveryQueue {
       behindMillis = 0;
       if (overtakes(head, skipped)) {
         overtaken.add(skipped.getKey());
+        reordered |= !onlyNested;
       }
     }
   }

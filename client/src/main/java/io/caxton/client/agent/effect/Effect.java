@@ -192,13 +192,14 @@ final class Effect {
                   + " Give its client a timeout, and redrive the run");
         }
       } catch (ExecutionException failed) {
+        Throwable cause = failed.getCause();
+        String doubt =
+            "the external system could not report the outcome of effect '" + key + "': " + cause;
+        Optional<Duration> delay = Classifier.classify(cause).retryAfter();
         tries.postpone(
-            new EffectUnknown(
-                "the external system could not report the outcome of effect '"
-                    + key
-                    + "': "
-                    + failed.getCause(),
-                failed.getCause()));
+            delay.isPresent()
+                ? RetryAfter.failure(delay.get(), doubt)
+                : new EffectUnknown(doubt, cause));
       }
     }
     return false;

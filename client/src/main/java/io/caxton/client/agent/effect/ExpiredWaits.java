@@ -22,6 +22,9 @@ final class ExpiredWaits {
 
   private record Wait(Object blocker, List<StackTraceElement> place) {}
 
+  /** Whether the handler's thread last waited for another thread, rather than sleeping. */
+  boolean joined;
+
   private final Scope scope;
 
   /** The first timed wait that was seen since the last delivery. */
@@ -46,6 +49,9 @@ final class ExpiredWaits {
   /** Call this when the code is idle. */
   void observe() {
     Thread main = scope.main;
+    if (scope.activity.isOutside(main)) {
+      joined = LockSupport.getBlocker(main) != null;
+    }
     current =
         scope.isRoot()
                 && scope.activity.isOutside(main)

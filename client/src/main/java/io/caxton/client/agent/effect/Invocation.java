@@ -378,7 +378,7 @@ final class Invocation {
             + " run.any where the order of branches matters";
     replayIfAllowed(scope, problem);
     scope.queue().overtaken.clear();
-    scope.queue().reordered = true;
+
     LOG.log(
         Level.WARNING,
         "run " + history.runId + " continues as if its code had changed: " + problem);

@@ -19,6 +19,11 @@ public interface Observer {
   /** An effect's code has returned. An exception takes the place of its result. */
   default void called(String key, ByteString result) throws Exception {}
 
+  /** A step's code has returned. Returns true to discard its result, as a crash would. */
+  default boolean losesResult(String key) {
+    return false;
+  }
+
   /** Whether to omit the backoffs that are too short for the cluster's clock to measure. */
   default boolean skipsBackoffs() {
     return false;

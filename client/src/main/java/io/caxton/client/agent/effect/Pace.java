@@ -27,7 +27,7 @@ final class Pace {
       CacheBuilder.newBuilder().maximumSize(10_000).<String, Boolean>build().asMap();
 
   private final Scope scope;
-  private final long originalSpeedEndMillis;
+  private long originalSpeedEndMillis;
   private boolean sawBranch;
   private RecordedEffect last;
   private int spacings;
@@ -41,7 +41,7 @@ final class Pace {
     handOver = new HandOver(scope.activity, replays);
     this.scope = scope;
     originalSpeedEndMillis =
-        replays > 0 && ORIGINAL_SPEED.containsKey(scope.live.localId())
+        replays > 0 && ORIGINAL_SPEED.getOrDefault(scope.live.localId(), false)
             ? Threads.millis() + ORIGINAL_SPEED_MILLIS_MAX
             : Long.MIN_VALUE;
   }
@@ -63,7 +63,11 @@ final class Pace {
    * sight, as with completeOnTimeout. A replay at the original speed tells that from changed code.
    */
   void doubt(Operation effect) {
-    if (sawBranch && ORIGINAL_SPEED.putIfAbsent(scope.live.localId(), true) == null) {
+    if (originalSpeedEndMillis != Long.MIN_VALUE) {
+      // The speed was not the cause.
+      originalSpeedEndMillis = Long.MIN_VALUE;
+      ORIGINAL_SPEED.put(scope.live.localId(), false);
+    } else if (sawBranch && ORIGINAL_SPEED.putIfAbsent(scope.live.localId(), true) == null) {
       scope.live.replayIfAllowed(
           scope,
           "'" + effect.key + "' has changed, so the replay is repeated at its original speed");

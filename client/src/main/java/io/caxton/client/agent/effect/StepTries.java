@@ -92,6 +92,9 @@ final class StepTries {
       Exception error;
       try {
         given = kept.isPresent() ? kept.get() : tries.once(body, started, true);
+        if (live.observer.losesResult(operation.key)) {
+          continue;
+        }
         record.setResult(Results.store(live, given));
         return;
       } catch (ExecutionException failed) {
