@@ -829,3 +829,24 @@ async def test_nested_timeouts_of_equal_length_do_not_swap(app):
     async with app.worker():
         await nested.call()
     assert seen[0] == seen[1]
+
+
+@pytest.mark.long
+async def test_a_lower_limit_needs_only_one_replay(app):
+    passes = []
+
+    @app.task
+    async def fan_out(run: Run):
+        passes.append(slots := asyncio.Semaphore(2 if passes else 6))
+
+        async def one(n):
+            async with slots:
+                return await run.step(f"s{n}", asyncio.sleep, (6 - n) / 10, n)
+
+        found = await asyncio.gather(*map(one, range(6)))
+        replay(run)
+        return found
+
+    async with app.worker():
+        assert await fan_out.call() == [*range(6)]
+    assert len(passes) == 2

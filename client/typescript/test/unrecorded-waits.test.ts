@@ -192,6 +192,14 @@ cases(0, {
 
   async "a wait that p-timeout gave up consumes no signal"({ call, signal }) {
     const result = await call(async (run) => {
+      await new Promise((resolve) => {
+        void run.signal("wrapped", { name: "x" }).then(resolve);
+        setTimeout(resolve, 50);
+      });
+      await pTimeout(run.signal("fallback", { name: "x" }), {
+        milliseconds: 50,
+        fallback: () => 0,
+      });
       await pTimeout(run.signal("x"), { milliseconds: 50 }).catch(String);
       await run.step("send", () => signal(run, "x", 7));
       return run.signal("again", { name: "x" });

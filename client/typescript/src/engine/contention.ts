@@ -11,7 +11,7 @@ export const calls = new Set<{ key: string; scope: { invocation: { history: obje
 const begunAt = new Map<string, number>();
 let laggedAt = -Infinity;
 
-const nameOf = (key: string) => key.replace(/\d+/g, "");
+export const nameOf = (key: string) => key.replace(/\d+/g, "");
 
 export function watch(key: string): void {
   if (begunAt.size > WATCHED_MAX) begunAt.clear();

@@ -2,13 +2,14 @@
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
-import { isQueued, noteBegun, watch } from "./contention.js";
+import { isQueued, nameOf, noteBegun, watch } from "./contention.js";
 import type { Entry, History } from "./history.js";
 
 // How long a replay waits for a recorded operation whose branch may be behind a lock or a timer.
 const PATIENCE_MILLIS = 5000;
 const SEQUENTIAL_PATIENCE_MILLIS = 100;
 const QUEUED_MILLIS = 1000;
+const HOLDING_MILLIS = 15_000;
 const INSERTED_MILLIS = 60_000;
 const LAG_MILLIS_MAX = 2 ** 30;
 
@@ -66,6 +67,7 @@ export class DeliveryQueue<T extends Ticket> {
   #race?: { turn: number; losers: number[] };
   #behindSince = 0;
   #queued = false;
+  #contended = false;
   #since = now();
 
   constructor(
@@ -244,9 +246,17 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   #isQueued({ key }: Entry): boolean {
-    this.#queued = isQueued(key, this.history, now() - this.#behindSince);
+    const waited = now() - this.#behindSince;
+    const futile = (this.#reordered || waited > HOLDING_MILLIS) && this.#holdsPermit(key);
+    this.#queued = !futile && isQueued(key, this.history, waited);
     if (this.#queued) this.deadline = now() + QUEUED_MILLIS;
+    this.#contended ||= this.#queued;
     return this.#queued;
+  }
+
+  /** A sibling that waits for its turn may hold the permit, as after a limit was lowered. */
+  #holdsPermit(key: string): boolean {
+    return this.#settled.some(([, each]) => nameOf(each.key) === nameOf(key));
   }
 
   #overtakes(head: T, { outcome }: Entry): boolean {
@@ -258,7 +268,9 @@ export class DeliveryQueue<T extends Ticket> {
       this.#expected.pop();
       if (!this.#overtakes(head, missing)) continue;
       this.#reordered = true;
-      (this.overtaken ??= new Set()).add(missing.key);
+      // If nothing else was in its way, another replay would be no different.
+      if (this.#contended || missing.origin.lagMillis || !this.#holdsPermit(missing.key))
+        (this.overtaken ??= new Set()).add(missing.key);
     }
   }
 

@@ -3,6 +3,7 @@
 import { FinalFailure } from "../errors.js";
 import { now } from "../time.js";
 import { current, type Operation, type Scope } from "./scope.js";
+import { executorPlace } from "./wrappers.js";
 
 /** Who would see the value of a promise. */
 class Interest {
@@ -13,6 +14,14 @@ class Interest {
   /** It was fulfilled after losing, and has not been looked at since. */
   missed = false;
   changed?: () => void;
+  /** The place of the promise that wraps it. */
+  readIn?: string;
+
+  giveUp(): void {
+    this.races = 0;
+    this.read = false;
+    this.changed?.();
+  }
 
   get lost(): boolean {
     return this.races === 0 && !this.read;
@@ -62,10 +71,13 @@ export function watchSignal(
   changed: (lost: boolean) => void,
 ): void {
   const interest = track(promise);
-  interest.changed = () => changed(interest.lost);
+  interest.changed = () => {
+    interest.readIn = interest.read ? executorPlace() : undefined;
+    changed(interest.lost);
+  };
+  scope.timers!.signal = interest;
   // p-timeout uses no race, but calls this method when it gives up.
-  const cancel = () => Object.assign(interest, { races: 0, read: false }).changed!();
-  Reflect.defineProperty(promise, "cancel", { value: cancel });
+  Reflect.defineProperty(promise, "cancel", { value: () => interest.giveUp() });
   const named = waitsFor(scope, operation);
   const [last, use] = named.last ?? [];
   // A wait that the handler has only prepared cannot have lost, so it keeps its precedence.

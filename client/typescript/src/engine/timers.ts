@@ -4,6 +4,7 @@ import { warn } from "../failures.js";
 import type { Latch } from "../latch.js";
 import type { History } from "./history.js";
 import type { Item } from "./journal.js";
+import { executorPlace, settlesPromise } from "./wrappers.js";
 
 const PREFIX = "caxton-timer-";
 // Polling loops and timeouts that are never cleared must not use up the run's entries.
@@ -54,6 +55,8 @@ interface Engine {
 export class Timers {
   /** The write of the last marker, on which later entries may depend. */
   written?: Latch;
+  /** The wait for a signal that the code has just begun, and that a new timer may limit. */
+  signal?: { readIn?: string; giveUp(): void };
   readonly #pending = new Set<Timeout>();
   // A replay keeps the timers of the events that its markers name.
   readonly #byEvent = new Map<string, Watched[]>();
@@ -93,11 +96,15 @@ export class Timers {
     const { begun } = this.#next;
     const peers = this.#peers;
     const index = peers.count++;
+    const wait = this.signal;
+    const place = wait && executorPlace();
     const call = () => {
       this.#pending.delete(timer);
       // Its owner can still refresh it.
       Object.assign(timer, { _onTimeout: callback, _idleTimeout: millis });
-      callback.apply(timer, timer._timerArgs ?? []);
+      const ring = () => callback.apply(timer, timer._timerArgs ?? []);
+      if (!place || place !== wait.readIn) ring();
+      else if (settlesPromise(ring)) wait.giveUp();
     };
     timer._onTimeout = () => {
       if (this.engine.holdsBack(millis, peers.next ?? begun)) return void timer.refresh();
@@ -137,6 +144,7 @@ export class Timers {
   /** Call this before the handler begins an operation or observes an outcome. */
   before(event: "begun" | "delivered" | "inserted", key: string): void {
     this.#flush();
+    this.signal = undefined;
     // An operation that new code has added must not move the recorded timers.
     if (event === "inserted") {
       if (this.#lastEvent === `begun ${key}`) this.#lastEvent = this.#eventBeforeBegin;

@@ -17,21 +17,21 @@ calls: set[Any] = set()
 _begun_at: dict[str, float] = {}
 
 
-def _name_of(key: str) -> str:
+def name_of(key: str) -> str:
     return re.sub(r"\d+", "", key)
 
 
 def watch(key: str) -> None:
     if len(_begun_at) > _WATCHED_MAX:
         _begun_at.clear()
-    _begun_at.setdefault(_name_of(key), -math.inf)
+    _begun_at.setdefault(name_of(key), -math.inf)
 
 
 def note_begun(key: str, lagged: bool) -> None:
     if _begun_at and "caxton-" not in key:
         if lagged:
             _begun_at[_ANY_LAGGED] = time.monotonic()
-        if (name := _name_of(key)) in _begun_at:
+        if (name := name_of(key)) in _begun_at:
             _begun_at[name] = time.monotonic()
 
 
@@ -39,11 +39,11 @@ def is_queued(key: str, history: object, waited: float) -> bool:
     """Whether other runs are passing a limiter at which the watched operation may wait."""
     if waited > _SAME_KEY_SECONDS_MAX or "caxton-" in key:
         return False
-    name, recently = _name_of(key), time.monotonic() - min(waited, _QUIET_SECONDS)
+    name, recently = name_of(key), time.monotonic() - min(waited, _QUIET_SECONDS)
     signs = [name, _ANY_LAGGED] if waited < _OTHER_KEY_SECONDS_MAX else [name]
     if any(_begun_at.get(each, -math.inf) > recently for each in signs):
         return True
     others = (call for call in list(calls) if call.scope.history is not history)
-    if running := any(_name_of(call.key) == name for call in others):
+    if running := any(name_of(call.key) == name for call in others):
         _begun_at[name] = time.monotonic()
     return running

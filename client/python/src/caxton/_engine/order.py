@@ -17,6 +17,7 @@ from caxton._runtime import Promise
 _PATIENCE_SECONDS = 5
 _SEQUENTIAL_PATIENCE_SECONDS = 0.1
 _QUEUED_SECONDS = 1
+_HOLDING_SECONDS = 15
 _INSERTED_SECONDS = 60
 
 
@@ -81,7 +82,7 @@ class DeliveryQueue(Generic[T]):
         # The waits that began beside inserted calls. They compete with those, but delay nothing.
         self._added: set[T] = set()
         self.position = 0
-        self._behind_since, self._queued = 0.0, False
+        self._behind_since, self._queued, self._contended = 0.0, False, False
 
         self.reacting = not prefix
         self._since = time.monotonic()
@@ -219,10 +220,18 @@ class DeliveryQueue(Generic[T]):
         return time.monotonic() - self._behind_since
 
     def _is_queued(self, missing: Message) -> bool:
-        self._queued = contention.is_queued(missing.key, self._history, self._waited(missing))
+        waited = self._waited(missing)
+        futile = (self.reordered or waited > _HOLDING_SECONDS) and self._holds_permit(missing)
+        self._queued = not futile and contention.is_queued(missing.key, self._history, waited)
         if self._queued:
+            self._contended = True
             self.deadline = time.monotonic() + _QUEUED_SECONDS
         return self._queued
+
+    def _holds_permit(self, missing: Message) -> bool:
+        """A sibling that waits for its turn may hold the permit, as after a limit was lowered."""
+        name = contention.name_of(missing.key)
+        return any(each.number and contention.name_of(each.key) == name for each in self.open)
 
     def _overtakes(self, head: T, missing: Message) -> bool:
         return bool(self._history.entries[head.key].origin.turn <= missing.outcome < head.number)
@@ -255,7 +264,9 @@ class DeliveryQueue(Generic[T]):
             self._expected.popleft()
             if self._overtakes(head, missing):
                 self.reordered = True
-                if doubtful:
+                # If nothing else was in its way, another replay would be no different.
+                hindered = self._contended or missing.origin.lag_millis
+                if doubtful and (hindered or not self._holds_permit(missing)):
                     self.overtaken.add(missing.key)
 
     def _admit(self, inserted: bool) -> None:

@@ -14,6 +14,7 @@ from caxton._engine.invocation import Invocation
 from caxton._engine.operations import Dropped
 from caxton._engine.scope import Operation, Scope
 from caxton._log import describe, unwrap
+from caxton._protocol import pb
 from caxton._runtime import Job, Promise, invoke, is_async, is_blocking, post, spawn
 from caxton._time import Duration, limit, seconds
 from caxton.errors import FinalFailure, HandlerExit, QuotaExceeded, RetryAfter
@@ -100,9 +101,11 @@ class Tries:
             if self._limit is None and not detached:
                 return await _inside(live, scope, function, args)
             return await self._in_time(live, operation, spawn(_inside(live, scope, function, args)))
-        except asyncio.CancelledError:
+        except asyncio.CancelledError as error:
             if operation.stopped.done:
                 raise Dropped from None
+            if operation.kind == pb.ENTRY_KIND_STEP and not _may_be_cancelled():
+                raise RuntimeError("the step awaited a cancelled task") from error
             raise
         except TypeError as error:
             if _accepts(function, args):
@@ -146,6 +149,11 @@ class Tries:
                         straggler.cancel()
                 raise TimeoutError(f"no result within {self._limit} s")
         return job.result()
+
+
+def _may_be_cancelled() -> bool:
+    # Python 3.10 cannot tell.
+    return not is_blocking() and getattr(asyncio.current_task(), "cancelling", lambda: 1)() > 0
 
 
 def _guarded_state(live: Invocation, operation: Operation) -> str:
