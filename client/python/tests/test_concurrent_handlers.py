@@ -850,3 +850,27 @@ async def test_a_lower_limit_needs_only_one_replay(app):
     async with app.worker():
         assert await fan_out.call() == [*range(6)]
     assert len(passes) == 2
+
+
+async def test_a_new_version_marker_does_not_change_a_winner(app):
+    paid, gate = [], Gate()
+
+    @app.task
+    async def pay_first(run: Run):
+        found = []
+
+        async def one(name):
+            await run.step(name, gate.find, name)
+            if name == "bob" and run.attempt > 1:
+                assert await run.version("v", 1) == await run.version("w", 1) == 0
+            found.append(name)
+            gate.open.set()
+
+        await asyncio.gather(one("ann"), one("bob"))
+        await run.effect(f"pay-{found[0]}", lambda call: paid.append(found[0]))
+        replay(run)
+        return await run.version("later", 1)
+
+    async with app.worker():
+        assert await pay_first.call() == 1
+    assert paid == ["bob"]

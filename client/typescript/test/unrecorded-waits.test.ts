@@ -326,6 +326,25 @@ cases(0, {
     }
   },
 
+  async "long: a new version marker does not change a winner"({ call }) {
+    const paid: string[] = [];
+    await call(async (run) => {
+      const order: string[] = [];
+      const seen = gate();
+      await Promise.all(
+        ["a", "b"].map(async (key) => {
+          await run.step(key, () => (key === "b" ? seen.opened : undefined));
+          if (key === "a" && run.attempt > 1) await run.version("v", 1);
+          order.push(key);
+          seen.open();
+        }),
+      );
+      await run.effect(`pay-${order[0]}`, () => paid.push(order[0]!));
+      replay(run);
+    });
+    assert.deepEqual(paid, ["a"]);
+  },
+
   async "a removed step does not keep later waits behind later steps"({ call }) {
     const result = await call(async (run) => {
       if (run.attempt === 1) await run.step("old", () => 1);

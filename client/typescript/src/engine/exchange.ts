@@ -45,6 +45,11 @@ export class Exchange {
     if (promised) this.promised = this.written;
   }
 
+  /** Call this only between requests. */
+  discard(): void {
+    for (const { written } of this.#queued.splice(0)) written.set();
+  }
+
   isQueued(key: string): boolean {
     return this.#queued.some(({ item }) => item.key === key);
   }

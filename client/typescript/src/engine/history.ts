@@ -9,6 +9,8 @@ export function isSettled(entry: Entry): boolean {
 
 /** The entries of a run that one invocation of its handler knows. */
 export class History {
+  /** The last turn that was recorded before new code added a version marker. */
+  changedAt = 0;
   readonly entries = new Map<string, Entry>();
   readonly reached = new Set<string>();
   /** The effects of earlier passes, by their keys without those of enclosing steps. */
@@ -46,6 +48,7 @@ export class History {
 
   learn(entry: Entry): void {
     const { key, origin, outcome } = entry;
+    if (isPassedMarker(entry)) this.changedAt = Math.max(this.changedAt, origin.insertedAt);
     if (!this.entries.has(key)) {
       if (origin.turn) {
         const prefix = key.slice(0, origin.scopeLength);
@@ -111,4 +114,8 @@ export class History {
     }
     return false;
   }
+}
+
+export function isPassedMarker({ key, origin }: Entry): boolean {
+  return origin.insertedAt > 0 && origin.scopeLength === key.length;
 }

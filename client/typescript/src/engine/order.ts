@@ -38,6 +38,8 @@ export enum Stall {
   GAP = 2,
   /** The code may yet begin a recorded operation, until `DeliveryQueue.deadline`. */
   BEHIND = 4,
+  /** New code has added `DeliveryQueue.marker`, and waiting for it may have changed the order. */
+  CHANGED = 8,
 }
 
 /**
@@ -50,6 +52,8 @@ export class DeliveryQueue<T extends Ticket> {
   deadline = 0;
   /** The keys that were skipped although their branch may only have been slow. */
   overtaken?: Set<string>;
+  /** The first version marker without an entry, until the replay has caught up. */
+  marker?: string;
   /** The code is known to have seen another order than before. */
   #reordered = false;
   /** The code is reacting to its start or to an outcome. */
@@ -128,6 +132,16 @@ export class DeliveryQueue<T extends Ticket> {
     this.#held.push(ticket);
   }
 
+  get missingTurn(): number {
+    return this.#missing()?.origin.turn ?? Infinity;
+  }
+
+  addMarker(key: string): void {
+    const concurrent = this.#patience !== SEQUENTIAL_PATIENCE_MILLIS;
+    if (concurrent && !this.prefix && this.#missing() && !this.history.entries.has(key))
+      this.marker ??= key;
+  }
+
   raceDecided(): void {
     if (this.#replaying && !this.#held.length)
       this.#race = { turn: this.#position + 1, losers: this.#settled.map(([number]) => number) };
@@ -156,6 +170,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (!first) {
       if (missing && this.#held.length && outsideWait && this.#waitsFor(missing))
         return Stall.BEHIND;
+      if (missing && this.marker) return Stall.CHANGED;
       this.#replaying = Boolean(missing);
       return this.#admit(this.#replaying);
     }
@@ -166,6 +181,7 @@ export class DeliveryQueue<T extends Ticket> {
     if (!missing || missing.origin.turn > last)
       return last === number ? this.#take(head, true) : this.#takeInserted(last + 1, outsideWait);
     if (outsideWait && this.#waitsFor(missing)) return Stall.BEHIND;
+    if (this.marker) return Stall.CHANGED;
     // If the code has passed it, a step without an entry may be an old loser, and not new.
     const began = this.history.known(head.key).origin.turn;
     const passed = (entry?: Entry) => entry && entry.outcome > 0 && entry.outcome < began;
@@ -275,6 +291,7 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   #admit(inserted: boolean): Stall {
+    this.marker = undefined;
     for (let ticket; (ticket = this.#held.shift());) {
       if (inserted && this.open.has(ticket) && !this.history.entries.has(ticket.key)) {
         const missing = this.#missing();

@@ -1,3 +1,4 @@
+import { RetryAfter } from "../errors.js";
 import { asError } from "../failures.js";
 import { Latch } from "../latch.js";
 import { type Init, pb } from "../protocol/index.js";
@@ -6,6 +7,7 @@ import { Activity } from "./activity.js";
 import { Exchange } from "./exchange.js";
 import { type Entry, type History, isSettled } from "./history.js";
 import type { Journal } from "./journal.js";
+import { recordPassed } from "./markers.js";
 import { NativeJobs } from "./native-jobs.js";
 import { Stall } from "./order.js";
 import { type Operation, outside, type Scope } from "./scope.js";
@@ -201,6 +203,14 @@ export class Scheduler {
   #communicate(stalls: number): void {
     const { exchange } = this;
     const failed = this.ended.done;
+    const marker = !failed && this.root.used && this.root.queue.marker;
+    if (marker && stalls & Stall.CHANGED) {
+      this.fail(new RetryAfter(0, `'${marker}' is new`, { charged: false }));
+      exchange.discard();
+      return recordPassed(exchange, marker, this.history.seen + 1);
+    }
+    // What the handler starts meanwhile may follow from another order.
+    if (marker && !(stalls & Stall.GAP)) return;
     const hasItems = exchange.hasItems();
     const waiting = exchange.isWaiting();
     const gap = (stalls & Stall.GAP) > 0 && !this.writes;

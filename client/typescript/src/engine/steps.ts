@@ -79,7 +79,11 @@ export class Step {
     for (let pause = 0; ;) {
       if (this.#count) await backOff(live, operation, redriven + this.#count, pause);
       // A step that nothing can cancel starts immediately, before its captured variables change.
-      const admission = tries.admit(live, operation, !this.started);
+      const admission = tries.admit(
+        live,
+        operation,
+        !this.started && !operation.scope.queue.marker,
+      );
       if (admission) await admission;
       live.checkTimeFor(operation);
       try {

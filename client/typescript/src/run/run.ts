@@ -5,6 +5,8 @@ import type { EffectCall, StepCall } from "../engine/effect-call.js";
 import { Effect, type EffectOptions } from "../engine/effects.js";
 import type { Entry } from "../engine/history.js";
 import type { Invocation } from "../engine/invocation.js";
+import { escape } from "../engine/keys.js";
+import { isPassed } from "../engine/markers.js";
 import { type Item, newToken } from "../engine/journal.js";
 import { observe, startLocal, startRemote } from "../engine/operations.js";
 import type { Operation } from "../engine/scope.js";
@@ -304,10 +306,15 @@ export class Run {
   /** Records `current`, or 0 for a run that passed this point before the marker was added. */
   async version(key: string, current: number): Promise<number> {
     checkInteger("the version", current, 1);
-    const { result } = await this.#value(key, ({ origin, scope }) =>
-      origin.insertedAt || this.live.history.hasUnreached(scope.prefix) ? 0 : current,
+    const { live } = this;
+    const scope = live.scope();
+    const fullKey = scope.prefix + escape(this.#prefix + key);
+    if (!live.ended.done && isPassed(live.scheduler.exchange, scope, fullKey)) return 0;
+    const recorded = this.#value(key, ({ origin }) =>
+      origin.insertedAt || live.history.hasUnreached(scope.prefix) ? 0 : current,
     );
-    return Number(result.toString());
+    if (scope.queue.begun.has(fullKey)) scope.queue.addMarker(fullKey);
+    return Number((await recorded).result.toString());
   }
 
   /** Reports what this invocation has used of the charges that its function reserves. */

@@ -54,6 +54,12 @@ class Exchange:
         self._queued.append((item, self.written))
         self._unwritten[item.key] += 1
 
+    def discard(self) -> None:
+        """Call this only between requests."""
+        self._unwritten.clear()
+        while self._queued:
+            self._queued.pop()[1].set(None)
+
     def is_queued(self, key: str) -> bool:
         return key in self._unwritten
 

@@ -10,6 +10,10 @@ def is_settled(entry: Message) -> bool:
     return entry.state in (pb.EFFECT_STATE_DONE, pb.EFFECT_STATE_FAILED)
 
 
+def is_passed_marker(entry: Message) -> bool:
+    return bool(entry.origin.inserted_at and entry.origin.scope_length == len(entry.key))
+
+
 # Ends the key of an entry that withdraws a recorded timeout, or a step that followed it.
 # It is short because a key has at most 128 characters.
 VOID = "/:v"
@@ -27,6 +31,8 @@ class History:
         # The name of each operation's last pause that took the place of a new attempt.
         self.postponed: dict[str, str] = {}
         self.latest_wall_millis = 0
+        # The last turn that was recorded before new code added a version marker.
+        self.changed_at = 0
         self._ahead: set[int] = set()
         self._by_scope: dict[str, list[str]] = {}
         # Outcomes from below feature level 12 have no number, and get negative ones.
@@ -37,6 +43,8 @@ class History:
         self.complete_through(outcomes)
         for entry in entries:
             self.learn(entry)
+            if is_passed_marker(entry):
+                self.changed_at = max(self.changed_at, entry.origin.inserted_at)
             owner, retry, number = entry.key.rpartition(RETRY)
             if retry and number.isdigit():
                 self.paused_tries[owner] = int(number)

@@ -49,6 +49,8 @@ class Stall(Enum):
     GAP = auto()
     # The code may yet begin a recorded operation, until `DeliveryQueue.deadline`.
     BEHIND = auto()
+    # New code has added `DeliveryQueue.marker`, and waiting for it may have changed the order.
+    CHANGED = auto()
 
 
 T = TypeVar("T", bound=Ticket)
@@ -67,6 +69,8 @@ class DeliveryQueue(Generic[T]):
         self.overtaken: set[str] = set()
         # The code is known to have seen another order than before.
         self.reordered = False
+        # The first version marker without an entry, until the replay has caught up.
+        self.marker = ""
 
         self._history = history
         self._prefix = prefix
@@ -111,6 +115,11 @@ class DeliveryQueue(Generic[T]):
     def abandon(self, ticket: T) -> None:
         """If the code once reacted to this outcome, a race now has another winner."""
         self.reordered |= ticket.number in self._causes
+
+    def add_marker(self, key: str) -> None:
+        concurrent = self._patience != _SEQUENTIAL_PATIENCE_SECONDS
+        if concurrent and not self._prefix and self.missing() and key not in self._history.entries:
+            self.marker = self.marker or key
 
     def has_begun(self, key: str) -> bool:
         return key in self._begun
@@ -159,6 +168,8 @@ class DeliveryQueue(Generic[T]):
         if not heap:
             if missing and self._held and self._waits_for(missing, outside_wait):
                 return Stall.BEHIND
+            if missing and self.marker and self._held:
+                return Stall.CHANGED
             self._replaying = bool(missing)
             self._admit(inserted=bool(missing))
             return Stall.IDLE
@@ -172,6 +183,8 @@ class DeliveryQueue(Generic[T]):
             return self._take_inserted(turn, outside_wait)
         if self._waits_for(missing, outside_wait):
             return Stall.BEHIND
+        if self.marker and self._held:
+            return Stall.CHANGED
         began = self._history.entries[head.key].origin.turn
         if self._held and 0 < missing.outcome < began:
             # The code has passed these. A step without an entry may be an old loser, and not new.
@@ -270,7 +283,7 @@ class DeliveryQueue(Generic[T]):
                     self.overtaken.add(missing.key)
 
     def _admit(self, inserted: bool) -> None:
-        held, self._held = self._held, []
+        held, self._held, self.marker = self._held, [], ""
         for ticket in held:
             if inserted and ticket in self.open and ticket.key not in self._history.entries:
                 if (missing := self.missing()) and self._displaces(ticket, missing):

@@ -5,7 +5,7 @@ import math
 import threading
 import time
 
-from caxton._engine import suspension
+from caxton._engine import markers, suspension
 from caxton._engine.exchange import Exchange
 from caxton._engine.history import History, is_settled
 from caxton._engine.journal import Journal
@@ -14,7 +14,7 @@ from caxton._engine.scope import Operation, Scope
 from caxton._engine.suspension import Pin
 from caxton._protocol import Message, pb
 from caxton._runtime import Promise, io_loop, post, start_io
-from caxton.errors import LeaseLost
+from caxton.errors import LeaseLost, RetryAfter
 
 LOCAL_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_STEP, pb.ENTRY_KIND_VALUE)
 _REOPENED_KINDS = (pb.ENTRY_KIND_QUESTION, pb.ENTRY_KIND_SIGNAL)
@@ -157,6 +157,14 @@ class Scheduler:
 
     def _communicate(self, stalls: set[Stall]) -> None:
         exchange, failed = self.exchange, self.ended.done
+        if (marker := self.root.queue.marker) and not failed:
+            if Stall.CHANGED in stalls:
+                self.ended.fail(again := RetryAfter(0, f"'{marker}' is new", charged=False))
+                exchange.discard()
+                markers.record_passed(exchange, marker, self._history.seen + 1)
+                return self.fail(again)
+            if Stall.GAP not in stalls:
+                return  # What the handler starts meanwhile may follow from another order.
         has_items, waiting = exchange.has_items(), exchange.is_waiting()
         gap = Stall.GAP in stalls and not self.writes
         if self._parked:

@@ -9,9 +9,10 @@ from random import Random
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 from uuid import UUID, uuid4
 
-from caxton._engine import steps, waits
+from caxton._engine import markers, steps, waits
 from caxton._engine.effects import Effect
 from caxton._engine.invocation import current_invocation
+from caxton._engine.keys import escape
 from caxton._engine.operations import Work, call_local, observe, start_local, start_remote
 from caxton._engine.results import failed
 from caxton._engine.scope import Operation
@@ -281,8 +282,15 @@ class Run(RunContext):
         """Records `current`, or 0 for a run that passed this point before the marker was added."""
         if current < 1:
             raise ValueError(f"the version is {current}, but must be at least 1")
-        live, operation = self._live, self._begin(key, pb.ENTRY_KIND_VALUE)
-        prefix = live.key_space().prefix
+        live = self._live
+        prefix, scope = live.key_space().prefix, live.scope()
+        with live.lock:
+            live.check(scope)
+            full_key = prefix + escape(f"{self._prefix}{key}")
+            if markers.is_passed(live.scheduler.exchange, scope, full_key):
+                return 0
+            operation = self._begin(key, pb.ENTRY_KIND_VALUE)
+            scope.queue.add_marker(operation.key)
 
         def fresh() -> bytes:
             passed = operation.origin.inserted_at or live.history.has_unreached(prefix)
