@@ -114,6 +114,32 @@ class MovedValuesTest extends WorkflowTestBase {
     assertThat(calls).containsExactly("a");
   }
 
+  @Test
+  @Tag("long")
+  void shouldKeepTheWinnerWhenItsBranchGetsAVersionMarker() throws Exception {
+    AtomicInteger passes = new AtomicInteger();
+    start(
+            (run, input) -> {
+              boolean changed = passes.incrementAndGet() > 1;
+              var first = new CompletableFuture<String>();
+              var branch =
+                  CompletableFuture.runAsync(
+                      () -> {
+                        run.step("a", () -> {});
+                        first.complete(changed && run.version("v", 1) > 0 ? "new" : "a");
+                      },
+                      Thread::startVirtualThread);
+              run.step("b", String.class, first::join);
+              first.complete("b");
+              branch.join();
+              run.effect("pay-" + first.join(), String.class, call -> note(first.join()));
+              replayOnce(run);
+              return "";
+            })
+        .result(PATIENCE);
+    assertThat(calls).containsExactly("a");
+  }
+
   private static String after(int seconds) {
     return new CompletableFuture<String>()
         .completeOnTimeout("quote", seconds, TimeUnit.SECONDS)

@@ -46,6 +46,8 @@ final class DeliveryQueue {
     GAP,
     /** A plain timer may end before the next outcome. */
     EARLY,
+    /** New code has added a marker, and waiting for it may have changed the order. */
+    CHANGED,
     /** The code may yet begin a recorded operation. */
     BEHIND
   }
@@ -63,6 +65,9 @@ final class DeliveryQueue {
 
   /** When {@link Status#BEHIND} ends. */
   long deadlineMillis;
+
+  /** The first version marker without an entry, until the replay has caught up. */
+  String marker = "";
 
   private final History history;
   private final String prefix;
@@ -169,6 +174,28 @@ final class DeliveryQueue {
     addedWaits.remove(operation);
   }
 
+  int missingTurn() {
+    return missing() == null ? Integer.MAX_VALUE : expected.peek().getOrigin().getTurn();
+  }
+
+  void addMarker(Operation operation) {
+    boolean concurrent =
+        !Thread.currentThread().equals(operation.scope.main)
+            || activity.hasOtherThreads()
+            || open.size() > 1;
+    if (concurrent
+        && marker.isEmpty()
+        && prefix.isEmpty()
+        && missing() != null
+        && !history.entries.containsKey(operation.key)) {
+      marker = operation.key;
+    }
+  }
+
+  private boolean isChanged(RecordedEffect missing) {
+    return !marker.isEmpty() && !held.isEmpty() && missing != null && !mayBeNested(missing);
+  }
+
   boolean isEmpty() {
     return heap.isEmpty() && held.isEmpty();
   }
@@ -185,6 +212,9 @@ final class DeliveryQueue {
       if (missing != null && !held.isEmpty() && isBehind(missing)) {
         return Status.BEHIND;
       }
+      if (isChanged(missing)) {
+        return Status.CHANGED;
+      }
       replaying = missing != null;
       return admit(replaying);
     }
@@ -199,6 +229,9 @@ final class DeliveryQueue {
     }
     if (isBehind(missing) || (held.isEmpty() && isQueued(head))) {
       return Status.BEHIND;
+    }
+    if (isChanged(missing)) {
+      return Status.CHANGED;
     }
     if (held.isEmpty()) {
       skipUpTo(head, last);
@@ -366,6 +399,7 @@ final class DeliveryQueue {
       operation.admitted.complete(null);
     }
     held.clear();
+    marker = "";
     return Status.IDLE;
   }
 

@@ -79,6 +79,13 @@ final class Exchange {
     unwritten.add(item.getKey());
   }
 
+  void discard() {
+    unwritten.clear();
+    while (!queued.isEmpty()) {
+      queued.remove().written.complete(null);
+    }
+  }
+
   boolean isQueued(String key) {
     return unwritten.contains(key);
   }

@@ -34,6 +34,9 @@ final class History {
 
   long latestWallMillis;
 
+  /** The last turn that was recorded before new code added a version marker. */
+  int changedAt;
+
   private final Map<String, List<String>> pauses = new HashMap<>();
   private final Set<Integer> ahead = new HashSet<>();
   private final Map<String, List<String>> byScope = new HashMap<>();
@@ -54,6 +57,11 @@ final class History {
     return isDone(entry) || entry.getState() == EFFECT_STATE_FAILED;
   }
 
+  static boolean isPassedMarker(RecordedEffect entry) {
+    return entry.getOrigin().getInsertedAt() > 0
+        && entry.getOrigin().getScopeLength() == entry.getKey().length();
+  }
+
   void load(GetRunResponse run) {
     completeThrough(run.getRun().getOutcomes());
     for (RecordedEffect entry : run.getEntriesList()) {
@@ -65,6 +73,9 @@ final class History {
         derived.computeIfAbsent(key, unused -> new ArrayList<>()).add(entry);
       } else {
         learn(entry);
+      }
+      if (isPassedMarker(entry)) {
+        changedAt = Math.max(changedAt, entry.getOrigin().getInsertedAt());
       }
       int retry = key.lastIndexOf(Keys.RETRY);
       if (retry >= 0) {

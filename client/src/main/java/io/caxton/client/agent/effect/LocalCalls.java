@@ -42,7 +42,17 @@ public final class LocalCalls {
 
   /** Records 0 instead of {@code current} if the run passed this point before it had a marker. */
   public int version(String key, int current) {
+    live.load();
+    synchronized (live.lock) {
+      live.check(live.scope());
+      if (new VersionMarkers(live).isPassed(live.keySpace().prefix + Keys.escape(key))) {
+        return 0;
+      }
+    }
     Operation operation = live.begin(key, EntryKind.ENTRY_KIND_VALUE);
+    synchronized (live.lock) {
+      operation.scope.queue().addMarker(operation);
+    }
     Supplier<String> fresh =
         () -> {
           synchronized (live.lock) {

@@ -262,7 +262,13 @@ public final class Scheduler {
           stalls.add(status);
         }
       }
-      if (!exchange.inFlight) {
+      String marker = ended.isDone() ? "" : live.root.heldMarker();
+      if (!marker.isEmpty() && !stalls.contains(Status.GAP)) {
+        // What the handler starts meanwhile may follow from another order, so it is not sent.
+        if (!exchange.inFlight && stalls.contains(Status.CHANGED)) {
+          new VersionMarkers(live).restartAfter(marker);
+        }
+      } else if (!exchange.inFlight) {
         communicate(!stalls.isEmpty(), stalls.contains(Status.GAP) && writes == 0);
       }
     }

@@ -109,4 +109,9 @@ final class Scope {
     }
     wakeAll();
   }
+
+  /** Does not create the queue, which needs the loaded history. */
+  String heldMarker() {
+    return queue == null ? "" : queue.marker;
+  }
 }
