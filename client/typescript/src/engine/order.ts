@@ -23,6 +23,8 @@ export interface Ticket {
   number?: number;
   /** The outcome is final and has been decoded. */
   ready: boolean;
+  /** The failure after which it tries again. A late response can still report that one. */
+  superseded?: number;
   /** Unset while a replay keeps the operation from acting. */
   admitted?: Latch;
   /** The recorded effect whose place it takes because something unrecorded went differently. */
@@ -126,6 +128,7 @@ export class DeliveryQueue<T extends Ticket> {
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */
   hold(ticket: T): void {
+    ticket.superseded = ticket.number ?? ticket.superseded;
     ticket.number = undefined;
     if (!this.#replaying || ticket.admitted) return;
     ticket.admitted = new Latch();
@@ -148,6 +151,7 @@ export class DeliveryQueue<T extends Ticket> {
   }
 
   settle(ticket: T, number: number): void {
+    if (number === ticket.superseded && !ticket.ready) return;
     if (ticket.number === number || !this.open.has(ticket)) return;
     ticket.number = number;
     const index = this.#settled.findIndex((other) => other[0] <= number);

@@ -174,6 +174,9 @@ class Exchange:
                 if not self._unwritten[item.key]:
                     del self._unwritten[item.key]
             for entry in entries.values():
+                known = self._history.entries.get(entry.key)
+                if known and known.outcome > entry.outcome > 0:
+                    continue  # Another thread has recorded a later try meanwhile.
                 # A part of the response would keep the whole batch in memory.
                 self._learn(pb.RecordedEffect.FromString(entry.SerializeToString()))
             self.through = max(self.through, outcomes.through)

@@ -28,6 +28,8 @@ class Ticket:
     number: int | None = None
     # The outcome is final and has been loaded.
     ready = False
+    # The failure after which it tries again. A late response can still report that one.
+    superseded = 0
     # Set while a replay keeps the operation from acting.
     admitted: Promise[None] | None = None
     # The recorded effect whose place it takes because something unrecorded went differently.
@@ -139,12 +141,14 @@ class DeliveryQueue(Generic[T]):
 
     def hold(self, ticket: T) -> None:
         """The rest of a replay may still cancel an operation, so it must not act before then."""
-        ticket.number = None
+        ticket.superseded, ticket.number = ticket.number or ticket.superseded, None
         if self._replaying and not ticket.admitted:
             ticket.admitted = Promise()
             self._held.append(ticket)
 
     def settle(self, ticket: T, number: int) -> None:
+        if number == ticket.superseded and not ticket.ready:
+            return
         if ticket.number != number and ticket in self.open:
             ticket.number = number
             heapq.heappush(self._heap, (number, next(self._arrivals), ticket))

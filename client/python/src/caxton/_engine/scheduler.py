@@ -157,7 +157,8 @@ class Scheduler:
 
     def _communicate(self, stalls: set[Stall]) -> None:
         exchange, failed = self.exchange, self.ended.done
-        if (marker := self.root.queue.marker) and not failed:
+        # The queue must not be created before the history has been loaded.
+        if self.operations and not failed and (marker := self.root.queue.marker):
             if Stall.CHANGED in stalls:
                 self.ended.fail(again := RetryAfter(0, f"'{marker}' is new", charged=False))
                 exchange.discard()

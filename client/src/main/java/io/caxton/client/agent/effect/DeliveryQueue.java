@@ -152,6 +152,9 @@ final class DeliveryQueue {
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */
   void hold(Operation operation) {
+    if (operation.number != 0) {
+      operation.superseded = operation.number;
+    }
     operation.number = 0;
     if (replaying && operation.admitted == null) {
       operation.admitted = new CompletableFuture<>();
@@ -160,7 +163,9 @@ final class DeliveryQueue {
   }
 
   void settle(Operation operation, int number) {
-    if (operation.number != number && open.contains(operation)) {
+    if (operation.number != number
+        && (operation.ready || number != operation.superseded)
+        && open.contains(operation)) {
       operation.number = number;
       heap.add(new Place(number, operation));
       lastCall = operation.hasCode() ? Math.max(lastCall, number) : lastCall;

@@ -25,6 +25,9 @@ public final class Operation {
   /** The number of its outcome, or 0 until that is known. */
   int number;
 
+  /** The failure after which it tries again. A late response can still report that one. */
+  int superseded;
+
   /** The outcome is final, and {@link #outcome} or {@link #failure} has it. */
   boolean ready;
 
