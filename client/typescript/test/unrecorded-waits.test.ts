@@ -190,6 +190,20 @@ cases(0, {
     await Promise.all([check(true), check(false)]);
   },
 
+  async "a timeout leaves a signal to its other reader"({ call, signal }) {
+    const result = await call(async (run) => {
+      const wait = run.signal("x");
+      const done = wait.then(String);
+      await new Promise((resolve) => {
+        void wait.then(resolve);
+        setTimeout(resolve, 50);
+      });
+      await run.step("remind", () => signal(run, "x", 1));
+      return done;
+    });
+    assert.equal(result, "1");
+  },
+
   async "a wait that p-timeout gave up consumes no signal"({ call, signal }) {
     const result = await call(async (run) => {
       await new Promise((resolve) => {
@@ -343,6 +357,27 @@ cases(0, {
       replay(run);
     });
     assert.deepEqual(paid, ["a"]);
+  },
+
+  async "a child that moves to another key is not repeated"({ call, double }) {
+    const payAll = (...orders: number[][]) =>
+      call(async (run) => {
+        for (const [i, amount] of orders[run.attempt - 1]!.entries()) {
+          await run.scope(i).start("pay", double, amount);
+          replay(run);
+        }
+      });
+    await assert.rejects(payAll([1, 2], [2, 1]), /child '1.pay' would repeat the call .* '0.pay'/);
+    await payAll([1, 2], [3, 4]);
+  },
+
+  async "a marker recognizes an old run inside an unfinished step"({ call }) {
+    const versions = await call(async (run) => {
+      const before = run.attempt > 1 && (await run.version("v", 1));
+      await run.step("tool", () => run.effect("pay", () => 1).then(() => replay(run)));
+      return [before, await run.version("later", 1)];
+    });
+    assert.deepEqual(versions, [0, 1]);
   },
 
   async "a removed step does not keep later waits behind later steps"({ call }) {

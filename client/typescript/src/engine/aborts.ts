@@ -32,9 +32,9 @@ export function abortOf(
   const reason = [error, error.cause].find((each) => each instanceof DOMException);
   if (!reason && !/Abort|Canceled/.test(error.name + error.constructor.name)) return undefined;
   // Some clients do not pass on the signal's reason, but they report an abort at once.
-  const deliberate = reason
-    ? deliberateReasons.has(reason)
-    : isRecent(Math.max(begun, abortedAt)) && !isRecent(ownAborts.get(operation) ?? 0);
+  const prompt = isRecent(Math.max(begun, abortedAt)) && !isRecent(ownAborts.get(operation) ?? 0);
+  const deliberate =
+    (reason && deliberateReasons.has(reason)) || (reason?.name !== "TimeoutError" && prompt);
   if (abortedAt && deliberate) return "deliberate";
   return isRecent(begun) ? "stale" : undefined;
 }

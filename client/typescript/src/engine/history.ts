@@ -34,7 +34,8 @@ export class History {
     this.completeThrough(outcomes);
     for (const entry of entries) this.learn(entry);
     for (const entry of entries)
-      if (!entry.origin.turn && !entry.key.includes(RETRY)) this.#withoutTurn.push(entry);
+      if ((!entry.origin.turn && !entry.key.includes(RETRY)) || this.#isInUnfinishedStep(entry))
+        this.#withoutTurn.push(entry);
     for (const entry of entries) {
       if (entry.kind !== pb.EntryKind.EFFECT || !entry.origin.turn) continue;
       const name = entry.key.slice(entry.origin.scopeLength);
@@ -44,6 +45,12 @@ export class History {
       .filter((entry) => isSettled(entry) && !entry.outcome)
       .sort((a, b) => a.endedPosition - b.endedPosition || a.index - b.index);
     this.#ranks = new Map(unnumbered.map(({ key }, rank) => [key, rank - unnumbered.length]));
+  }
+
+  /** A step has no entry, and so no turn, until it ends. */
+  #isInUnfinishedStep({ key, kind, origin: { scopeLength } }: Entry): boolean {
+    const nested = scopeLength > 0 && kind !== pb.EntryKind.VALUE;
+    return nested && !this.entries.has(key.slice(0, scopeLength - 1));
   }
 
   learn(entry: Entry): void {

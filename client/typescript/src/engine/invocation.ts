@@ -3,6 +3,7 @@ import { asError, warn } from "../failures.js";
 import { handled, Latch } from "../latch.js";
 import { type Init, pb } from "../protocol/index.js";
 import { now } from "../time.js";
+import { ArgumentGuard } from "./arguments.js";
 import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
@@ -64,6 +65,7 @@ export class Invocation {
   guard?: (key: string, body: () => unknown) => unknown;
   longestCallMillis = 0;
   #lateCalls = 0;
+  #arguments?: ArgumentGuard;
 
   constructor(
     readonly agent: Agent,
@@ -258,6 +260,11 @@ export class Invocation {
     const timers = this.scheduler.timersOf(scope);
     timers.before("begun", key);
     const operation = new Operation(scope, key, kind);
+    if (item?.child?.task && !scope.owner) {
+      this.#arguments ??= new ArgumentGuard(this.history);
+      const moved = this.#arguments.check(operation, item.child.task);
+      if (moved) throw this.fail(new FinalFailure(moved));
+    }
     operation.lostContext = scope !== current.getStore();
     operation.origin.timerMillis = timers.shortestPending();
     this.scheduler.operations.set(key, operation);
@@ -291,7 +298,6 @@ export class Invocation {
     const problem = `the handler reached '${key}' too late to observe it in its recorded order`;
     this.replayAgain(problem, scope);
     scope.queue.overtaken = undefined;
-
     warn(`run ${this.grant.taskId} continues as if its code had changed: ${problem}`);
   }
 }

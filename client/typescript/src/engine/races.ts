@@ -16,10 +16,12 @@ class Interest {
   changed?: () => void;
   /** The place of the promise that wraps it. */
   readIn?: string;
+  /** It also has a reader outside any wrapper. */
+  shared = false;
 
   giveUp(): void {
     this.races = 0;
-    this.read = false;
+    this.read = this.shared;
     this.changed?.();
   }
 
@@ -73,6 +75,7 @@ export function watchSignal(
   const interest = track(promise);
   interest.changed = () => {
     interest.readIn = interest.read ? executorPlace() : undefined;
+    interest.shared ||= interest.read && !interest.readIn;
     changed(interest.lost);
   };
   scope.timers!.signal = interest;

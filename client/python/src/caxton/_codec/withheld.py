@@ -12,12 +12,13 @@ from caxton._log import log
 
 _HARMLESS = (type(None), bool, float, Enum, date, time, timedelta)
 _CONFIDENTIAL = re.compile(
-    r"\b((api)?keys?|token|secrets?|pass(word|wd|phrase)?|pwd|credentials?|auth(orization)?|cookies?"
+    r"\b((api|private)?keys?|token|secrets?|pass(word|wd|phrase)?|pwd|credentials?|auth(orization)?"
+    r"|(db|database) ur[il]|cookies?"
     r"|session|headers?|hash|pin|cvv|ssn|jwt|dsn|conn(ection)?|webhook|(pre)?signed)\b"
     r"(?! (count|limit|budget|usage|rate|points|facts|findings)\b)"
 )
 # A password or a query can grant access.
-_PRIVATE_URL = re.compile(r"[\w+]+://\S*[@?]")
+_PRIVATE_URL = re.compile(r"://\S*[@?]")
 
 
 def is_withheld(cls: Any, name: str, value: Any) -> bool:
@@ -45,7 +46,7 @@ def _is_plain(value: Any) -> bool:
     if type(value) in (list, tuple, set):
         return all(map(_is_plain, value))
     if isinstance(value, str):
-        return not _PRIVATE_URL.match(value)
+        return not _PRIVATE_URL.search(value)
     return isinstance(value, (int, Decimal, *_HARMLESS))
 
 

@@ -37,6 +37,8 @@ class Activity:
         # The threads and tasks that work for this code, and that can outlive its timeout.
         self.jobs: set[Promise[Any]] = set()
         self.started: list[threading.Thread] = []
+        # What the threads that read the results of pool jobs are waiting on.
+        self.conditions: dict[int, threading.Condition] = {}
         self._on_quiet = on_quiet
         # The loops that have a probe queued, and whether a callback was queued behind it.
         self._probes: dict[Any, bool] = {}
@@ -45,6 +47,7 @@ class Activity:
         self._threads: set[int] = set()
         self._blocked: set[int] = set()
         self._active_until: dict[int, float] = {}
+        self._watches: dict[int, ThreadWatch] = {}
 
     def enter(self) -> None:
         """Notes that the calling task or thread runs this scope's code."""
@@ -63,15 +66,38 @@ class Activity:
 
     def unblock(self) -> None:
         """Notes that the calling thread has got its outcome."""
+        self.enter()
+        if len(self._threads) > 1 or self._watches:
+            self.watch_thread()
+
+    def watch_thread(self) -> None:
+        """Counts the calling thread as active until it next waits."""
 
         def waits() -> None:
             # A thread that this one has just woken needs a moment to begin its operation.
             self._active_until[thread] = time.monotonic() + _THREAD_CHECK_SECONDS
 
-        self.enter()
-        if len(self._threads) > 1:
-            thread = threading.get_ident()
-            ThreadWatch(time.monotonic() + _THREAD_SECONDS, waits)
+        thread = threading.get_ident()
+        self._active_until[thread] = until = time.monotonic() + _THREAD_SECONDS
+        self._watches[thread] = ThreadWatch(until, waits)
+
+    def is_reader(self) -> bool:
+        """Whether the calling thread runs blocking handler code that has jobs in a pool."""
+        inside = self.in_call or threading.get_ident() in self._blocked
+        return bool(self.jobs) and not inside and not asyncio._get_running_loop()
+
+    def yield_to(self, reader: int) -> None:
+        """Lets a thread react to a job, which may cancel the next, before the pool takes that."""
+        while reader != threading.get_ident() and self._is_active(threading.get_ident()):
+            notified = not getattr(self.conditions.get(reader), "_waiters", True)
+            if not notified and not self._is_active(reader, _THREAD_CHECK_SECONDS):
+                return
+            time.sleep(_THREAD_CHECK_SECONDS / 3)
+
+    def _is_active(self, thread: int, seconds: float = 0) -> bool:
+        if self._active_until.get(thread, 0) > time.monotonic() + seconds:
+            return True
+        return bool((watched := self._watches.get(thread)) and watched.is_running())
 
     def block(self) -> None:
         """Notes that the calling thread is inside an operation."""
@@ -104,9 +130,10 @@ class Activity:
             if loop.is_running():
                 return busy
         for thread, until in list(self._active_until.items()):
-            if until > time.monotonic():
+            if self._is_active(thread):
                 return _THREAD_CHECK_SECONDS
-            self._active_until.pop(thread, None)
+            if self._active_until.get(thread) == until:
+                self._active_until.pop(thread, None)
         return 0
 
     def may_advance(self, waits: set[object]) -> bool:

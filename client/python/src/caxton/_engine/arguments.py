@@ -1,4 +1,4 @@
-"""Notices a replay that gives an effect other arguments than it was recorded with."""
+"""Notices a replay that gives an effect or a child other arguments than it was recorded with."""
 
 import zlib
 from collections.abc import Iterable, Iterator
@@ -13,9 +13,11 @@ from types import FunctionType, MethodType
 from typing import Any
 from uuid import UUID
 
+from caxton._engine.contention import name_of
 from caxton._engine.history import History
 from caxton._engine.scope import Operation
 from caxton._log import log
+from caxton._protocol import pb
 from caxton.errors import FinalFailure
 
 # Larger arguments, such as a whole conversation, would cost more in each turn than in the last.
@@ -30,17 +32,21 @@ class ArgumentGuard:
 
     def __init__(self, history: History, task_id: str) -> None:
         self._history, self._task_id = history, task_id
-        # The recorded digests that this pass did not give to their effects.
+        # The recorded digests that this pass did not give to their operations.
         self._displaced: dict[int, str] = {}
 
     def note(self, operation: Operation, call: tuple[Any, ...]) -> None:
         entry = self._history.entries.get(operation.key)
+        if operation.kind == pb.ENTRY_KIND_CHILD:
+            task = call[0].child.task
+            # Only the turns of a loop can exchange their children.
+            call = task.queue, name_of(operation.key), task.ordering_key, zlib.crc32(task.payload)
         digest = operation.origin.arguments_digest = _digest(call)
         recorded = entry.origin.arguments_digest if entry else 0
         if digest and recorded not in (0, digest) and recorded >> 24 == digest >> 24:
             if not self._displaced:
-                message = "a replay of run %s gave effect '%s' other arguments. %s"
-                log.warning(message, self._task_id, operation.key, _ADVICE)
+                message = "a replay of run %s gave %s other arguments. %s"
+                log.warning(message, self._task_id, _name(operation), _ADVICE)
             self._displaced[recorded] = operation.key
 
     def check(self, operation: Operation) -> None:
@@ -48,9 +54,13 @@ class ArgumentGuard:
         earlier = self._displaced.get(operation.origin.arguments_digest)
         if earlier and earlier != operation.key:
             raise FinalFailure(
-                f"effect '{operation.key}' would repeat the call that was recorded as '{earlier}', "
+                f"{_name(operation)} would repeat the call that was recorded as '{earlier}', "
                 f"because the handler's order changed in a replay. {_ADVICE}"
             )
+
+
+def _name(operation: Operation) -> str:
+    return f"{'child' if operation.kind == pb.ENTRY_KIND_CHILD else 'effect'} '{operation.key}'"
 
 
 def _digest(call: tuple[Any, ...]) -> int:

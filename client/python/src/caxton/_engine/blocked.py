@@ -5,6 +5,7 @@ run in its worker for longer.
 """
 
 import sys
+import threading
 import time
 from collections.abc import Callable
 from types import FrameType
@@ -18,6 +19,11 @@ _THREAD_WAITS = {
     ("concurrent.futures.thread", "_worker", "get"),
     ("caxton._runtime.threads", "_serve", "get"),
 }
+_PAUSES = ("sleep", "select", "poll")
+# A thread that uses no CPU time for this long is blocked.
+_STILL_SECONDS = 0.1
+_CPU_SECONDS_MAX = 0.25
+_OVERTIME_SECONDS_MAX = 10
 
 
 class ThreadWatch:
@@ -28,20 +34,44 @@ class ThreadWatch:
 
     def __init__(self, until: float, on_wait: Callable[[], None]) -> None:
         self._until, self._on_wait = until, on_wait
+        self._first_cpu = self._cpu = time.thread_time()
+        self._moved = until
+        self._clock: int | None = None
         if isinstance(sys.getprofile(), ThreadWatch | None):
+            if clock_of := getattr(time, "pthread_getcpuclockid", None):
+                self._clock = clock_of(threading.get_ident())
             sys.setprofile(self)
 
     def __call__(self, frame: FrameType, event: str, called: Any) -> None:
-        place = frame.f_globals.get("__name__"), frame.f_code.co_name
-        waits = event == "c_call" and (*place, called.__name__) in _THREAD_WAITS
-        if waits or time.monotonic() > self._until:
-            sys.setprofile(None)
-            self._on_wait()
+        if event == "c_call":
+            module, name = frame.f_globals.get("__name__"), called.__name__
+            waits = (module, frame.f_code.co_name, name) in _THREAD_WAITS
+            if waits and (name != "get" or called.__self__.empty()):
+                return self.stop()
+            if name in _PAUSES and module != "caxton._engine.activity":
+                self._clock = None
+        if time.monotonic() > self._until and not self.is_running():
+            self.stop()
+
+    def is_running(self) -> bool:
+        """Whether the thread is only slow. One that queues for the GIL uses a little CPU time."""
+        clock, now = self._clock, time.monotonic()
+        if clock is None or now > self._until + _OVERTIME_SECONDS_MAX:
+            return False
+        try:
+            cpu = time.clock_gettime(clock)
+        except OSError:
+            return False
+        if cpu != self._cpu:
+            self._cpu, self._moved = cpu, now
+        return now - self._moved < _STILL_SECONDS and cpu - self._first_cpu < _CPU_SECONDS_MAX
 
     @staticmethod
     def stop() -> None:
-        if isinstance(sys.getprofile(), ThreadWatch):
+        if isinstance(watch := sys.getprofile(), ThreadWatch):
             sys.setprofile(None)
+            watch._on_wait()
+            watch._clock = None
 
 
 def waits_only_for(task: Any, own: set[object]) -> bool:

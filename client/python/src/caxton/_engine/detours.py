@@ -19,7 +19,7 @@ from caxton._engine.scope import Operation, Scope, Waiter
 from caxton._engine.ticks import Ticks
 from caxton._log import log, unwrap
 from caxton._protocol import pb
-from caxton.errors import HandlerExit, RetryAfter
+from caxton.errors import HandlerExit, OperationFailed, RetryAfter
 
 _PREFIX = "caxton-timer-"
 
@@ -77,7 +77,7 @@ class Detours:
         """Whether the code has met a deadline that once expired."""
         queue, beside = self._scope.queue, self._records[key]["beside"]
         delivered = queue.has_begun(beside) and beside not in self._live.scheduler.operations
-        timer = self._replayed.get(self._records[key].get("name"))
+        timer = self._replayed.get(self._records[key]["name"])
         return (delivered or bool(timer and timer.cancelled())) and not queue.has_begun(key)
 
     def _interrupted(self, detour: Detour) -> str:
@@ -115,21 +115,20 @@ class Detours:
         live, scope = self._live, self._scope
         if scope.ticks and self._can_record() and not isinstance(unwrap(error), RetryAfter):
             with live.lock:
-                own = (e for e in live.history.begun_in(scope.prefix) if _PREFIX not in e.key)
+                own = self._begun()
                 for key in scope.ticks.since(max((each.origin.turn for each in own), default=0)):
                     self._withdraw(key)
         seen = [each for each in self._deadlines if each.delivered]
         if not seen or not self._can_record():
             return
         first = unwrap(error)
-        causes = (first, first.__cause__)
+        causes = (first, first.__cause__ or first.__context__)
         timed_out = any(isinstance(each, TimeoutError | asyncio.TimeoutError) for each in causes)
-        timed_out = timed_out and not isinstance(first, RetryAfter)
+        timed_out = timed_out and not isinstance(first, RetryAfter | OperationFailed)
         with live.lock:
             entries = live.history.entries
             last = max(entries[each.key].outcome for each in seen)
-            begun = [*live.history.begun_in(scope.prefix), *scope.running]
-            begun = [each for each in begun if _PREFIX not in each.key]
+            begun = self._begun()
             later = tuple(f"{each.key}/" for each in begun if each.origin.turn > last)
             acting = (e.key for e in (*entries.values(), *begun) if e.kind not in _PASSIVE_KINDS)
             # A step in a finally block does not depend on the timeout that passes through it.
@@ -146,6 +145,12 @@ class Detours:
                 self._withdraw(each.key)
             for prefix in set(later):
                 self._withdraw(prefix[:-1])
+
+    def _begun(self) -> list[Any]:
+        """Returns the code's own operations, including those that are not written yet."""
+        scope = self._scope
+        begun = (*scope.history.begun_in(scope.prefix), *scope.running, *scope.queue.open)
+        return [each for each in begun if _PREFIX not in each.key]
 
     def _withdraw(self, key: str) -> None:
         # The entry counts as nested, so no replay waits for the code to begin it.
@@ -285,7 +290,7 @@ def _is_unchanged(record: Any, detour: Detour) -> bool:
 
 
 def _has_nesting(record: Any, detour: Detour) -> bool:
-    return bool(record.get("nesting") == detour.nesting)
+    return bool(record["nesting"] == detour.nesting)
 
 
 def _has_length(record: Any, detour: Detour) -> bool:

@@ -52,9 +52,16 @@ class History:
                 self.postponed[owner] = number
             elif not entry.origin.turn:
                 self._without_turn.append(entry)
+        self._without_turn += filter(self._is_in_unfinished_step, entries)
         unnumbered = [entry for entry in entries if is_settled(entry) and not entry.outcome]
         unnumbered.sort(key=lambda entry: (entry.ended_position, entry.index))
         self._ranks = {entry.key: rank for rank, entry in enumerate(unnumbered, -len(unnumbered))}
+
+    def _is_in_unfinished_step(self, entry: Message) -> bool:
+        """A step has no entry, and so no turn, until it ends."""
+        length = entry.origin.scope_length
+        nested = length > 0 and entry.kind != pb.ENTRY_KIND_VALUE
+        return bool(nested) and entry.key[: length - 1] not in self.entries
 
     def learn(self, entry: Message) -> None:
         if entry.origin.turn and entry.key not in self.entries:

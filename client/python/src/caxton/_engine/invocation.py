@@ -31,6 +31,7 @@ from caxton.errors import FinalFailure, HandlerExit, LeaseLost, RetryAfter
 
 T = TypeVar("T")
 
+_ACTING_KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
 _REPLAYS_MAX = 3
 # The runs whose replay was given up because a branch fell behind.
 _replayed_again: deque[str] = deque(maxlen=10_000)
@@ -277,7 +278,7 @@ class Invocation:
             else:
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
-                if kind == pb.ENTRY_KIND_EFFECT and not scope.owner and not self.framework_keys:
+                if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
                     self.arguments.note(operation, arguments)
                 if scope.activity.detours:
                     scope.activity.detours.began(key)
@@ -288,7 +289,7 @@ class Invocation:
 
     def open(self, scope: Scope, key: str, kind: int) -> Operation:
         if scope.returned and not self.ended.done:
-            if kind in (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD):
+            if kind in _ACTING_KINDS:
                 log.warning(
                     "run %s did not start '%s', because the handler or step around it had already "
                     "returned. Await every task whose work must be done",

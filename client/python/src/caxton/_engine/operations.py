@@ -23,6 +23,10 @@ def start_remote(live: Invocation, operation: Operation, item: Message | None) -
     """Without an item, the entry exists. Waiting for the write would differ from a replay."""
     with live.lock:
         if item:
+            try:
+                live.arguments.check(operation)
+            except FinalFailure as moved:
+                raise live.fail(moved) from None
             item.key = operation.key
             item.origin.CopyFrom(operation.origin)
             live.scheduler.exchange.queue(item)

@@ -10,6 +10,7 @@ from contextvars import Context, ContextVar, copy_context
 from functools import cache, wraps
 from typing import Any
 
+from caxton._engine.blocked import ThreadWatch
 from caxton._engine.loop_hooks import current_activity
 from caxton._runtime import Promise
 
@@ -51,9 +52,24 @@ def watch_threads() -> None:
             job.set(None)
 
         job: Promise[None] = Promise()
-        future = plain_submit(pool, run)
         activity.jobs.add(job)
+        if reader := threading.get_ident() if activity.is_reader() else 0:
+            # All pools submit under one lock, and waiting for it is no sign of being idle.
+            ThreadWatch.stop()
+            activity.wake_thread(reader)
+        try:
+            future = plain_submit(pool, run)
+        except BaseException:
+            end()
+            raise
+        finally:
+            if reader:
+                activity.watch_thread()
         future.add_done_callback(end)
+        if reader:
+            future.add_done_callback(
+                lambda _: activity.yield_to(reader) if activity.has_calling_thread() else None
+            )
         return future
 
     @wraps(plain_start)
@@ -70,14 +86,18 @@ def watch_threads() -> None:
     @wraps(plain_wait := threading.Condition.wait)
     def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
         """Futures, events, queues and semaphores all wait here."""
-        if plain_wait(condition, timeout):
+        activity = current_activity.get()
+        if activity and activity.is_reader():
+            activity.conditions[threading.get_ident()] = condition
+            try:
+                if plain_wait(condition, timeout):
+                    activity.watch_thread()
+                    return True
+            finally:
+                del activity.conditions[threading.get_ident()]
+        elif plain_wait(condition, timeout):
             return True
-        if (
-            timeout
-            and (activity := current_activity.get())
-            and not activity.in_call
-            and (detours := activity.detours)
-        ):
+        if timeout and activity and not activity.in_call and (detours := activity.detours):
             detours.thread_timed_out(max(timeout, 0))
         return False
 

@@ -73,9 +73,11 @@ def _search(
         return _UNKNOWN
     seen.add(id(error))
     own = _NOT_SENT if connecting and isinstance(error, OSError) else _judge(error)
-    # `from None` tidies a traceback, but does not undo a call that may have acted.
     cause = error.__cause__ or error.__context__
     below = _search(cause, seen, is_a(error, _CONNECTING))
+    if error.__suppress_context__ and not error.__cause__ and own is None:
+        # The user's `from None` does not undo a call, so a look-up or a hold still applies.
+        below = _SUSPECT if below and below.kind in (Kind.SUSPECT, Kind.UNKNOWN) else None
     if (below is _NOT_SENT or below is _INVALID) and is_a(error, _WRAPPERS):
         own = own if own and own.status else below
     found = [each for each in (own, below, *(_search(m, seen) for m in members_of(error))) if each]

@@ -39,6 +39,40 @@ class MovedValuesTest extends WorkflowTestBase {
   }
 
   @Test
+  void shouldNotStartAChildAgainUnderAnotherKey() throws Exception {
+    AtomicInteger passes = new AtomicInteger();
+    serve(CHILD, (run, person) -> note(person));
+    start(
+            (run, input) -> {
+              String order = passes.incrementAndGet() == 2 ? "ba" : "ab";
+              run.call("pay0", CHILD, order.substring(0, 1));
+              return run.call("pay1", CHILD, order.substring(1));
+            })
+        .result(PATIENCE);
+    assertThat(calls).containsExactly("a", "b");
+  }
+
+  @Test
+  void shouldRecognizeAnOldRunInsideAnUnfinishedStep() throws Exception {
+    start(
+            (run, input) -> {
+              if (run.task().attempt() > 1 && run.version("v", 1) > 0) {
+                return note("new");
+              }
+              run.step(
+                  "tool",
+                  () -> {
+                    run.effect("pay", String.class, call -> note("old"));
+                    replayOnce(run);
+                  });
+              return note(
+                  "version " + run.version("later", 1) + " in attempt " + run.task().attempt());
+            })
+        .result(PATIENCE);
+    assertThat(calls).containsExactly("old", "version 1 in attempt 2");
+  }
+
+  @Test
   void shouldAcceptValuesThatOnlyDiffer() throws Exception {
     pay("abc", "xyz").result(PATIENCE);
     assertThat(calls).containsExactly("a", "b", "z");

@@ -2,20 +2,22 @@ package io.caxton.client.agent.effect;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.hash.Hashing;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.v1.NewTask;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Notices a replay that moves captured values from one effect's key to another. A difference alone
- * is only logged, because a captured timestamp is harmless.
+ * Notices a replay that moves an effect's captured values, or a child's input, from one key to
+ * another. A difference alone is only logged, because a captured timestamp is harmless.
  */
 final class ArgumentGuard {
   private static final String ADVICE =
-      "Key each effect by its item instead of its position, and do not share a random generator"
+      "Key each operation by its item instead of its position, and do not share a random generator"
           + " between threads";
 
   private final Invocation live;
@@ -31,42 +33,67 @@ final class ArgumentGuard {
   }
 
   void note(Operation operation, EffectCall<?> call) {
-    int digest = CapturedValues.digest(operation.key, call);
     synchronized (live.lock) {
-      operation.origin = operation.origin.toBuilder().setArgumentsDigest(digest).build();
-      int before =
-          live.history
-              .find(operation.key)
-              .map(entry -> entry.getOrigin().getArgumentsDigest())
-              .orElse(0);
-      if (digest == 0 || before == 0 || before == digest) {
-        return;
+      if (differs(operation, CapturedValues.digest(operation.key, call))) {
+        operation.scope.queue().pace.doubt(operation);
+        check(operation);
       }
-      if (displaced.isEmpty()) {
-        live.history.entries.forEach(
-            (key, entry) -> recorded.put(entry.getOrigin().getArgumentsDigest(), key));
-        Invocation.LOG.log(
-            Level.WARNING,
-            "a replay of run %s gave effect '%s' other values than before"
-                .formatted(live.history.runId, operation.key));
-      }
-      displaced.add(before);
-      operation.scope.queue().pace.doubt(operation);
-      check(operation);
     }
+  }
+
+  /** Rejects only a new child, because a recorded one is not started again. */
+  void note(Operation operation, NewTask child) {
+    synchronized (live.lock) {
+      int digest =
+          Hashing.murmur3_32_fixed()
+              .newHasher()
+              .putUnencodedChars(Keys.withoutDigits(operation.key))
+              .putUnencodedChars(child.getQueue() + " " + child.getOrderingKey() + " ")
+              .putBytes(child.getPayload().asReadOnlyByteBuffer())
+              .hash()
+              .asInt();
+      if (!differs(operation, digest) && live.history.find(operation.key).isEmpty()) {
+        check(operation);
+      }
+    }
+  }
+
+  private boolean differs(Operation operation, int digest) {
+    operation.origin = operation.origin.toBuilder().setArgumentsDigest(digest).build();
+    int before =
+        live.history
+            .find(operation.key)
+            .map(entry -> entry.getOrigin().getArgumentsDigest())
+            .orElse(0);
+    if (digest == 0 || before == 0 || before == digest) {
+      return false;
+    }
+    if (displaced.isEmpty()) {
+      live.history.entries.forEach(
+          (key, entry) -> recorded.put(entry.getOrigin().getArgumentsDigest(), key));
+      Invocation.LOG.log(
+          Level.WARNING,
+          "a replay of run %s gave %s other values than before"
+              .formatted(live.history.runId, name(operation)));
+    }
+    displaced.add(before);
+    return true;
+  }
+
+  private static String name(Operation operation) {
+    return (operation.isLocal() ? "effect '" : "child '") + operation.key + "'";
   }
 
   /** Values have moved only if their own key has lost them. A rotated token merely spreads. */
   void check(Operation operation) {
     synchronized (live.lock) {
       int digest = operation.origin.getArgumentsDigest();
-
       List<String> keys = recorded.get(digest);
       // Values that several effects share do not identify an item.
       if (displaced.contains(digest) && keys.size() == 1 && !keys.contains(operation.key)) {
         String problem =
-            "effect '%s' got the values that were recorded for '%s', because the handler's order changed in a replay. %s"
-                .formatted(operation.key, keys.getFirst(), ADVICE);
+            "%s got the values that were recorded for '%s', because the handler's order changed in a replay. %s"
+                .formatted(name(operation), keys.getFirst(), ADVICE);
         live.replayIfAllowed(operation.scope, problem);
         throw live.fail(new FinalFailure(problem), operation.scope);
       }

@@ -4,10 +4,8 @@ import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.Origin;
 import io.caxton.v1.RecordedEffect;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -22,18 +20,7 @@ import java.util.stream.Stream;
  * history. A recorded operation that the code no longer begins is skipped.
  */
 final class DeliveryQueue {
-  /**
-   * How long a replay waits for a recorded operation whose thread may be behind a lock or timer.
-   */
-  private static final long PATIENCE_MILLIS = 5_000;
-
-  /** The same for an operation that a step or effect may have begun on a pool's thread. */
-  private static final long NESTED_PATIENCE_MILLIS = 250;
-
   private static final long TIMEOUT_MILLIS_MIN = 250;
-  private static final long LAG_MILLIS_MAX = 60_000;
-  private static final long QUEUED_MILLIS_MAX = 600_000;
-  private static final long QUEUED_CHECK_MILLIS = 1_000;
 
   enum Status {
     DELIVERED,
@@ -54,17 +41,8 @@ final class DeliveryQueue {
 
   private record Place(int number, Operation operation) {}
 
-  /** The keys that were skipped although their thread may only have been slow. */
-  final Set<String> overtaken = new HashSet<>();
-
-  /** The code is known to have seen another order than before. */
-  private boolean reordered;
-
   /** The recorded outcomes that other threads awaited when the handler last began a new effect. */
   private Set<Integer> losers = Set.of();
-
-  /** When {@link Status#BEHIND} ends. */
-  long deadlineMillis;
 
   /** The first version marker without an entry, until the replay has caught up. */
   String marker = "";
@@ -73,34 +51,20 @@ final class DeliveryQueue {
   private final String prefix;
   private final Activity activity;
   final Pace pace;
+  final ExpectedOperations expected;
   private final ExpiredWaits expiredWaits;
-  private final long nestedPatienceMillis;
-  private final Deque<RecordedEffect> expected;
   private final Set<Operation> open = new HashSet<>();
   private final Set<Operation> inserted = new HashSet<>();
 
   /** The waits that began beside inserted calls. They compete with those, but delay nothing. */
   private final Set<Operation> addedWaits = new HashSet<>();
 
-  private final Set<String> begun = new HashSet<>();
   private final List<Operation> held = new ArrayList<>();
   private final PriorityQueue<Place> heap =
       new PriorityQueue<>(Comparator.comparingInt(Place::number));
   private boolean replaying;
-  private boolean patient = true;
   private boolean reacting = true;
   private int position;
-
-  /** The last outcome of the steps and effects that the code has begun. */
-  private int lastCall;
-
-  private int nestedMisses;
-
-  /** Since when the replay waits for the first missing operation, or 0. */
-  private long behindMillis;
-
-  /** Since when it waits because of {@link Contention}, or 0. */
-  private long queuedMillis;
 
   private long sinceMillis = Threads.millis();
 
@@ -110,15 +74,14 @@ final class DeliveryQueue {
     activity = scope.activity;
     pace = new Pace(scope, scope.live.replays());
     expiredWaits = new ExpiredWaits(scope);
-    nestedPatienceMillis = scope.live.replays() > 0 ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
-    expected = new ArrayDeque<>(history.begunIn(prefix));
-    replaying = prefix.isEmpty() ? !history.entries.isEmpty() : !expected.isEmpty();
+    expected = new ExpectedOperations(scope, open, held);
+    replaying = prefix.isEmpty() ? !history.entries.isEmpty() : expected.missing() != null;
   }
 
   /** With {@code awaited}, later replays wait for the code to begin this operation. */
   void add(Operation operation, boolean awaited) {
     open.add(operation);
-    begun.add(operation.key);
+    expected.began(operation);
     expiredWaits.began();
     RecordedEffect known = history.entries.get(operation.key);
     if (replaying
@@ -143,7 +106,9 @@ final class DeliveryQueue {
               .setScopeLength(prefix.length())
               .setLagMillis(prompt ? 0 : Math.clamp(Threads.millis() - sinceMillis, 1, 1 << 30))
               .build();
-      if (!operation.isLocal() && known == null && (!inserted.isEmpty() || missing() != null)) {
+      if (!operation.isLocal()
+          && known == null
+          && (!inserted.isEmpty() || expected.missing() != null)) {
         operation.origin = operation.origin.toBuilder().setInsertedAt(history.seen + 1).build();
         addedWaits.add(operation);
       }
@@ -168,7 +133,7 @@ final class DeliveryQueue {
         && open.contains(operation)) {
       operation.number = number;
       heap.add(new Place(number, operation));
-      lastCall = operation.hasCode() ? Math.max(lastCall, number) : lastCall;
+      expected.settled(operation);
     }
   }
 
@@ -180,7 +145,9 @@ final class DeliveryQueue {
   }
 
   int missingTurn() {
-    return missing() == null ? Integer.MAX_VALUE : expected.peek().getOrigin().getTurn();
+    return expected.missing() == null
+        ? Integer.MAX_VALUE
+        : expected.missing().getOrigin().getTurn();
   }
 
   void addMarker(Operation operation) {
@@ -191,14 +158,17 @@ final class DeliveryQueue {
     if (concurrent
         && marker.isEmpty()
         && prefix.isEmpty()
-        && missing() != null
+        && expected.missing() != null
         && !history.entries.containsKey(operation.key)) {
       marker = operation.key;
     }
   }
 
   private boolean isChanged(RecordedEffect missing) {
-    return !marker.isEmpty() && !held.isEmpty() && missing != null && !mayBeNested(missing);
+    return !marker.isEmpty()
+        && !held.isEmpty()
+        && missing != null
+        && !expected.mayBeNested(missing);
   }
 
   boolean isEmpty() {
@@ -212,9 +182,9 @@ final class DeliveryQueue {
     while (!heap.isEmpty() && heap.peek().operation.number != heap.peek().number) {
       heap.remove();
     }
-    RecordedEffect missing = missing();
+    RecordedEffect missing = expected.missing();
     if (heap.isEmpty()) {
-      if (missing != null && !held.isEmpty() && isBehind(missing)) {
+      if (missing != null && !held.isEmpty() && expected.isBehind(missing)) {
         return Status.BEHIND;
       }
       if (isChanged(missing)) {
@@ -232,30 +202,21 @@ final class DeliveryQueue {
     if (missing == null || missing.getOrigin().getTurn() > last) {
       return last == head.number ? take(head, true, deliver) : takeInserted(last + 1, deliver);
     }
-    if (isBehind(missing) || (held.isEmpty() && isQueued(head))) {
+    if (expected.isBehind(missing) || (held.isEmpty() && expected.isQueued(head))) {
       return Status.BEHIND;
     }
     if (isChanged(missing)) {
       return Status.CHANGED;
     }
     if (held.isEmpty()) {
-      skipUpTo(head, last);
-    } else if (hasPassed(head)) {
+      expected.skipUpTo(head, last);
+    } else if (expected.hasPassed(head)) {
       // A step without an entry may be an old loser, and not new.
-      while (hasPassed(head)) {
-        expected.remove();
-      }
-      behindMillis = 0;
+      expected.skipPassed(head);
     } else {
       admit(true);
     }
     return next(deliver);
-  }
-
-  /** Whether the code has begun an operation that once followed the first missing one. */
-  private boolean hasPassed(Operation head) {
-    int outcome = missing() == null ? 0 : expected.peek().getOutcome();
-    return outcome > 0 && outcome < history.entries.get(head.key).getOrigin().getTurn();
   }
 
   private Status takeInserted(int turn, Consumer<Operation> deliver) {
@@ -268,13 +229,13 @@ final class DeliveryQueue {
   }
 
   private boolean followsMissing(Operation added) {
-    RecordedEffect missing = missing();
+    RecordedEffect missing = expected.missing();
     return missing != null
         && missing.getOrigin().getTurn() == added.origin.getTurn()
         && missing.getOrigin().getInsertedAt() > 0
         && added.origin.getInsertedAt() <= missing.getOutcome()
         && missing.getOutcome() < added.number
-        && isBehind(missing);
+        && expected.isBehind(missing);
   }
 
   /** Rejects a new effect that another order of outcomes has chosen instead of a recorded one. */
@@ -287,10 +248,8 @@ final class DeliveryQueue {
                 .anyMatch(each -> each.begunMillis + TIMEOUT_MILLIS_MIN < effect.begunMillis);
     // Another thread may merely have got its permit earlier.
     if (effect.caller == null || effect.scope.main.equals(effect.caller)) {
-      for (RecordedEffect each : expected) {
-        if ((reordered || timedOut || losers.contains(each.getOrigin().getTurn() - 1))
-            && each.getKind() == effect.kind
-            && !begun.contains(each.getKey())) {
+      for (RecordedEffect each : expected.missingEffects()) {
+        if (expected.reordered || timedOut || losers.contains(each.getOrigin().getTurn() - 1)) {
           throw new FinalFailure(
               ("a replay began effect '%s' in place of the recorded '%s'. Take a limiter's permit"
                       + " inside the step or effect, and put changes to concurrent code behind"
@@ -300,94 +259,6 @@ final class DeliveryQueue {
       }
     }
     pace.doubt(effect);
-  }
-
-  /** Returns the first recorded operation that the code has not begun, or null. */
-  private RecordedEffect missing() {
-    while (!expected.isEmpty() && begun.contains(expected.peek().getKey())) {
-      expected.remove();
-      queuedMillis = 0;
-      behindMillis = 0;
-    }
-    return expected.peek();
-  }
-
-  private boolean mayBegin(RecordedEffect missing) {
-    return activity.mayAdvance()
-        || activity.unordered > 0
-        || missing.getOrigin().getLagMillis() > 0;
-  }
-
-  private boolean isBehind(RecordedEffect missing) {
-    if (!patient || !mayBegin(missing)) {
-      return false;
-    }
-    long now = Threads.millis();
-    behindMillis = behindMillis == 0 ? now : behindMillis;
-    long lag = Math.min(LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
-    if (mayBeNested(missing)) {
-      // The wait shrinks, because each step of a loop may have such operations.
-      deadlineMillis = behindMillis + ((nestedPatienceMillis + lag) >> Math.min(30, nestedMisses));
-      if (now >= deadlineMillis) {
-        behindMillis = 0;
-        nestedMisses += held.isEmpty() ? 1 : 0;
-      }
-      return now < deadlineMillis;
-    }
-    deadlineMillis = behindMillis + PATIENCE_MILLIS + lag;
-    // After a code change, the same operation may be missing from each turn of a loop.
-    patient = Threads.millis() < deadlineMillis;
-    return patient;
-  }
-
-  /** Whether the code has no thread in sight, and a step or effect was running at the time. */
-  private boolean mayBeNested(RecordedEffect missing) {
-    return !activity.mayAdvance()
-        && activity.unordered == 0
-        && ((missing.getOutcome() > 0 && missing.getOutcome() < lastCall)
-            || held.stream()
-                .anyMatch(each -> each.hasCode() && each.scope.main.equals(each.caller)));
-  }
-
-  private boolean isQueued(Operation head) {
-    // A sibling that waits for its turn may hold the permit, and then waiting cannot help.
-    Set<String> holders =
-        open.stream()
-            .filter(each -> each.hasCode() && each.number != 0)
-            .map(each -> Keys.withoutDigits(each.key))
-            .collect(Collectors.toSet());
-    if (expected.stream()
-        .takeWhile(each -> each.getOrigin().getTurn() <= head.number)
-        .filter(
-            each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overtakes(head, each))
-        .filter(each -> !holders.contains(Keys.withoutDigits(each.getKey())))
-        .noneMatch(each -> Contention.isQueued(each.getKey(), history.runId))) {
-      return false;
-    }
-    long now = Threads.millis();
-    queuedMillis = queuedMillis == 0 ? now : queuedMillis;
-    deadlineMillis = now + QUEUED_CHECK_MILLIS;
-    return now - queuedMillis < QUEUED_MILLIS_MAX;
-  }
-
-  private boolean overtakes(Operation head, RecordedEffect missing) {
-    return mayBegin(missing)
-        && history.entries.get(head.key).getOrigin().getTurn() <= missing.getOutcome()
-        && missing.getOutcome() < head.number;
-  }
-
-  private void skipUpTo(Operation head, int last) {
-    boolean onlyNested = patient && mayBeNested(missing());
-    while (missing() != null
-        && expected.peek().getOrigin().getTurn() <= last
-        && (!onlyNested || mayBeNested(expected.peek()))) {
-      RecordedEffect skipped = expected.remove();
-      behindMillis = 0;
-      if (overtakes(head, skipped)) {
-        overtaken.add(skipped.getKey());
-        reordered |= !onlyNested;
-      }
-    }
   }
 
   private Status admit(boolean insert) {

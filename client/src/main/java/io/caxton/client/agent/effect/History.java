@@ -90,6 +90,15 @@ final class History {
         .filter(History::isSettled)
         .sorted(Comparator.comparingLong(RecordedEffect::getEndedPosition))
         .forEach(this::number);
+    entries.values().stream().filter(this::isInUnfinishedStep).forEach(withoutTurn::add);
+  }
+
+  /** A step has no entry, and so no turn, until it ends. */
+  private boolean isInUnfinishedStep(RecordedEffect entry) {
+    int length = entry.getOrigin().getScopeLength();
+    return length > 0
+        && entry.getKind() != EntryKind.ENTRY_KIND_VALUE
+        && !entries.containsKey(entry.getKey().substring(0, length - 1));
   }
 
   void learn(RecordedEffect entry) {

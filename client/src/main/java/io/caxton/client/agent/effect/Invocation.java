@@ -305,7 +305,7 @@ final class Invocation {
                     .formatted(key, Keys.name(recorded), Keys.name(kind))),
             scope);
       }
-      if (scope.queue().overtaken.contains(key)) {
+      if (scope.queue().expected.overtaken.contains(key)) {
         replayAgain(scope, key);
       }
       scheduler.operations.put(key, operation);
@@ -377,7 +377,7 @@ final class Invocation {
             + "' too late to observe it in its recorded order. Use run.sleep for timers, and"
             + " run.any where the order of branches matters";
     replayIfAllowed(scope, problem);
-    scope.queue().overtaken.clear();
+    scope.queue().expected.overtaken.clear();
 
     LOG.log(
         Level.WARNING,

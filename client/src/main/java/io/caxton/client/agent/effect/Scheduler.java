@@ -286,7 +286,7 @@ public final class Scheduler {
       }
       Status status = queue.next(this::deliver);
       if (status == Status.BEHIND) {
-        wakeIn(queue.deadlineMillis - Threads.millis());
+        wakeIn(queue.expected.deadlineMillis - Threads.millis());
       } else if (status == Status.EARLY) {
         wakeIn(THREAD_CHECK_MILLIS);
       }

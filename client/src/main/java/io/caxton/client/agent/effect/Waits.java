@@ -35,6 +35,9 @@ public final class Waits {
   public Operation start(String key, EntryKind kind, RunItem action, boolean wait) {
     Operation operation = live.begin(key, kind);
     live.observer.requested(operation.key, action);
+    if (action.hasChild() && operation.scope.isRoot()) {
+      live.arguments.note(operation, action.getChild().getTask());
+    }
     boolean exists =
         live.history
             .find(operation.key)

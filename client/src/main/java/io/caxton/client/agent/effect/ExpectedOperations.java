@@ -1,0 +1,180 @@
+package io.caxton.client.agent.effect;
+
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.RecordedEffect;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The recorded operations that a replay has not begun yet, and how long it waits for them. */
+final class ExpectedOperations {
+  /**
+   * How long a replay waits for a recorded operation whose thread may be behind a lock or timer.
+   */
+  private static final long PATIENCE_MILLIS = 5_000;
+
+  /** The same for an operation that a step or effect may have begun on a pool's thread. */
+  private static final long NESTED_PATIENCE_MILLIS = 250;
+
+  private static final long LAG_MILLIS_MAX = 60_000;
+  private static final long QUEUED_MILLIS_MAX = 600_000;
+  private static final long QUEUED_CHECK_MILLIS = 1_000;
+
+  /** The keys that were skipped although their thread may only have been slow. */
+  final Set<String> overtaken = new HashSet<>();
+
+  /** The code is known to have seen another order than before. */
+  boolean reordered;
+
+  /** When the wait for the first missing operation ends. */
+  long deadlineMillis;
+
+  private final long nestedPatienceMillis;
+  private final Deque<RecordedEffect> expected;
+  private final Set<String> begun = new HashSet<>();
+  private final History history;
+  private final Activity activity;
+  private final Set<Operation> open;
+  private final List<Operation> held;
+  private boolean patient = true;
+
+  /** The last outcome of the steps and effects that the code has begun. */
+  private int lastCall;
+
+  private int nestedMisses;
+
+  /** Since when the replay waits for the first missing operation, or 0. */
+  private long behindMillis;
+
+  /** Since when it waits because of {@link Contention}, or 0. */
+  private long queuedMillis;
+
+  /** The queue owns {@code open} and {@code held}. */
+  ExpectedOperations(Scope scope, Set<Operation> open, List<Operation> held) {
+    this.open = open;
+    this.held = held;
+    history = scope.live.history;
+    activity = scope.activity;
+    nestedPatienceMillis = scope.live.replays() > 0 ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
+    expected = new ArrayDeque<>(history.begunIn(scope.prefix));
+  }
+
+  void began(Operation operation) {
+    begun.add(operation.key);
+  }
+
+  void settled(Operation operation) {
+    lastCall = operation.hasCode() ? Math.max(lastCall, operation.number) : lastCall;
+  }
+
+  List<RecordedEffect> missingEffects() {
+    return expected.stream()
+        .filter(
+            each -> each.getKind() == EntryKind.ENTRY_KIND_EFFECT && !begun.contains(each.getKey()))
+        .toList();
+  }
+
+  void skipPassed(Operation head) {
+    while (hasPassed(head)) {
+      expected.remove();
+    }
+    behindMillis = 0;
+  }
+
+  /** Whether the code has begun an operation that once followed the first missing one. */
+  boolean hasPassed(Operation head) {
+    int outcome = missing() == null ? 0 : expected.peek().getOutcome();
+    return outcome > 0 && outcome < history.entries.get(head.key).getOrigin().getTurn();
+  }
+
+  /** Returns the first recorded operation that the code has not begun, or null. */
+  RecordedEffect missing() {
+    while (!expected.isEmpty() && begun.contains(expected.peek().getKey())) {
+      expected.remove();
+      queuedMillis = 0;
+      behindMillis = 0;
+    }
+    return expected.peek();
+  }
+
+  private boolean mayBegin(RecordedEffect missing) {
+    return activity.mayAdvance()
+        || activity.unordered > 0
+        || missing.getOrigin().getLagMillis() > 0;
+  }
+
+  boolean isBehind(RecordedEffect missing) {
+    if (!patient || !mayBegin(missing)) {
+      return false;
+    }
+    long now = Threads.millis();
+    behindMillis = behindMillis == 0 ? now : behindMillis;
+    long lag = Math.min(LAG_MILLIS_MAX, 3L * missing.getOrigin().getLagMillis() / 2);
+    if (mayBeNested(missing)) {
+      // The wait shrinks, because each step of a loop may have such operations.
+      deadlineMillis = behindMillis + ((nestedPatienceMillis + lag) >> Math.min(30, nestedMisses));
+      if (now >= deadlineMillis) {
+        behindMillis = 0;
+        nestedMisses += held.isEmpty() ? 1 : 0;
+      }
+      return now < deadlineMillis;
+    }
+    deadlineMillis = behindMillis + PATIENCE_MILLIS + lag;
+    // After a code change, the same operation may be missing from each turn of a loop.
+    patient = Threads.millis() < deadlineMillis;
+    return patient;
+  }
+
+  /** Whether the code has no thread in sight, and a step or effect was running at the time. */
+  boolean mayBeNested(RecordedEffect missing) {
+    return !activity.mayAdvance()
+        && activity.unordered == 0
+        && ((missing.getOutcome() > 0 && missing.getOutcome() < lastCall)
+            || held.stream()
+                .anyMatch(each -> each.hasCode() && each.scope.main.equals(each.caller)));
+  }
+
+  boolean isQueued(Operation head) {
+    // A sibling that waits for its turn may hold the permit, and then waiting cannot help.
+    Set<String> holders =
+        open.stream()
+            .filter(each -> each.hasCode() && each.number != 0)
+            .map(each -> Keys.withoutDigits(each.key))
+            .collect(Collectors.toSet());
+    if (expected.stream()
+        .takeWhile(each -> each.getOrigin().getTurn() <= head.number)
+        .filter(
+            each -> !begun.contains(each.getKey()) && !mayBeNested(each) && overtakes(head, each))
+        .filter(each -> !holders.contains(Keys.withoutDigits(each.getKey())))
+        .noneMatch(each -> Contention.isQueued(each.getKey(), history.runId))) {
+      return false;
+    }
+    long now = Threads.millis();
+    queuedMillis = queuedMillis == 0 ? now : queuedMillis;
+    deadlineMillis = now + QUEUED_CHECK_MILLIS;
+    return now - queuedMillis < QUEUED_MILLIS_MAX;
+  }
+
+  private boolean overtakes(Operation head, RecordedEffect missing) {
+    return mayBegin(missing)
+        && history.entries.get(head.key).getOrigin().getTurn() <= missing.getOutcome()
+        && missing.getOutcome() < head.number;
+  }
+
+  void skipUpTo(Operation head, int last) {
+    boolean onlyNested = patient && mayBeNested(missing());
+    while (missing() != null
+        && expected.peek().getOrigin().getTurn() <= last
+        && (!onlyNested || mayBeNested(expected.peek()))) {
+      RecordedEffect skipped = expected.remove();
+      behindMillis = 0;
+      if (overtakes(head, skipped)) {
+        overtaken.add(skipped.getKey());
+        reordered |= !onlyNested;
+      }
+    }
+  }
+}
