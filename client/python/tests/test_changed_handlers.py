@@ -240,7 +240,7 @@ async def test_a_new_version_marker_does_not_change_a_winner(app):
 
 async def test_a_marker_recognizes_an_old_run_inside_an_unfinished_step(app):
     async def tool(run):
-        await run.effect("pay", lambda call: 1)
+        await run.effect(f"pay{run.attempt}", lambda call: 1)
         replay(run)
 
     @app.task

@@ -382,3 +382,28 @@ def test_a_pool_cancels_the_same_jobs_in_every_pass(app):
     with app.worker():
         search.call_sync()
     assert paid == [0, 1, 2, 3]
+
+
+def test_a_thread_reads_its_queue_before_the_next_outcome(app):
+    seen = []
+
+    @app.task
+    def relay(run: SyncRun):
+        results, read = queue.Queue(), []
+
+        def produce():
+            for n in range(8):
+                run.step(f"s{n}", int)
+                seen.append(len(read))
+                results.put(n)
+
+        with ThreadPoolExecutor() as pool:
+            pool.submit(produce)
+            while len(read) < 8:
+                read.append(results.get())
+        if run.attempt == 1:
+            raise RetryAfter(0)
+
+    with app.worker():
+        relay.call_sync()
+    assert seen == [*range(8)] * 2

@@ -89,6 +89,8 @@ export class OperationFailed extends FinalFailure {
     cause?: Error,
   ) {
     super(`'${key}' failed: ${failure}`, cause && { cause });
+    // The frames would be those of the SDK, and would differ in a replay.
+    this.stack = `${this.name}: ${this.message}`;
   }
 }
 

@@ -374,10 +374,23 @@ cases(0, {
   async "a marker recognizes an old run inside an unfinished step"({ call }) {
     const versions = await call(async (run) => {
       const before = run.attempt > 1 && (await run.version("v", 1));
-      await run.step("tool", () => run.effect("pay", () => 1).then(() => replay(run)));
+      await run.step("tool", () =>
+        run.effect(`pay${run.attempt}`, () => 1).then(() => replay(run)),
+      );
       return [before, await run.version("later", 1)];
     });
     assert.deepEqual(versions, [0, 1]);
+  },
+
+  async "a recorded failure has the same stack in a replay"({ call }) {
+    const stacks = new Set();
+    await call(async (run) => {
+      await run
+        .effect("pay", () => assert.fail("declined"))
+        .catch((error: Error) => stacks.add(error.stack));
+      replay(run);
+    });
+    assert.equal(stacks.size, 1);
   },
 
   async "a removed step does not keep later waits behind later steps"({ call }) {

@@ -239,7 +239,8 @@ export class DeliveryQueue<T extends Ticket> {
 
   #displaces({ key, kind, origin }: T, missing: Entry): boolean {
     if (kind !== pb.EntryKind.EFFECT || missing.kind !== kind) return false;
-    const lagged = origin.lagMillis + missing.origin.lagMillis > 0;
+    // The code of a step does I/O, so its next try may rightly choose another effect.
+    const lagged = !this.prefix && origin.lagMillis + missing.origin.lagMillis > 0;
     return lagged && !this.history.entries.has(key);
   }
 

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from contextvars import Context
 from typing import Any
 
-from caxton._engine.blocked import ThreadWatch, waits_only_for
+from caxton._engine.blocked import ConditionWait, ThreadWatch, waits_only_for
 from caxton._engine.loop_hooks import Recorder, watch
 from caxton._runtime import Job, Promise, is_blocking, post
 
@@ -37,8 +37,8 @@ class Activity:
         # The threads and tasks that work for this code, and that can outlive its timeout.
         self.jobs: set[Promise[Any]] = set()
         self.started: list[threading.Thread] = []
-        # What the threads that read the results of pool jobs are waiting on.
-        self.conditions: dict[int, threading.Condition] = {}
+        # What the threads that read the results of others are waiting on.
+        self.conditions: dict[int, ConditionWait] = {}
         self._on_quiet = on_quiet
         # The loops that have a probe queued, and whether a callback was queued behind it.
         self._probes: dict[Any, bool] = {}
@@ -82,17 +82,19 @@ class Activity:
         self._watches[thread] = ThreadWatch(until, waits)
 
     def is_reader(self) -> bool:
-        """Whether the calling thread runs blocking handler code that has jobs in a pool."""
+        """Whether the calling thread runs blocking handler code that has other threads."""
         inside = self.in_call or threading.get_ident() in self._blocked
-        return bool(self.jobs) and not inside and not asyncio._get_running_loop()
+        return bool(self.jobs or self.started) and not inside and not asyncio._get_running_loop()
 
     def yield_to(self, reader: int) -> None:
         """Lets a thread react to a job, which may cancel the next, before the pool takes that."""
         while reader != threading.get_ident() and self._is_active(threading.get_ident()):
-            notified = not getattr(self.conditions.get(reader), "_waiters", True)
-            if not notified and not self._is_active(reader, _THREAD_CHECK_SECONDS):
+            if not self._is_notified(reader) and not self._is_active(reader, _THREAD_CHECK_SECONDS):
                 return
             time.sleep(_THREAD_CHECK_SECONDS / 3)
+
+    def _is_notified(self, thread: int) -> bool:
+        return bool((wait := self.conditions.get(thread)) and wait.is_ending())
 
     def _is_active(self, thread: int, seconds: float = 0) -> bool:
         if self._active_until.get(thread, 0) > time.monotonic() + seconds:
@@ -129,6 +131,8 @@ class Activity:
         for loop in list(self._probes):
             if loop.is_running():
                 return busy
+        if self.conditions and any(map(self._is_notified, list(self.conditions))):
+            return _THREAD_CHECK_SECONDS
         for thread, until in list(self._active_until.items()):
             if self._is_active(thread):
                 return _THREAD_CHECK_SECONDS

@@ -24,6 +24,21 @@ _PAUSES = ("sleep", "select", "poll")
 _STILL_SECONDS = 0.1
 _CPU_SECONDS_MAX = 0.25
 _OVERTIME_SECONDS_MAX = 10
+# The notifying thread may keep the condition's lock while it waits for an outcome.
+_WAKING_SECONDS_MAX = 2
+
+
+class ConditionWait:
+    def __init__(self, condition: threading.Condition) -> None:
+        self._condition, self._since = condition, 0.0
+
+    def is_ending(self) -> bool:
+        """Whether the thread has been notified, but has not run yet."""
+        if getattr(self._condition, "_waiters", True):
+            self._since = 0
+            return False
+        self._since = self._since or time.monotonic()
+        return time.monotonic() - self._since < _WAKING_SECONDS_MAX
 
 
 class ThreadWatch:

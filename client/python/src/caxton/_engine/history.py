@@ -105,7 +105,8 @@ class History:
     def _is_nested(self, entry: Message, prefix: str) -> bool:
         key = entry.key
         while len(key := key.rpartition("/")[0]) > len(prefix):
-            outer = self.settled(key)
-            if key in self.reached and (not outer or entry.begun_position <= outer.ended_position):
+            # A step that this pass has recorded has no position.
+            end = (outer := self.settled(key)) and outer.ended_position
+            if key in self.reached and (not end or entry.begun_position <= end):
                 return True
         return False

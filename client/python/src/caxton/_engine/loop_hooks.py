@@ -11,6 +11,7 @@ from contextvars import ContextVar
 from functools import partial
 from typing import Any, Protocol
 
+from caxton._engine.blocked import ConditionWait
 from caxton._engine.places import Detour, fork, place
 from caxton._engine.task_order import NumberedTask, order_sets
 from caxton._runtime import Promise
@@ -30,7 +31,7 @@ class Watcher(Protocol):
     task_count: int
     jobs: set[Promise[Any]]
     started: list[threading.Thread]
-    conditions: dict[int, threading.Condition]
+    conditions: dict[int, ConditionWait]
     detours: Recorder | None
     # The sleeps and jobs of a step are part of its I/O, so only its deadlines are recorded.
     in_call: bool

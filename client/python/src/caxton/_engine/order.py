@@ -260,7 +260,8 @@ class DeliveryQueue(Generic[T]):
         return contested and bool(outside_wait()) and self._is_queued(missing)
 
     def _displaces(self, ticket: T, missing: Message) -> bool:
-        lagged = missing.origin.lag_millis or ticket.origin.lag_millis
+        # The code of a step does I/O, so its next try may rightly choose another effect.
+        lagged = not self._prefix and (missing.origin.lag_millis or ticket.origin.lag_millis)
         effects = ticket.kind == missing.kind == pb.ENTRY_KIND_EFFECT
         return bool(lagged and effects) and ticket.key not in self._history.entries
 

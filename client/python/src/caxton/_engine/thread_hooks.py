@@ -10,7 +10,7 @@ from contextvars import Context, ContextVar, copy_context
 from functools import cache, wraps
 from typing import Any
 
-from caxton._engine.blocked import ThreadWatch
+from caxton._engine.blocked import ConditionWait, ThreadWatch
 from caxton._engine.loop_hooks import current_activity
 from caxton._runtime import Promise
 
@@ -88,7 +88,7 @@ def watch_threads() -> None:
         """Futures, events, queues and semaphores all wait here."""
         activity = current_activity.get()
         if activity and activity.is_reader():
-            activity.conditions[threading.get_ident()] = condition
+            activity.conditions[threading.get_ident()] = ConditionWait(condition)
             try:
                 if plain_wait(condition, timeout):
                     activity.watch_thread()

@@ -119,7 +119,8 @@ class Attempt(Host):
         """Takes the grant back for a call in progress, so that it has the grace period too."""
         if self._pin is Pin.CALL:
             self.wanted()
-        return self.is_parked and self._pin is Pin.CALL
+        # A suspension that is on its way may have such a call too.
+        return self._pin is Pin.CALL if self.is_parked else not self._live.journal.held.done
 
     def refresh(self) -> None:
         if self._live.journal.held.done:

@@ -62,7 +62,9 @@ class MovedValuesTest extends WorkflowTestBase {
               run.step(
                   "tool",
                   () -> {
-                    run.effect("pay", String.class, call -> note("old"));
+                    if (calls.isEmpty()) {
+                      run.effect("pay", String.class, call -> note("old"));
+                    }
                     replayOnce(run);
                   });
               return note(

@@ -185,6 +185,7 @@ final class History {
         .anyMatch(
             outer ->
                 settled(outer)
+                    .filter(ended -> ended.getEndedPosition() != 0)
                     .map(ended -> entry.getBegunPosition() <= ended.getEndedPosition())
                     .orElse(true));
   }

@@ -165,6 +165,13 @@ public final class Scheduler {
     return !live.journal.held.isDone();
   }
 
+  /** Includes a suspension that is still on its way. */
+  public boolean hasSuspendedCall() {
+    synchronized (live.lock) {
+      return isSuspended() && suspension.pin == Pin.CALL;
+    }
+  }
+
   public boolean isClosed() {
     return closed.isDone();
   }

@@ -2,10 +2,12 @@ package io.caxton.client.agent.life;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.caxton.client.agent.effect.Pin;
 import io.caxton.v1.Grant;
 import io.caxton.v1.HeldGrant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** Finds the invocations of an agent by task, and limits those that are suspended. */
 final class RunCache {
   private static final long RECALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long RECALL_CHECK_MILLIS = 10;
 
   private final AgentLife agent;
   private final Map<String, RunHost> byTask = new ConcurrentHashMap<>();
@@ -23,6 +26,8 @@ final class RunCache {
 
   /** Only these calls may be evicted, so that a burst of short waits repeats nothing. */
   private final Set<RunHost> oldCalls = new HashSet<>();
+
+  private boolean closed;
 
   RunCache(AgentLife agent) {
     this.agent = agent;
@@ -39,7 +44,7 @@ final class RunCache {
   synchronized void add(RunHost host, Pin pin, int size) {
     Set<RunHost> hosts = parked.get(pin);
     hosts.add(host);
-    if (agent.closedToGrants()) {
+    if (pin == Pin.CALL ? closed || agent.over() : agent.closedToGrants()) {
       host.evict();
     }
     while (hosts.size() > limit(pin, size)) {
@@ -72,23 +77,20 @@ final class RunCache {
   synchronized void remove(RunHost host, Pin pin) {
     parked.remove(pin, host);
     oldCalls.remove(host);
-    notifyAll();
   }
 
   /** Takes the grants back for calls in progress, so that they have the grace period too. */
-  synchronized void recallCalls() {
-    parked.get(Pin.CALL).forEach(RunHost::wanted);
+  void recallCalls() {
     long end = System.nanoTime() + RECALL_NANOS;
-    try {
-      while (parked.containsKey(Pin.CALL) && end - System.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    List<RunHost> calls = byTask.values().stream().filter(RunHost::hasSuspendedCall).toList();
+    calls.forEach(RunHost::wanted);
+    while (calls.stream().anyMatch(RunHost::hasSuspendedCall) && end - System.nanoTime() > 0) {
+      Uninterruptibles.sleepUninterruptibly(RECALL_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
   synchronized void evictAll() {
+    closed = true;
     parked.values().forEach(RunHost::evict);
   }
 

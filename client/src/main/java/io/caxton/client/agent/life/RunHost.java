@@ -107,6 +107,10 @@ final class RunHost implements Host {
     return !scheduler.isClosed();
   }
 
+  boolean hasSuspendedCall() {
+    return scheduler.hasSuspendedCall();
+  }
+
   void refresh() {
     if (!scheduler.isSuspended()) {
       scheduler.notified();
