@@ -41,7 +41,7 @@ public final class RunningTask implements TaskContext {
   final AgentLife agent;
 
   /** The grant came in a response, and the stream may deliver it as well. */
-  volatile boolean resumed;
+  volatile boolean aheadOfStream;
 
   private volatile Grant grant;
   private volatile GrantKey key;
@@ -97,7 +97,7 @@ public final class RunningTask implements TaskContext {
 
     lease = new Lease(sentNanos, next.getLeaseMillis());
     key = GrantKey.of(next);
-    resumed = true;
+    aheadOfStream = true;
     if (!agent.runs().holdGrant(this)) {
       return false;
     }

@@ -95,6 +95,7 @@ final class RunningTasks {
   void redelivered(List<Grant> grants) {
     for (Grant grant : grants) {
       RunningTask run = new RunningTask(agent, grant, agent.nanoTime());
+      run.aheadOfStream = true;
       if (!agent.cache().offer(grant) && hold(run)) {
         agent.counters().redelivered.increment();
         readyOnceExtended(run);
@@ -186,7 +187,7 @@ final class RunningTasks {
   }
 
   void settled(RunningTask run) {
-    settled.put(run.key(), agent.nanoTime() + (run.resumed ? STREAM_LAG_NANOS : 0));
+    settled.put(run.key(), agent.nanoTime() + (run.aheadOfStream ? STREAM_LAG_NANOS : 0));
     held.remove(run.key());
     synchronized (this) {
       notifyAll();

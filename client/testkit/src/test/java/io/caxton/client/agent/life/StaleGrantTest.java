@@ -1,13 +1,16 @@
 package io.caxton.client.agent.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.Workflow;
 import io.caxton.client.durable.WorkflowHandler;
 import io.caxton.testkit.TestCluster;
+import io.caxton.v1.ClaimTasksRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -38,5 +41,31 @@ class StaleGrantTest {
     }
     assertThat(held).hasValue(1);
     assertThat(passes).hasValue(1);
+  }
+
+  @Test
+  void shouldIgnoreTheStreamsCopyOfAGrantThatARenewalDelivered() throws Exception {
+    var flow = Workflow.of("flow", String.class, String.class);
+    List<RunningTask> passes = new CopyOnWriteArrayList<>();
+    WorkflowHandler<String, String> handler =
+        (run, input) -> "" + passes.add((RunningTask) run.task());
+    try (TestCluster cluster = TestCluster.start();
+        Worker worker = Worker.builder(cluster.client()).handle(flow, handler).start()) {
+      flow.submit(cluster.client(), "").result(Duration.ofSeconds(30));
+      AgentLife agent = passes.getFirst().agent;
+      Workflow.of("other", String.class, String.class).submit(cluster.client(), "").id();
+      var grants =
+          agent
+              .granted()
+              .claim(ClaimTasksRequest.newBuilder().addQueues("other").setMaxTasks(1).build())
+              .join()
+              .getGrantsList();
+      agent.runs().redelivered(grants);
+      await().until(() -> passes.size() == 2 && agent.runs().held() == 0);
+      agent.runs().forgetSettledBefore(agent.nanoTime());
+      agent.runs().granted(grants);
+      await().until(() -> agent.runs().held() == 0);
+    }
+    assertThat(passes).hasSize(2);
   }
 }
