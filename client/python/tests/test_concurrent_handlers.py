@@ -384,7 +384,8 @@ def test_a_pool_cancels_the_same_jobs_in_every_pass(app):
     assert paid == [0, 1, 2, 3]
 
 
-def test_a_thread_reads_its_queue_before_the_next_outcome(app):
+@pytest.mark.parametrize("pooled", [False, True])
+def test_a_thread_reads_its_queue_before_the_next_outcome(app, pooled):
     seen = []
 
     @app.task
@@ -397,10 +398,14 @@ def test_a_thread_reads_its_queue_before_the_next_outcome(app):
                 seen.append(len(read))
                 results.put(n)
 
-        with ThreadPoolExecutor() as pool:
-            pool.submit(produce)
+        def consume():
             while len(read) < 8:
                 read.append(results.get())
+
+        with ThreadPoolExecutor() as pool:
+            reader = pool.submit(consume).result if pooled else consume
+            pool.submit(produce)
+            reader()
         if run.attempt == 1:
             raise RetryAfter(0)
 

@@ -86,15 +86,19 @@ def watch_threads() -> None:
     @wraps(plain_wait := threading.Condition.wait)
     def wait(condition: threading.Condition, timeout: float | None = None) -> bool:
         """Futures, events, queues and semaphores all wait here."""
-        activity = current_activity.get()
-        if activity and activity.is_reader():
-            activity.conditions[threading.get_ident()] = ConditionWait(condition)
+        activity = owner = current_activity.get()
+        if not owner and (context := starter()):
+            owner = context.get(current_activity)
+            # A library's background thread is not part of the handler.
+            owner = owner if owner and (_submitter.get() or owner.has_calling_thread()) else None
+        if owner and owner.is_reader():
+            owner.conditions[threading.get_ident()] = ConditionWait(condition)
             try:
                 if plain_wait(condition, timeout):
-                    activity.watch_thread()
+                    owner.watch_thread()
                     return True
             finally:
-                del activity.conditions[threading.get_ident()]
+                del owner.conditions[threading.get_ident()]
         elif plain_wait(condition, timeout):
             return True
         if timeout and activity and not activity.in_call and (detours := activity.detours):

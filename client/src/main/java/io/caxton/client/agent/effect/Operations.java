@@ -3,6 +3,7 @@ package io.caxton.client.agent.effect;
 import com.google.protobuf.ByteString;
 import io.caxton.client.agent.EffectUnknown;
 import io.caxton.client.agent.FinalFailure;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,17 @@ record Operations(Invocation live) {
       operation.outcome = work.get();
     } catch (Dropped dropped) {
       // Whatever stopped the operation also wakes its waiters.
+      if (operation.abandoned
+          && operation.kind == EntryKind.ENTRY_KIND_EFFECT
+          && live.history
+              .find(operation.key)
+              .filter(entry -> !History.isSettled(entry))
+              .isPresent()) {
+        Invocation.LOG.log(
+            System.Logger.Level.WARNING,
+            "run %s interrupted effect '%s', whose outcome stays unknown. See 'caxton effect list --unknown'"
+                .formatted(live.history.runId, operation.key));
+      }
     } catch (RuntimeException thrown) {
       live.fail(Results.explained(operation.key, thrown), scope);
     } catch (Error thrown) {
