@@ -12,7 +12,8 @@ from caxton._engine.journal import new_token
 from caxton._engine.keys import KeySpace
 from caxton._engine.operations import Dropped
 from caxton._engine.results import UNUSABLE, ResultType, Unusable, failed, write
-from caxton._engine.scope import Operation
+from caxton._engine.scope import Operation, current_scope
+from caxton._engine.thread_hooks import starter
 from caxton._engine.tries import TRIES_DEFAULT, Tries, asks_for_later
 from caxton._failures import Kind
 from caxton._log import describe, log
@@ -213,11 +214,18 @@ class Effect:
         else:
             await self._end(call, _FAILED, failure=_FAILED_BY + who, settled=_FAILED_BY + who)
 
-    async def _attempt(self, number: int, settled: str = "") -> None:
-        """Makes the call if the cluster lets this try begin."""
+    def _check_choice(self) -> None:
+        """Rejects a call that a replay has chosen instead of a recorded one."""
         live, operation = self.live, self.operation
-        _codec.check_type(self._type.type, self._type.what)
         live.arguments.check(operation)
+        context = starter()
+        if context and context.get(current_scope) is operation.scope is live.root:
+            with live.lock:
+                is_new = self._key not in live.history.entries
+                problem = live.substitutions.before(operation) if is_new else ""
+            if problem:
+                live.replay_again(live.root, problem)
+                raise FinalFailure(problem)
         if operation.displaces and not operation.scope.may_be_ahead():
             live.replay_again(operation.scope, f"'{operation.displaces}' was not reached in time")
             raise FinalFailure(
@@ -226,6 +234,12 @@ class Effect:
                 "effect runs: choose before you wait for the limiter, and use run.sleep for "
                 "deadlines. If the code has changed, put the change behind run.version"
             )
+
+    async def _attempt(self, number: int, settled: str = "") -> None:
+        """Makes the call if the cluster lets this try begin."""
+        live, operation = self.live, self.operation
+        _codec.check_type(self._type.type, self._type.what)
+        self._check_choice()
         live.check_time_for(operation, held=self.hold_for is not None)
         begin = pb.BeginEffect(number=number, settled=settled, charges=_messages(self.charges))
         item = pb.RunItem(token=self._token, begin=begin)

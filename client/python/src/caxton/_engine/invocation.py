@@ -22,6 +22,7 @@ from caxton._engine.output import OutputWriter
 from caxton._engine.places import Place, place
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
+from caxton._engine.substitutions import SubstitutionGuard
 from caxton._engine.suspension import Host
 from caxton._engine.thread_hooks import starter, watch_threads
 from caxton._log import log
@@ -67,11 +68,13 @@ class Invocation:
         self.guarded_state: tuple[Callable[[], str], str] | None = None
         self._host, self.longest_call = host, 0.0
         self.arguments = ArgumentGuard(self.history, grant.task_id)
+        self.substitutions = SubstitutionGuard(self.history)
         self.observer = host.observer(self)
 
     async def load(self) -> None:
         summary, entries = await self.journal.read_all()
         self.history.load(entries, summary.outcomes)
+        self.substitutions.load()
         if summary.parts and not self.journal.older_cluster:
             self.output.load(await self.journal.read_parts(summary.parts))
 
@@ -94,6 +97,8 @@ class Invocation:
             self.check()
             result = await handler()
             await self._run_forgotten_tasks()
+            if problem := self.substitutions.at_end():
+                raise self.fail(FinalFailure(problem))
             if self.observer:
                 self.observer.returned(result)
             if not self.ended.done:
@@ -305,6 +310,8 @@ class Invocation:
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
+            if scope.has_joined_threads():
+                operation.origin.after_threads = True
             return operation
 
     def replay_again(self, scope: Scope, problem: str) -> None:

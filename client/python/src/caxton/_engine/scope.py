@@ -82,6 +82,11 @@ class Scope(KeySpace):
         joins_them = threading.get_ident() == self.activity.first_thread
         return self.activity.has_threads() and not (joins_them and self.queue.reordered)
 
+    def has_joined_threads(self) -> bool:
+        """Whether the calling thread has begun the only operation, after those of its threads."""
+        alone = self.activity.has_threads() and len(self.queue.open) == 1
+        return alone and threading.get_ident() == self.activity.first_thread
+
     def is_stopped(self) -> bool:
         return self.owner is not None and self.owner.stopped.done
 

@@ -63,6 +63,7 @@ final class DeliveryQueue {
   private final PriorityQueue<Place> heap =
       new PriorityQueue<>(Comparator.comparingInt(Place::number));
   private boolean replaying;
+  private boolean hasThreads;
   private boolean reacting = true;
   private int position;
 
@@ -99,12 +100,15 @@ final class DeliveryQueue {
       (operation.isLocal() ? inserted : addedWaits).add(operation);
     } else if (awaited) {
       // A lag also tells a replay to expect a pool's thread, which it cannot see in advance.
-      boolean prompt = reacting && Thread.currentThread().equals(operation.scope.main);
+      boolean own = Thread.currentThread().equals(operation.scope.main);
+      boolean prompt = reacting && own;
+      hasThreads |= !own;
       operation.origin =
           Origin.newBuilder()
               .setTurn(position + 1)
               .setScopeLength(prefix.length())
               .setLagMillis(prompt ? 0 : Math.clamp(Threads.millis() - sinceMillis, 1, 1 << 30))
+              .setAfterThreads(own && hasThreads && open.size() == 1)
               .build();
       if (!operation.isLocal()
           && known == null

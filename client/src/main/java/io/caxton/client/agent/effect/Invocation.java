@@ -44,6 +44,7 @@ final class Invocation {
   final AdapterOutcomes adapters = new AdapterOutcomes();
   final ForeignWaits foreignWaits = new ForeignWaits(this);
   final ArgumentGuard arguments = new ArgumentGuard(this);
+  final SubstitutionGuard substitutions = new SubstitutionGuard(this);
   final DrainGate drain = new DrainGate(this);
   final Rechecks rechecks = new Rechecks(this);
 
@@ -90,6 +91,7 @@ final class Invocation {
             count == 0 ? List.of() : journal.log.parts(journal.subject.getTaskId(), count);
         synchronized (lock) {
           history.load(run);
+          substitutions.load();
           output.load(parts);
         }
         loaded = true;
@@ -115,6 +117,7 @@ final class Invocation {
     synchronized (lock) {
       if (succeeded && !scheduler.ended.isDone()) {
         output.finish(root.speaker);
+        substitutions.atEnd();
       }
       scheduler.holds++;
       scheduler.advance();
