@@ -128,6 +128,7 @@ export class Operation implements Ticket {
     lagMillis: 0,
     insertedAt: 0,
     argumentsDigest: 0,
+    afterThreads: false,
     timerMillis: 0,
   };
   number?: number;
