@@ -418,3 +418,17 @@ def test_an_excluded_field_of_plain_data_keeps_its_value():
     )
     assert list(vars(decode(data, Order)).values()) == [5, ["gift"], "", ""]
     assert b"hunter2" not in data
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("privatekey", "hunter2"),
+        ("db_url", "hunter2"),
+        ("databaseUri", "hunter2"),
+        ("source", "jdbc:postgresql://host/orders?password=hunter2"),
+    ],
+)
+def test_an_excluded_field_that_looks_like_a_credential_is_not_stored(name, text):
+    model = create_model("Settings", **{name: (str, Field("", exclude=True))})
+    assert b"hunter2" not in encode(model(**{name: text}), model)

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { z } from "zod";
 
 import { EffectUnknown, FinalFailure, StepFailed, TimeoutError } from "../dist/errors.js";
 import { classify, isTransient, Kind, read, record } from "../dist/failure/index.js";
@@ -58,4 +59,11 @@ test("an entry without a record is read from its text", () => {
     }
   }
   assert.ok(read(undefined, "TypeError: x").cause instanceof TypeError);
+});
+
+test("a recorded ZodError keeps its class and its issues", () => {
+  const { error } = z.object({ count: z.number() }).safeParse({ count: "many" });
+  const { cause } = read(record(error), "");
+  assert.ok(cause instanceof z.ZodError);
+  assert.deepEqual(cause.issues, error!.issues);
 });

@@ -1,5 +1,5 @@
 import { test, type TestContext } from "node:test";
-import { App, type Handle, type Run } from "caxton-sdk";
+import { App, type Handle, RetryAfter, type Run } from "caxton-sdk";
 import { type TestServer, testServer } from "caxton-sdk/testing";
 import { until } from "./until.js";
 
@@ -7,6 +7,10 @@ export function gate() {
   let open!: () => void;
   const opened = new Promise<void>((resolve) => (open = resolve));
   return { open, opened };
+}
+
+export function replay(run: Run) {
+  if (run.attempt === 1) throw new RetryAfter(0);
 }
 
 export function untilSuspended(server: TestServer, { id }: Handle, on = "") {

@@ -1,0 +1,51 @@
+"""A stopping worker gives its grace period to the calls of suspended runs."""
+
+import asyncio
+import threading
+
+import pytest
+
+from caxton import Run
+from caxton._engine.exchange import Exchange
+from caxton._worker.attempt import Attempt
+from caxton._worker.intake import Intake
+
+
+@pytest.mark.xfail(reason="a run that parks during a drain is closed before it is recalled")
+async def test_a_suspension_in_flight_is_recalled(app, monkeypatch):
+    suspended, polls, calls = threading.Event(), threading.Semaphore(0), []
+    answer, loop = asyncio.Event(), asyncio.get_running_loop()
+    send, recall, drain = Exchange.send, Attempt.recall, Intake.drain
+
+    async def delayed_send(exchange, items):
+        if result := await send(exchange, items):
+            suspended.set()
+            # The response arrives only once the stopping worker has waited for it.
+            for _ in range(2):
+                await asyncio.to_thread(polls.acquire, timeout=5)
+        return result
+
+    async def answer_and_drain(intake, grace):
+        loop.call_soon_threadsafe(answer.set)
+        await drain(intake, grace)
+
+    monkeypatch.setattr(Intake, "drain", answer_and_drain)
+    monkeypatch.setattr(Exchange, "send", delayed_send)
+    monkeypatch.setattr(Attempt, "recall", lambda attempt: polls.release() or recall(attempt))
+
+    @app.task
+    async def agent(run: Run):
+        async def tool():
+            calls.append(run.attempt)
+            approval = asyncio.ensure_future(run.signal("approval"))
+            await answer.wait()
+            approval.cancel()
+
+        await run.step("tool", tool)
+
+    async with app.worker():
+        handle = await agent.submit()
+        assert await asyncio.to_thread(suspended.wait, 30)
+    async with app.worker():
+        await handle.result(timeout=10)
+    assert len(calls) == 1
