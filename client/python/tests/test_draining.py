@@ -3,15 +3,12 @@
 import asyncio
 import threading
 
-import pytest
-
 from caxton import Run
 from caxton._engine.exchange import Exchange
 from caxton._worker.attempt import Attempt
 from caxton._worker.intake import Intake
 
 
-@pytest.mark.xfail(reason="a run that parks during a drain is closed before it is recalled")
 async def test_a_suspension_in_flight_is_recalled(app, monkeypatch):
     suspended, polls, calls = threading.Event(), threading.Semaphore(0), []
     answer, loop = asyncio.Event(), asyncio.get_running_loop()

@@ -17,8 +17,6 @@ _CONFIDENTIAL = re.compile(
     r"|session|headers?|hash|pin|cvv|ssn|jwt|dsn|conn(ection)?|webhook|(pre)?signed)\b"
     r"(?! (count|limit|budget|usage|rate|points|facts|findings)\b)"
 )
-# A password or a query can grant access.
-_PRIVATE_URL = re.compile(r"://\S*[@?]")
 
 
 def is_withheld(cls: Any, name: str, value: Any) -> bool:
@@ -46,7 +44,9 @@ def _is_plain(value: Any) -> bool:
     if type(value) in (list, tuple, set):
         return all(map(_is_plain, value))
     if isinstance(value, str):
-        return not _PRIVATE_URL.search(value)
+        # A password or a query in a URL can grant access.
+        urls = (word.partition("://")[2] for word in value.split())
+        return not any("@" in url or "?" in url for url in urls)
     return isinstance(value, (int, Decimal, *_HARMLESS))
 
 

@@ -144,14 +144,17 @@ class Activity:
         """Whether anything but these futures, such as a lock or a timer, can continue the code."""
         if self._threads and (len(self._threads) > 1 or not self._blocked):
             return True
-        if any(thread.is_alive() and not thread.daemon for thread in reversed(self.started)):
-            return True
-        # The job of an async caller's blocking step is the code itself.
-        if any(not isinstance(job, Job) for job in list(self.jobs)):
+        if self.has_unfinished_threads():
             return True
         self.tasks.difference_update([task for task in list(self.tasks) if task.done()])
         own = waits | self.tasks
         return self.has_timers() or not all(waits_only_for(task, own) for task in list(self.tasks))
+
+    def has_unfinished_threads(self) -> bool:
+        if any(thread.is_alive() and not thread.daemon for thread in reversed(self.started)):
+            return True
+        # The job of an async caller's blocking step is the code itself.
+        return any(not isinstance(job, Job) for job in list(self.jobs))
 
     def has_threads(self) -> bool:
         return len(self._threads) > 1

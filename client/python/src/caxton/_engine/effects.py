@@ -12,8 +12,7 @@ from caxton._engine.journal import new_token
 from caxton._engine.keys import KeySpace
 from caxton._engine.operations import Dropped
 from caxton._engine.results import UNUSABLE, ResultType, Unusable, failed, write
-from caxton._engine.scope import Operation, current_scope
-from caxton._engine.thread_hooks import starter
+from caxton._engine.scope import Operation
 from caxton._engine.tries import TRIES_DEFAULT, Tries, asks_for_later
 from caxton._failures import Kind
 from caxton._log import describe, log
@@ -217,15 +216,7 @@ class Effect:
     def _check_choice(self) -> None:
         """Rejects a call that a replay has chosen instead of a recorded one."""
         live, operation = self.live, self.operation
-        live.arguments.check(operation)
-        context = starter()
-        if context and context.get(current_scope) is operation.scope is live.root:
-            with live.lock:
-                is_new = self._key not in live.history.entries
-                problem = live.substitutions.before(operation) if is_new else ""
-            if problem:
-                live.replay_again(live.root, problem)
-                raise FinalFailure(problem)
+        live.check_choice(operation)
         if operation.displaces and not operation.scope.may_be_ahead():
             live.replay_again(operation.scope, f"'{operation.displaces}' was not reached in time")
             raise FinalFailure(

@@ -74,7 +74,6 @@ class Invocation:
     async def load(self) -> None:
         summary, entries = await self.journal.read_all()
         self.history.load(entries, summary.outcomes)
-        self.substitutions.load()
         if summary.parts and not self.journal.older_cluster:
             self.output.load(await self.journal.read_parts(summary.parts))
 
@@ -313,6 +312,16 @@ class Invocation:
             if scope.has_joined_threads():
                 operation.origin.after_threads = True
             return operation
+
+    def check_choice(self, operation: Operation) -> None:
+        self.arguments.check(operation)
+        is_new = operation.origin.inserted_at and operation.key not in self.history.entries
+        context = starter() if is_new and operation.kind in _ACTING_KINDS else None
+        if context and context.get(current_scope) is operation.scope is self.root:
+            with self.lock:
+                if problem := self.substitutions.before(operation):
+                    self.replay_again(self.root, problem)
+                    raise FinalFailure(problem)
 
     def replay_again(self, scope: Scope, problem: str) -> None:
         """Ends the attempt without charging it, and returns only if that has not helped."""

@@ -24,7 +24,7 @@ def start_remote(live: Invocation, operation: Operation, item: Message | None) -
     with live.lock:
         if item:
             try:
-                live.arguments.check(operation)
+                live.check_choice(operation)
             except FinalFailure as moved:
                 raise live.fail(moved) from None
             item.key = operation.key

@@ -85,7 +85,8 @@ class Scope(KeySpace):
     def has_joined_threads(self) -> bool:
         """Whether the calling thread has begun the only operation, after those of its threads."""
         alone = self.activity.has_threads() and len(self.queue.open) == 1
-        return alone and threading.get_ident() == self.activity.first_thread
+        own = threading.get_ident() == self.activity.first_thread
+        return alone and own and not self.activity.has_unfinished_threads()
 
     def is_stopped(self) -> bool:
         return self.owner is not None and self.owner.stopped.done

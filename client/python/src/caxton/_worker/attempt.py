@@ -178,7 +178,7 @@ class Attempt(Host):
         cache.add(self._evict, self._pin, live.root.activity.has_timers())
         pinned = self._pin is not Pin.NOTHING
         try:
-            while not self._slots.draining:
+            while self._pin is Pin.CALL or not self._slots.draining:
                 await self._woken.wait_or(live.scheduler.closed, self._evicted)
                 if live.scheduler.closed.done or self._evicted.done:
                     break

@@ -54,6 +54,7 @@ final class ArgumentGuard {
               .asInt();
       if (!differs(operation, digest) && live.history.find(operation.key).isEmpty()) {
         check(operation);
+        live.substitutions.before(operation);
       }
     }
   }

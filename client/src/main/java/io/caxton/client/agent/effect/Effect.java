@@ -242,10 +242,8 @@ final class Effect {
   private void attempt(int number, String settled) {
     live.arguments.check(operation);
     synchronized (live.lock) {
-      if (live.history.find(operation.key).isEmpty()) {
-        if (operation.origin.getInsertedAt() > 0) {
-          operation.scope.queue().beforeInsertedEffect(operation);
-        }
+      if (operation.origin.getInsertedAt() > 0 && live.history.find(operation.key).isEmpty()) {
+        operation.scope.queue().beforeInsertedEffect(operation);
         live.substitutions.before(operation);
       }
     }

@@ -33,6 +33,7 @@ final class ExpectedOperations {
   long deadlineMillis;
 
   private final long nestedPatienceMillis;
+  private final long permitPatienceMillis;
   private final Deque<RecordedEffect> expected;
   private final Set<String> begun = new HashSet<>();
   private final History history;
@@ -40,6 +41,7 @@ final class ExpectedOperations {
   private final Set<Operation> open;
   private final List<Operation> held;
   private boolean patient = true;
+  private boolean lostPermit;
 
   /** The last outcome of the steps and effects that the code has begun. */
   private int lastCall;
@@ -59,6 +61,7 @@ final class ExpectedOperations {
     history = scope.live.history;
     activity = scope.activity;
     nestedPatienceMillis = scope.live.replays() > 0 ? PATIENCE_MILLIS : NESTED_PATIENCE_MILLIS;
+    permitPatienceMillis = Math.min(PATIENCE_MILLIS, 1_000L * (1 + scope.live.replays()));
     expected = new ArrayDeque<>(history.begunIn(scope.prefix));
   }
 
@@ -122,10 +125,28 @@ final class ExpectedOperations {
       }
       return now < deadlineMillis;
     }
-    deadlineMillis = behindMillis + PATIENCE_MILLIS + lag;
+    deadlineMillis =
+        behindMillis + (hasLostPermit(missing) ? permitPatienceMillis : PATIENCE_MILLIS + lag);
     // After a code change, the same operation may be missing from each turn of a loop.
     patient = Threads.millis() < deadlineMillis;
     return patient;
+  }
+
+  /**
+   * Whether a sibling that once began after the missing call has begun first, and may hold its
+   * permit.
+   */
+  private boolean hasLostPermit(RecordedEffect missing) {
+    String name = Keys.withoutDigits(missing.getKey());
+    return missing.getOutcome() > 0
+        && open.stream()
+            .anyMatch(
+                each ->
+                    each.hasCode()
+                        && each.number != 0
+                        && history.entries.get(each.key).getOrigin().getTurn()
+                            > missing.getOutcome()
+                        && Keys.withoutDigits(each.key).equals(name));
   }
 
   /** Whether the code has no thread in sight, and a step or effect was running at the time. */
@@ -138,6 +159,10 @@ final class ExpectedOperations {
   }
 
   boolean isQueued(Operation head) {
+    lostPermit |= hasLostPermit(missing());
+    if (reordered || lostPermit) {
+      return false; // Waiting can no longer restore the order.
+    }
     // A sibling that waits for its turn may hold the permit, and then waiting cannot help.
     Set<String> holders =
         open.stream()

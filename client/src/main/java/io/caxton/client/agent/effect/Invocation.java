@@ -91,7 +91,7 @@ final class Invocation {
             count == 0 ? List.of() : journal.log.parts(journal.subject.getTaskId(), count);
         synchronized (lock) {
           history.load(run);
-          substitutions.load();
+
           output.load(parts);
         }
         loaded = true;

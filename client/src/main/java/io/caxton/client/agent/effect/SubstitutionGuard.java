@@ -1,27 +1,29 @@
 package io.caxton.client.agent.effect;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
+import com.google.common.base.Splitter;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Notices a replay in which another thread wins a lock, and acts instead of the recorded one. A
  * thread with a new effect may only have got its permit early, so it is presumed harmless.
  */
 final class SubstitutionGuard {
-  private static final Pattern ITEM = Pattern.compile("[-_.:][^-_.:]*(\\d.*)?$|\\d");
+  private static final Splitter WORDS = Splitter.onPattern("[^A-Za-z]").omitEmptyStrings();
   private static final String ADVICE =
       ". The order in which threads get a lock must not decide which effects run. Decide that in"
-          + " the handler's own thread";
+          + " the handler's own thread"
+          + ". If the code has changed, put the change behind run.version";
 
   private final Invocation live;
-  private final ListMultimap<String, RecordedEffect> unreached = ArrayListMultimap.create();
+  private List<RecordedEffect> unreached;
   private final Map<String, String> presumed = new LinkedHashMap<>();
   private RecordedEffect lastJoin = RecordedEffect.getDefaultInstance();
 
@@ -29,12 +31,14 @@ final class SubstitutionGuard {
     this.live = live;
   }
 
-  void load() {
+  private void load() {
+    unreached = new ArrayList<>();
     List<RecordedEffect> entries = List.copyOf(live.history.begunIn(""));
     for (int i = 0; i < entries.size(); i++) {
       RecordedEffect entry = entries.get(i);
-      if (entry.getKind() == EntryKind.ENTRY_KIND_EFFECT) {
-        unreached.put(family(entry.getKey()), entry);
+      if (entry.getKind() == EntryKind.ENTRY_KIND_EFFECT
+          || entry.getKind() == EntryKind.ENTRY_KIND_CHILD) {
+        unreached.add(entry);
       }
       boolean alone =
           i + 1 == entries.size()
@@ -47,24 +51,34 @@ final class SubstitutionGuard {
 
   /** Rejects a new effect if an earlier pass finished its threads without it. */
   void before(Operation effect) {
-    if (!effect.scope.isRoot()
+    Thread caller = effect.isLocal() ? effect.caller : Thread.currentThread();
+    if (effect.origin.getInsertedAt() == 0
+        || !effect.scope.isRoot()
         || effect.mayBeNested
-        || effect.caller == null
-        || effect.caller.equals(live.root.main)) {
+        || caller == null
+        || caller.equals(live.root.main)) {
       return;
     }
-    List<RecordedEffect> siblings = unreached.get(family(effect.key));
-    siblings.removeIf(each -> live.history.reached.contains(each.getKey()));
-    for (RecordedEffect recorded : siblings) {
-      if (recorded.getOrigin().getTurn() > effect.origin.getTurn()) {
-        break;
+    if (unreached == null) {
+      load();
+    }
+    unreached.removeIf(each -> live.history.reached.contains(each.getKey()));
+    List<String> words = outerWords(effect.key);
+    for (RecordedEffect recorded : unreached) {
+      if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
+        continue;
       }
       if (!live.history.reached.contains(lastJoin.getKey())
           && recorded.getOutcome() > 0
           && recorded.getOutcome() < lastJoin.getOrigin().getTurn()) {
         String problem = describe(recorded.getKey(), effect.key) + ADVICE;
         live.replayIfAllowed(live.root, problem);
-        throw new FinalFailure(problem);
+        throw live.fail(new FinalFailure(problem), live.root);
+      }
+      if (presumed.isEmpty()) {
+        Invocation.LOG.log(
+            Level.WARNING,
+            "run " + live.history.runId + ": " + describe(recorded.getKey(), effect.key));
       }
       presumed.putIfAbsent(recorded.getKey(), effect.key);
     }
@@ -85,12 +99,17 @@ final class SubstitutionGuard {
         });
   }
 
-  /** Removes the item from a key such as pay-ann, pay7 or 7/pay. */
-  private static String family(String key) {
-    return ITEM.matcher(key.substring(key.lastIndexOf('/') + 1)).replaceAll("");
+  /**
+   * One of these names the action in a key such as pay-ann, pay7 or ann/pay. Bare names are alike.
+   */
+  private static List<String> outerWords(String key) {
+    List<String> words = WORDS.splitToList(key);
+    return words.isEmpty() || words.contains(key)
+        ? List.of("")
+        : List.of(words.getFirst(), words.getLast());
   }
 
   private static String describe(String recorded, String effect) {
-    return "a replay began effect '%s' in place of the recorded '%s'".formatted(effect, recorded);
+    return "a replay began '%s' in place of the recorded '%s'".formatted(effect, recorded);
   }
 }
