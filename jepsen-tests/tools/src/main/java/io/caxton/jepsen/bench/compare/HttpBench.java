@@ -36,12 +36,12 @@ import picocli.CommandLine.Option;
     description = {
       "Compares unbatched HTTP writes with etcd's JSON gateway.",
       "Each connection sends one write at a time to the leader: a task submission in Caxton, and a"
-          + " put of a new key in etcd. The default run takes about 3 minutes."
+          + " put of a new key in etcd. The default run takes about 6 minutes."
     },
     footer = {
       "",
-      "Caxton repeats the first case with an Idempotency-Key header. Exits with code 1 if a write"
-          + " fails or is not stored.",
+      "Both systems repeat the first case through a follower, and Caxton with an Idempotency-Key"
+          + " header. Exits with code 1 if a write fails or is not stored.",
       "",
       "Examples:",
       "  caxton bench http",
@@ -56,7 +56,10 @@ public final class HttpBench extends Bench {
   }
 
   /** A write, and a text that only its successful response contains. */
-  private record Write(int port, String path, LongFunction<String> body, String confirmation) {}
+  private record Write(
+      int port, int followerPort, String path, LongFunction<String> body, String confirmation) {}
+
+  private record Case(int connections, boolean keyed, boolean follower) {}
 
   @Mixin private SequentialLoad load;
 
@@ -112,6 +115,11 @@ public final class HttpBench extends Bench {
       Write write =
           new Write(
               home.cluster().node(leader).place().adminPort(),
+              home.cluster().nodes().stream()
+                  .filter(node -> !node.id().equals(leader))
+                  .mapToInt(node -> node.place().adminPort())
+                  .findFirst()
+                  .orElse(0),
               "/v1/tasks/submit",
               number -> body,
               "\"submitted\"");
@@ -128,9 +136,11 @@ public final class HttpBench extends Bench {
           new EtcdCluster(Path.of(etcd), place.dir(), place.children(), options.nodes);
       try (EtcdClient client = new EtcdClient(cluster.ports(), Duration.ofMinutes(1))) {
         cluster.start(client);
+        int leader = cluster.awaitLeader(client);
         Write write =
             new Write(
-                cluster.ports().get(cluster.awaitLeader(client)),
+                cluster.ports().get(leader),
+                cluster.ports().get((leader + 1) % options.nodes),
                 "/v3/kv/put",
                 number -> "{\"key\":\"" + etcdKey(number) + "\",\"value\":\"" + payload + "\"}",
                 "\"revision\"");
@@ -146,41 +156,53 @@ public final class HttpBench extends Bench {
   /** Runs all cases and returns the number of acknowledged writes. */
   private long measure(String system, Write write, List<Long> pids)
       throws IOException, InterruptedException {
+    List<Case> cases = new ArrayList<>();
+    connections.forEach(count -> cases.add(new Case(count, false, false)));
+    if (system.equals(SystemComparison.CAXTON)) {
+      cases.add(1, new Case(connections.getFirst(), true, false));
+    }
+    if (options.nodes > 1) {
+      cases.add(new Case(connections.getFirst(), false, true));
+    }
     long acknowledged = 0;
-    for (int i = 0; i < connections.size(); i++) {
-      for (boolean keyed :
-          i == 0 && system.equals(SystemComparison.CAXTON)
-              ? List.of(false, true)
-              : List.of(false)) {
-        Map<String, Object> workload =
-            Json.object("nodes", options.nodes, "connections", connections.get(i));
-        Map<String, Object> variant = Json.object("idempotency_key", keyed);
-        say(
-            system
-                + ": "
-                + SystemComparison.describe(workload)
-                + " "
-                + SystemComparison.describe(variant));
-        SequentialLoad.Outcome outcome =
-            load.run(
-                Stream.generate(() -> caller(write, keyed)).limit(connections.get(i)).toList(),
-                i == 0 && !keyed,
-                pids,
-                List.of());
-        comparison.add(system, workload, variant, outcome);
-        acknowledged += outcome.verified();
-      }
+    for (int i = 0; i < cases.size(); i++) {
+      Case work = cases.get(i);
+      Map<String, Object> workload =
+          Json.object(
+              "nodes",
+              options.nodes,
+              "connections",
+              work.connections,
+              "target",
+              work.follower ? "follower" : "leader");
+      Map<String, Object> variant = Json.object("idempotency_key", work.keyed);
+      say(
+          system
+              + ": "
+              + SystemComparison.describe(workload)
+              + " "
+              + SystemComparison.describe(variant));
+      // A follower has served no request so far, and needs its own warm-up.
+      SequentialLoad.Outcome outcome =
+          load.run(
+              Stream.generate(() -> caller(write, work)).limit(work.connections).toList(),
+              i == 0 || work.follower,
+              false,
+              pids,
+              List.of());
+      comparison.add(system, workload, variant, outcome);
+      acknowledged += outcome.verified();
     }
     return acknowledged;
   }
 
-  private static SequentialCaller caller(Write write, boolean keyed) {
-    HttpConnection connection = new HttpConnection(write.port);
+  private static SequentialCaller caller(Write write, Case work) {
+    HttpConnection connection = new HttpConnection(work.follower ? write.followerPort : write.port);
     return new SequentialCaller() {
       @Override
       public void call(long number) throws IOException {
         String headers =
-            keyed
+            work.keyed
                 ? "Idempotency-Key: "
                     + new UUID(ThreadLocalRandom.current().nextLong(), number)
                     + "\r\n"

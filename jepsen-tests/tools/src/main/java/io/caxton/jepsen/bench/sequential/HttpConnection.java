@@ -15,7 +15,7 @@ import java.util.Map;
  * client, which matters because the load generator shares its cores with the servers.
  */
 public final class HttpConnection implements AutoCloseable {
-  private static final int TIMEOUT_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 600_000;
 
   private final int port;
   private Socket socket;

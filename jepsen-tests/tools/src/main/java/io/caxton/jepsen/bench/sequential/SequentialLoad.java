@@ -5,6 +5,7 @@ import io.caxton.jepsen.bench.loop.ClosedLoop;
 import io.caxton.jepsen.bench.loop.Loop;
 import io.caxton.jepsen.bench.loop.Meter;
 import io.caxton.jepsen.bench.loop.Slot;
+import io.caxton.jepsen.bench.run.NodeCost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Option;
 /** Runs callers that each wait for one result before making the next call. */
 public final class SequentialLoad {
   private static final int LAP_SECONDS = 10;
-  private static final long DRAIN_MILLIS = 70_000;
+  private static final long DRAIN_MILLIS = 610_000;
 
   @Option(
       names = "--seconds",
@@ -58,19 +59,31 @@ public final class SequentialLoad {
     return warmupSeconds + (cases - 1) * settleSeconds + cases * seconds;
   }
 
-  /** Measures one case, prints its progress and closes the callers. */
+  /**
+   * Measures one case, prints its progress and closes the callers.
+   *
+   * @param longCalls whether a call takes seconds, so that a window must consist of whole rounds of
+   *     calls
+   */
   public Outcome run(
-      List<SequentialCaller> callers, boolean cold, List<Long> serverPids, List<Long> workerPids)
+      List<SequentialCaller> callers,
+      boolean cold,
+      boolean longCalls,
+      List<Long> serverPids,
+      List<Long> workerPids)
       throws IOException, InterruptedException {
     Loop loop = new ClosedLoop(callers.size());
     Meter meter = loop.meter();
-    Laps laps = new Laps(meter, serverPids, workerPids);
+    Laps laps = new Laps(meter, longCalls ? callers.size() : 0, serverPids, workerPids);
     Iterator<SequentialCaller> next = callers.iterator();
     meter.measure();
     loop.start(owner -> slot(owner, next.next()));
     List<Window> windows = new ArrayList<>();
     int unmeasured = cold ? warmupSeconds : settleSeconds;
-    for (int from = 0; from < unmeasured; from += LAP_SECONDS) {
+    if (longCalls && unmeasured > 0) {
+      laps.next("warm-up", unmeasured);
+    }
+    for (int from = 0; !longCalls && from < unmeasured; from += LAP_SECONDS) {
       int to = Math.min(from + LAP_SECONDS, unmeasured);
       if (cold && to == 2 * LAP_SECONDS) {
         windows.add(laps.next("cold", to - from));
@@ -108,13 +121,17 @@ public final class SequentialLoad {
 
   private static final class Laps {
     private final Meter meter;
+    private final int round;
+    private final List<Long> workerPids;
     private final CpuMeter servers;
     private final CpuMeter workers;
     private final CpuMeter callers = new CpuMeter(List.of(ProcessHandle.current().pid()));
     private long endNanos;
 
-    Laps(Meter meter, List<Long> serverPids, List<Long> workerPids) {
+    Laps(Meter meter, int round, List<Long> serverPids, List<Long> workerPids) {
       this.meter = meter;
+      this.round = round;
+      this.workerPids = workerPids;
       servers = new CpuMeter(serverPids);
       workers = new CpuMeter(workerPids);
       endNanos = System.nanoTime();
@@ -123,6 +140,10 @@ public final class SequentialLoad {
     Window next(String name, int seconds) throws InterruptedException {
       long began = endNanos;
       Thread.sleep(Duration.ofSeconds(seconds).minusNanos(System.nanoTime() - began));
+      long next = round == 0 ? 0 : ((meter.acked() + meter.failed()) / round + 1) * round;
+      while (meter.acked() + meter.failed() < next) {
+        Thread.sleep(10);
+      }
       endNanos = System.nanoTime();
       Window window =
           new Window(
@@ -131,7 +152,8 @@ public final class SequentialLoad {
               meter.lap(),
               servers.lapMillis(),
               workers.lapMillis(),
-              callers.lapMillis());
+              callers.lapMillis(),
+              workerPids.stream().mapToLong(NodeCost::peakRssBytes).sum());
       System.err.println("  " + window);
       if (meter.failed() > 0) {
         System.err.println(

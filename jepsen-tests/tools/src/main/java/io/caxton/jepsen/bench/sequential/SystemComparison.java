@@ -21,7 +21,15 @@ public final class SystemComparison {
   public static final String CAXTON = "caxton";
 
   private static final List<String> FIGURE_HEADINGS =
-      List.of(">rate", ">p50", ">p99", ">max", ">server CPU", ">worker CPU", ">caller CPU");
+      List.of(
+          ">rate",
+          ">p50",
+          ">p99",
+          ">max",
+          ">server CPU",
+          ">worker CPU",
+          ">caller CPU",
+          ">worker MB");
 
   private record Row(
       String system, Map<String, Object> workload, Map<String, Object> variant, Window window) {}
@@ -41,6 +49,7 @@ public final class SystemComparison {
   }
 
   private final List<Row> rows = new ArrayList<>();
+  private final List<Map<String, Object>> recoveries = new ArrayList<>();
   private long verified;
   private long failed;
 
@@ -60,6 +69,12 @@ public final class SystemComparison {
     failed += outcome.failed();
   }
 
+  public void addRecovery(int nodes, Map<String, Object> times) {
+    recoveries.add(Json.object("nodes", nodes));
+    recoveries.getLast().putAll(times);
+    verified++;
+  }
+
   /** Prints the report and returns the exit code. */
   public int print(Bench bench, String name, List<Stored> stored) {
     List<Line> results =
@@ -70,11 +85,15 @@ public final class SystemComparison {
         new BenchReport(name)
             .put("results", results.stream().map(Line::json).toList())
             .put("ratios", ratios.stream().map(Line::json).toList())
+            .put("recoveries", recoveries)
             .put("verified", verified)
             .put("failed", failed);
     String text =
         table("Rates are per second. Latency and CPU time are in milliseconds per call.", results)
             + table("Each ratio is Caxton's figure divided by the other system's.", ratios)
+            + recoveries.stream()
+                .map(times -> "After a kill of the worker: " + describe(times) + "\n")
+                .collect(Collectors.joining())
             + "%d results were verified, and %d calls failed.".formatted(verified, failed);
     int exitCode = bench.print(report, text, stored);
     return failed > 0 ? ExitCode.FAILED : exitCode;

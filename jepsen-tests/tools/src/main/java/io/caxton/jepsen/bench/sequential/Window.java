@@ -12,7 +12,8 @@ public record Window(
     Histogram nanos,
     long serverCpuMillis,
     long workerCpuMillis,
-    long callerCpuMillis) {
+    long callerCpuMillis,
+    long workerPeakBytes) {
   double perSecond() {
     return nanos.getTotalCount() / seconds;
   }
@@ -27,6 +28,7 @@ public record Window(
     figures.put("server_cpu_millis_each", serverCpuMillis / calls);
     figures.put("worker_cpu_millis_each", workerCpuMillis / calls);
     figures.put("caller_cpu_millis_each", callerCpuMillis / calls);
+    figures.put("worker_peak_megabytes", workerPeakBytes / 1e6);
     return figures;
   }
 
@@ -47,7 +49,7 @@ public record Window(
         + String.format(
             Locale.ROOT,
             "%7.1f/s  p50 %.1f  p99 %.1f  max %.0f ms  CPU ms each: servers %.2f, workers %.2f,"
-                + " callers %.2f",
+                + " callers %.2f  worker %.0f MB",
             figures().values().toArray());
   }
 }

@@ -19,18 +19,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 
 /** Caxton with a worker process that has no tuning flags. The callers share one client. */
 final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final BenchHome home;
-  private final LoggedProcess worker;
+  private final RivalPrograms programs;
+  private final Map<String, String> environment = new HashMap<>();
   private final WorkerSdk sdk;
   private final CaxtonClient callers;
   private final List<Long> serverPids;
   private final boolean accessControl;
   private int caseNumber;
+  private volatile LoggedProcess worker;
+  private volatile long killedNanos;
+  private volatile long restartedNanos;
 
   CaxtonSystem(BenchHome home, WorkerSdk sdk, RivalPrograms programs, boolean accessControl)
       throws IOException, InterruptedException {
@@ -38,7 +43,7 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
     this.sdk = sdk;
     this.accessControl = accessControl;
     serverPids = home.pids();
-    Map<String, String> environment = new HashMap<>();
+    this.programs = programs;
     ClientBuilder builder = home.newClient();
     if (accessControl) {
       environment.put("CAXTON_TOKEN", token("worker", FleetRole.FLEET_ROLE_WORKER));
@@ -49,6 +54,10 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
       }
     }
     callers = builder.build();
+    startWorker();
+  }
+
+  private void startWorker() throws IOException, InterruptedException {
     worker =
         sdk.isJava()
             ? startJava(home, environment)
@@ -84,14 +93,18 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
     return LoggedProcess.start(home.own(), "caxton-worker", process);
   }
 
-  @Override
-  public Map<String, Object> prepare(WorkflowCase work) throws IOException, InterruptedException {
-    caseNumber++;
+  private void serve(WorkflowCase work) throws IOException, InterruptedException {
     // No run waits for a handler, but one connection of many cannot take all runs.
     int concurrency = Math.ceilDiv(Math.max(64, 2 * work.callers()), work.workerConnections());
     String line = queue() + " " + work.api() + " " + work.workerConnections() + " " + concurrency;
     worker.process().outputWriter().append(line).append('\n').flush();
     worker.awaitOutput("ready " + line);
+  }
+
+  @Override
+  public Map<String, Object> prepare(WorkflowCase work) throws IOException, InterruptedException {
+    caseNumber++;
+    serve(work);
     return Json.object(
         "sdk",
         sdk.language(),
@@ -110,9 +123,53 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
   @Override
   public Connection connect(WorkflowCase work, int caller) {
     Workflow<String, String> workflow = CaxtonWorkerProcess.workflow(queue());
-    return sdk.isJava() && work.api() == WorkflowCase.Api.EFFECT
-        ? this::submitThenAwait
-        : input -> workflow.submit(callers, input).result(TIMEOUT);
+    if (sdk.isJava() && work.api() == WorkflowCase.Api.EFFECT) {
+      return this::submitThenAwait;
+    }
+    return new Connection() {
+      @Override
+      public String run(String input) throws TimeoutException {
+        return workflow.submit(callers, input).result(TIMEOUT);
+      }
+
+      @Override
+      public void signal(String id, String text) throws IOException, InterruptedException {
+        if (work.shape() != WorkflowShape.RECOVERY) {
+          workflow.handle(callers, id).signal("reply", text);
+          return;
+        }
+        worker.await(() -> !callers.tasks().get(id).join().getWaitsFor().isEmpty());
+        killedNanos = System.nanoTime();
+        worker.process().destroyForcibly().waitFor();
+        workflow.handle(callers, id).signal("reply", text);
+        startWorker();
+        serve(work);
+        restartedNanos = System.nanoTime();
+      }
+    };
+  }
+
+  /**
+   * Runs one workflow, and returns the times from the kill of its worker to a new one and to the
+   * result.
+   */
+  Map<String, Object> recover(WorkflowCase work, int inputBytes)
+      throws IOException, InterruptedException {
+    prepare(work);
+    try {
+      new WorkflowCaller(work, inputBytes, connect(work, 0)).call(0);
+    } catch (Exception failure) {
+      throw worker.failure("did not recover the run (" + failure + ")");
+    }
+    return Json.object(
+        "steps",
+        work.steps(),
+        "result_bytes",
+        work.resultBytes(),
+        "restart_millis",
+        (restartedNanos - killedNanos) / 1_000_000,
+        "result_millis",
+        (System.nanoTime() - killedNanos) / 1_000_000);
   }
 
   private String submitThenAwait(String input) {

@@ -6,7 +6,6 @@ import io.caxton.client.agent.Agent;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.TaskContext;
-import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.Worker;
 import io.caxton.client.durable.Workflow;
 import java.io.BufferedReader;
@@ -42,6 +41,7 @@ public final class CaxtonWorkerProcess {
       }
       String[] words = line.split(" ", 4);
       String queue = words[0];
+      Workflow<String, String> echo = workflow(queue + "-echo");
       int concurrency = Integer.parseInt(words[3]);
       for (int i = 0; i < Integer.parseInt(words[2]); i++) {
         CaxtonClient client = CaxtonClient.builder().addresses(addresses).build();
@@ -51,7 +51,10 @@ public final class CaxtonWorkerProcess {
               case STEP ->
                   Worker.builder(client)
                       .concurrency(concurrency)
-                      .handle(workflow(queue), CaxtonWorkerProcess::steps)
+                      .handle(
+                          workflow(queue),
+                          (run, text) -> StepChain.run(text, new CaxtonRecorder(run, echo)))
+                      .handle(echo, (run, text) -> text)
                       .start();
               case EFFECT ->
                   Agent.builder(client)
@@ -68,10 +71,6 @@ public final class CaxtonWorkerProcess {
 
   static Workflow<String, String> workflow(String queue) {
     return Workflow.of(queue, String.class, String.class);
-  }
-
-  private static String steps(DurableRun run, String input) {
-    return StepChain.run(input, (key, step) -> run.step(key, String.class, step::get));
   }
 
   private static ByteString effects(TaskContext task) {

@@ -43,6 +43,7 @@ final class RestateSystem implements WorkflowSystem {
       ingress.bind-address = "127.0.0.1:%d"
       metadata-client.addresses = %s
       log-server.rocksdb-disable-wal-fsync = false
+      worker.invoker.concurrent-invocations-limit = 10000
       """;
 
   private record NodePorts(int peer, int admin, int ingress) {}
@@ -79,7 +80,7 @@ final class RestateSystem implements WorkflowSystem {
             : programs.startWorker(place, SDK, "restate.mjs", workerPort);
     awaitPost(0, nodes.getFirst().admin, "/deployments", Json.of(Map.of("uri", url(workerPort))));
     for (int i = 0; i < nodeCount; i++) {
-      awaitPost(i, nodes.get(i).ingress, HANDLER, "\"1:1:probe\"");
+      awaitPost(i, nodes.get(i).ingress, HANDLER, "\"1:1:STEPS:0:\"");
     }
   }
 
@@ -144,7 +145,9 @@ final class RestateSystem implements WorkflowSystem {
 
   @Override
   public Connection connect(WorkflowCase work, int caller) {
-    HttpConnection http = new HttpConnection(leaders.get(caller % leaders.size()).ingress);
+    int port = leaders.get(caller % leaders.size()).ingress;
+    HttpConnection http = new HttpConnection(port);
+    HttpConnection signals = new HttpConnection(port);
     return new Connection() {
       @Override
       public String run(String input) throws IOException {
@@ -155,6 +158,12 @@ final class RestateSystem implements WorkflowSystem {
       @Override
       public void close() throws IOException {
         http.close();
+        signals.close();
+      }
+
+      @Override
+      public void signal(String awakeable, String text) throws IOException {
+        signals.post("/restate/awakeables/" + awakeable + "/resolve", "", '"' + text + '"');
       }
     };
   }

@@ -1,5 +1,7 @@
 package io.caxton.jepsen.bench.workflow;
 
+import io.caxton.client.console.CommandFailure;
+import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Range;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +15,21 @@ final class WorkflowMatrix {
   private boolean full;
 
   @Option(
+      names = "--shapes",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "What the workflows do: steps; child, signal or sleep (500 turns of an 8 KiB step and"
+              + " that wait); fanout (1,000 children); slow (2,000 callers, steps of two seconds);"
+              + " or recovery (3,000 turns and a killed worker). The other options change these"
+              + " sizes (default: steps).")
+  private List<WorkflowShape> shapes = List.of(WorkflowShape.STEPS);
+
+  @Option(
       names = "--steps",
       paramLabel = "N",
       split = ",",
-      description = "The numbers of sequential steps (default: 3; with --full: 3,1,9).")
+      description = "The numbers of steps, turns or children (default: 3; with --full: 3,1,9).")
   private List<Integer> steps = List.of();
 
   @Option(
@@ -62,11 +75,21 @@ final class WorkflowMatrix {
   private List<Integer> partitions = List.of();
 
   void check() {
-    steps.forEach(value -> Range.check("--steps", value, 1, 100));
+    for (WorkflowShape shape : shapes) {
+      steps.forEach(value -> Range.check("--steps", value, 1, shape.stepsMax()));
+    }
+    if (apis.contains(WorkflowCase.Api.EFFECT) && !hasSteps()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--api effect applies only to the shape 'steps'", "Add it to --shapes.");
+    }
     resultBytes.forEach(value -> Range.check("--result-bytes", value, 1, 65_536));
-    callers.forEach(value -> Range.check("--callers", value, 1, 1_000));
+    callers.forEach(value -> Range.check("--callers", value, 1, 5_000));
     workerConnections.forEach(value -> Range.check("--worker-connections", value, 1, 256));
     partitions.forEach(value -> Range.check("--restate-partitions", value, 1, 256));
+  }
+
+  boolean hasSteps() {
+    return shapes.contains(WorkflowShape.STEPS);
   }
 
   List<Integer> restatePartitions() {
@@ -74,16 +97,21 @@ final class WorkflowMatrix {
   }
 
   List<WorkflowCase> rivalCases() {
-    return product().stream().map(WorkflowCase::forRival).distinct().toList();
+    return product().stream()
+        .filter(work -> work.shape() != WorkflowShape.RECOVERY)
+        .map(WorkflowCase::forRival)
+        .distinct()
+        .toList();
   }
 
   List<WorkflowCase> caxtonCases(int nodes) {
     List<WorkflowCase> cases = product();
-    if (!full && apis.isEmpty() && nodes > 1) {
+    if (!full && apis.isEmpty() && nodes > 1 && shapes.getFirst() == WorkflowShape.STEPS) {
       WorkflowCase first = cases.getFirst();
       cases.add(
           1,
           new WorkflowCase(
+              first.shape(),
               first.steps(),
               first.resultBytes(),
               first.callers(),
@@ -93,18 +121,32 @@ final class WorkflowMatrix {
     return cases;
   }
 
+  private List<WorkflowCase> product() {
+    List<WorkflowCase> cases = new ArrayList<>();
+    shapes.forEach(shape -> cases.addAll(product(shape)));
+    return cases;
+  }
+
   /**
    * Large results come last by default, so that their stored data does not slow the other cases.
    */
-  private List<WorkflowCase> product() {
+  private List<WorkflowCase> product(WorkflowShape shape) {
+    boolean plain = shape == WorkflowShape.STEPS;
+    List<Integer> usualCallers = plain ? List.of(shape.callers, 1) : List.of(shape.callers);
+    List<WorkflowCase.Api> used =
+        plain ? selected(apis, List.of(WorkflowCase.Api.values())) : List.of(WorkflowCase.Api.STEP);
     List<WorkflowCase> cases = new ArrayList<>();
-    for (int bytes : selected(resultBytes, List.of(256, 8_192))) {
-      for (int stepCount : selected(steps, List.of(3, 1, 9))) {
-        for (int callerCount : callers.isEmpty() ? List.of(64, 1) : callers) {
+    for (int bytes :
+        selected(
+            resultBytes, plain ? List.of(shape.resultBytes, 8_192) : List.of(shape.resultBytes))) {
+      for (int stepCount :
+          selected(steps, plain ? List.of(shape.steps, 1, 9) : List.of(shape.steps))) {
+        for (int callerCount : callers.isEmpty() ? usualCallers : callers) {
           for (int connections : selected(workerConnections, List.of(1, 32))) {
-            for (WorkflowCase.Api api : selected(apis, List.of(WorkflowCase.Api.values()))) {
-              cases.add(new WorkflowCase(stepCount, bytes, callerCount, api, connections));
-            }
+            used.forEach(
+                api ->
+                    cases.add(
+                        new WorkflowCase(shape, stepCount, bytes, callerCount, api, connections)));
           }
         }
       }

@@ -10,6 +10,10 @@ interface WorkflowSystem {
   interface Connection extends AutoCloseable {
     String run(String input) throws Exception;
 
+    default void signal(String recipient, String text) throws Exception {
+      throw new UnsupportedOperationException();
+    }
+
     @Override
     default void close() throws IOException {}
   }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "workflows",
     description = {
-      "Compares workflows of sequential durable steps with Restate and DBOS.",
+      "Compares durable workflows with Restate and DBOS.",
       "Each caller submits a workflow, waits for its result and verifies it. The systems run in"
           + " turn, and each starts once for all its cases. The default run takes about 6 minutes."
     },
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
       "  caxton bench workflows",
       "  caxton bench workflows --systems caxton --steps 1,9 --api step,effect",
       "  caxton bench workflows --systems caxton,restate --restate-partitions 1,3",
+      "  caxton bench workflows --systems caxton,restate --shapes child,signal,sleep,fanout,slow",
       "  caxton bench workflows --full --json"
     })
 public final class WorkflowsBench extends Bench {
@@ -80,7 +82,7 @@ public final class WorkflowsBench extends Bench {
           ExitCode.USAGE, "--access-control measures only the Java worker", "Omit --sdk.");
     }
     sdk.install(programs);
-    if (systems.contains(SystemName.DBOS)) {
+    if (systems.contains(SystemName.DBOS) && matrix.hasSteps()) {
       DbosSystem.install(programs);
     }
     if (systems.contains(SystemName.RESTATE)) {
@@ -101,7 +103,14 @@ public final class WorkflowsBench extends Bench {
   private void onCaxton(int nodes) throws IOException, InterruptedException {
     try (BenchHome home = BenchHome.open(options, nodes);
         CaxtonSystem caxton = new CaxtonSystem(home, sdk, programs, accessControl)) {
-      measure(SystemComparison.CAXTON, nodes, caxton, matrix.caxtonCases(nodes));
+      Map<Boolean, List<WorkflowCase>> cases =
+          matrix.caxtonCases(nodes).stream()
+              .collect(Collectors.partitioningBy(work -> work.shape() == WorkflowShape.RECOVERY));
+      measure(SystemComparison.CAXTON, nodes, caxton, cases.get(false));
+      for (WorkflowCase work : cases.get(true)) {
+        say("running " + work.steps() + " turns before killing the worker");
+        comparison.addRecovery(nodes, caxton.recover(work, options.payloadBytes));
+      }
     }
   }
 
@@ -118,21 +127,31 @@ public final class WorkflowsBench extends Bench {
   }
 
   private void onDbos() throws IOException, InterruptedException {
+    List<WorkflowCase> cases =
+        matrix.rivalCases().stream().filter(work -> work.shape() == WorkflowShape.STEPS).toList();
+    if (cases.size() < matrix.rivalCases().size()) {
+      say("dbos is measured only with the shape 'steps'");
+    }
+    if (cases.isEmpty()) {
+      return;
+    }
     try (TemporaryCluster place = options.placeForRival();
         DbosSystem dbos = new DbosSystem(programs, place)) {
-      measure("dbos", 1, dbos, matrix.rivalCases());
+      measure("dbos", 1, dbos, cases);
     }
   }
 
   private void measure(String name, int nodes, WorkflowSystem system, List<WorkflowCase> cases)
       throws IOException, InterruptedException {
-    say("measuring " + name + " for " + load.secondsFor(cases.size()) + " s");
+    say("measuring " + name + " for at least " + load.secondsFor(cases.size()) + " s");
     for (int i = 0; i < cases.size(); i++) {
       WorkflowCase work = cases.get(i);
       Map<String, Object> workload =
           Json.object(
               "nodes",
               nodes,
+              "shape",
+              work.shape().name().toLowerCase(Locale.ROOT),
               "steps",
               work.steps(),
               "result_bytes",
@@ -149,28 +168,19 @@ public final class WorkflowsBench extends Bench {
                   SystemComparison.describe(variant)));
       List<SequentialCaller> callers = new ArrayList<>();
       while (callers.size() < work.callers()) {
-        callers.add(caller(work, system.connect(work, callers.size())));
+        callers.add(
+            new WorkflowCaller(work, options.payloadBytes, system.connect(work, callers.size())));
       }
       comparison.add(
           name,
           workload,
           variant,
-          load.run(callers, i == 0, system.serverPids(), List.of(system.workerPid())));
+          load.run(
+              callers,
+              i == 0,
+              work.shape() != WorkflowShape.STEPS,
+              system.serverPids(),
+              List.of(system.workerPid())));
     }
-  }
-
-  private SequentialCaller caller(WorkflowCase work, WorkflowSystem.Connection connection) {
-    return new SequentialCaller() {
-      @Override
-      public void call(long number) throws Exception {
-        String input = StepChain.input(work, number, options.payloadBytes);
-        StepChain.verify(input, connection.run(input));
-      }
-
-      @Override
-      public void close() throws IOException {
-        connection.close();
-      }
-    };
   }
 }
