@@ -50,6 +50,7 @@ public final class Router {
 
   private final Function<String, Channel> nodes;
   private final Supplier<Optional<String>> leader;
+  private final ForwardingStreams streams = new ForwardingStreams();
 
   /**
    * @param nodes by the address of their client ports
@@ -92,6 +93,16 @@ public final class Router {
 
   private Message askOnce(Endpoint endpoint, Message request, Caller caller)
       throws InterruptedException {
+    Optional<String> known = leader.get();
+    Optional<ForwardingStream> stream =
+        known
+            .filter(address -> isPlainWrite(endpoint, request))
+            .flatMap(address -> streams.to(nodes.apply(address), endpoint, caller));
+    if (stream.isPresent()) {
+      try (Answers answers = stream.get().send(endpoint, request)) {
+        return whileItLeads(known, answers);
+      }
+    }
     try (Answers here = here(endpoint, request, caller)) {
       // A write through the log has its own timeout.
       return only(here, endpoint.numbers().isPresent() ? Answers.UNTIMED : ANSWER_MILLIS_MAX);
@@ -106,6 +117,14 @@ public final class Router {
             : only(answers, ANSWER_MILLIS_MAX);
       }
     }
+  }
+
+  /** Whether only the leader can apply it, and it can be repeated but need not be cancelled. */
+  private static boolean isPlainWrite(Endpoint endpoint, Message request) {
+    return !(request instanceof UpdateValuesRequest)
+        && isNumbered(endpoint, request)
+        && !endpoint.waitsForWork(request)
+        && request.getSerializedSize() <= Commands.REQUEST_BYTES_MAX;
   }
 
   /** A leader that is frozen or cut off closes no connection. */

@@ -73,7 +73,7 @@ public final class AdminPort {
   public MetricsServer open(NodeMetrics metrics, Node node) {
     String selfId = config.get(Settings.NODE_ID);
     Endpoints endpoints = new Endpoints(node.services());
-    Router router = new Router(node.channels()::to, () -> leader(node.consensus().status()));
+    Router router = new Router(node.channels()::to, () -> leader(node.consensus().recentStatus()));
     Changes changes = new Changes(router, endpoints, node.views(), "HTTP at " + selfId);
     try {
       MetricsServer server =
