@@ -92,6 +92,12 @@ public final class LeaderClock {
     return wallMillis;
   }
 
+  /** The time until the stamped wall reaches this one, up to a second. */
+  synchronized long nanosUntil(long dueWallMillis) {
+    return Math.clamp(dueWallMillis - wallMillis, 0, 1_000) * NANOS_PER_MILLI
+        - (nanoTime.getAsLong() - lastNanos);
+  }
+
   /** How far this node's wall clock is ahead of the stamped wall. */
   public synchronized long wallOffsetMillis() {
     return wallClock.getAsLong() - wallMillis;

@@ -72,6 +72,7 @@ public final class Proposer {
   private long timerNanos;
 
   private volatile long proposedTick;
+  private volatile Runnable afterRecord = () -> {};
 
   public Proposer(
       Consensus consensus,
@@ -92,6 +93,11 @@ public final class Proposer {
     this.commandsMeter = metrics.meter("caxton_commands_proposed");
     this.commandsPerRecord = metrics.histogram("caxton_commands_per_record");
     this.unknownOutcomes = metrics.meter("caxton_unknown_outcomes");
+  }
+
+  /** The listener runs on a reply thread after each applied record. */
+  public void afterRecord(Runnable listener) {
+    afterRecord = listener;
   }
 
   /** This node leads in this term: commands are taken from now on. The clock must run. */
@@ -361,6 +367,7 @@ public final class Proposer {
     }
     if (failure == null && !batch.isLost()) {
       batch.answer(effects);
+      afterRecord.run();
     } else if (failure instanceof NotAppendedException refused) {
       batch.fail(translate(refused));
     } else {

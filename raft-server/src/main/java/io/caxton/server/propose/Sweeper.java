@@ -121,6 +121,11 @@ public final class Sweeper {
     }
   }
 
+  /** The time until the next timer on the wall clock, unless a sweep is in flight; any thread. */
+  public long nanosUntilDue() {
+    return underWay ? Long.MAX_VALUE : clock.nanosUntil(deadlines.nextDeadlineWallMillis());
+  }
+
   /** Whether a sweep will have something to do so soon after the last look. */
   public boolean isDueWithin(long millis) {
     return looked.tick() + millis >= deadlines.nextDeadlineTick()

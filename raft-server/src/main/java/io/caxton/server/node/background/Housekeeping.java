@@ -57,6 +57,8 @@ public final class Housekeeping implements AutoCloseable {
   /** What is asked of the disk may wait for one that hangs; nothing else may. */
   private final ScheduledExecutorService diskTimer = new Timer("caxton-disk");
 
+  private final SweepAlarm alarm = new SweepAlarm(timer, () -> guarded(this::sweep));
+
   private volatile boolean ready;
 
   // Of the timer's thread.
@@ -91,6 +93,7 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   public void start() {
+    leader.proposer().afterRecord(() -> alarm.setIn(leader.sweeper().nanosUntilDue()));
     timer.execute(this::lookAgainAndAgain);
     timer.scheduleWithFixedDelay(
         () -> guarded(this::lookSlowly), 0, SLOW_LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -158,12 +161,19 @@ public final class Housekeeping implements AutoCloseable {
             status.quorumSilenceMillis());
         consensus.stepDown();
       } else {
-        leader.sweeper().look();
+        sweep();
         // A schedule's task is new work: its instants are missed as if the cluster were down.
         if (clocks.settled(status.term()) && !stateMemory.isFull() && !freeSpace.isLow()) {
           leader.schedules().look();
         }
       }
+    }
+  }
+
+  private synchronized void sweep() {
+    if (leader.leadership().leading()) {
+      leader.sweeper().look();
+      alarm.setIn(leader.sweeper().nanosUntilDue());
     }
   }
 
