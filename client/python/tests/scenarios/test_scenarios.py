@@ -5,6 +5,7 @@ from contextlib import ExitStack
 from functools import cache
 
 import pytest
+from balancer import balancer
 from scenario_driver import SDKS, Program, SdkError, Trail
 from waiting import until
 
@@ -64,6 +65,25 @@ def assert_taken_over(point, trail, result, old, new):
         assert trail.pids(call) == expected, f"{call}, after a failure at {point}"
         assert result[call] == expected[-1]
     assert len(trail.details("pay")) == 1, "The idempotency key changed."
+
+
+@pytest.mark.parametrize("fault", [signal.SIGKILL, signal.SIGSTOP])
+def test_failover_behind_a_load_balancer(sdk, fault, start, cluster, tmp_path, monkeypatch):
+    leader = cluster.leader()
+    with balancer(sorted(cluster.addresses, key=leader.address.__eq__)) as address:
+        monkeypatch.setenv("CAXTON_ADDRESSES", address)
+        worker = start(sdk, "order", "pack", lease=10)
+        trails, runs = hold_a_run_at_each_point(worker, tmp_path)
+        leader.process.send_signal(fault)
+        try:
+            for trail in trails.values():
+                trail.release()
+            for point, run in runs.items():
+                worker.result(run)
+                assert [trails[point].pids(call) for call in RECORDED] == [[worker.pid]] * 3
+        finally:
+            leader.kill()
+    assert not any(causes(cluster, run) for run in runs.values())
 
 
 def test_leader_killed_mid_call(sdk, start, cluster, tmp_path):

@@ -18,6 +18,7 @@ const NO_SERVER_MILLIS = 1000;
 // A deposed leader steps down by then. A lower term that persists belongs to a new cluster.
 const OLD_TERM_MILLIS = 2000;
 const DEAD_CONNECTION_MILLIS = 5000;
+const BALANCER_MILLIS = 1000;
 
 /** Runs one search on behalf of all calls, so that they do not flood an election. */
 export class LeaderFinder {
@@ -27,6 +28,7 @@ export class LeaderFinder {
   readonly guard: ClusterGuard;
   readonly #channels = new Map<string, Channel>();
   readonly #problems = new Map<string, string>();
+  readonly #described = new Map<string, pb.GetNodeResponse>();
   readonly #probing = new Set<string>();
   #leader?: Channel;
   #node?: pb.GetNodeResponse;
@@ -117,6 +119,7 @@ export class LeaderFinder {
       if (this.#probing.has(address)) continue;
       this.#probing.add(address);
       void this.#probe(address, this.#found);
+      void this.#tryOtherNodes(address, this.#found);
     }
   }
 
@@ -140,6 +143,7 @@ export class LeaderFinder {
         const node = await this.#describe(channel, responded);
         if (found.done) return;
         this.reached = responded = true;
+        this.#described.set(address, node);
         const objection = this.guard.objection(address, node);
         if (this.guard.rejection) {
           this.#endSearch();
@@ -162,12 +166,44 @@ export class LeaderFinder {
     } while (!(await found.wait(responded ? 10 : 100)));
   }
 
-  async #describe(channel: Channel, longPoll: boolean): Promise<pb.GetNodeResponse> {
+  /** Behind a TCP load balancer, only a new connection reaches another node. */
+  async #tryOtherNodes(address: string, found: Latch): Promise<void> {
+    // The random pause keeps clients from taking the balancer's turns in lockstep.
+    for (
+      let pause = 50;
+      !(await found.wait(Math.min(300, pause) * (0.5 + Math.random())));
+      pause += 10
+    ) {
+      const members = this.#described.get(address)?.members ?? [];
+      if (members.length < 2 || members.some((each) => each.clientAddress === address)) continue;
+      let unused: Channel | undefined;
+      try {
+        const channel = (unused = new Channel(address, this.tls, this.token));
+        const node = await this.#describe(channel, false, BALANCER_MILLIS);
+        const known = this.#described.get(address)!;
+        const isNew = node.nodeId !== known.nodeId || node.term > known.term;
+        if (found.done || node.role !== pb.NodeRole.LEADER || !isNew) continue;
+        this.#described.set(address, node);
+        unused = this.#channels.get(address);
+        this.#channels.set(address, channel);
+      } catch {
+        // The next connection may reach another node.
+      } finally {
+        unused?.close("another node is the leader");
+      }
+    }
+  }
+
+  async #describe(
+    channel: Channel,
+    longPoll: boolean,
+    millis = DEAD_CONNECTION_MILLIS,
+  ): Promise<pb.GetNodeResponse> {
     const { path, response } = method("GetNode");
     const { received } = channel;
     try {
       return response.decode(
-        await channel.unary(path, EMPTY, DEAD_CONNECTION_MILLIS, false, longPoll ? LONG_POLL : {}),
+        await channel.unary(path, EMPTY, millis, false, longPoll ? LONG_POLL : {}),
       );
     } catch (error) {
       if (channel.received === received) channel.close("no response");

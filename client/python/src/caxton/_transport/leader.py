@@ -1,7 +1,10 @@
 """Finds the leader, and notices when it stops responding."""
 
 import asyncio
+import contextlib
+import itertools
 import os
+import random
 import ssl
 import time
 from collections.abc import Sequence
@@ -23,6 +26,8 @@ _NO_SERVER_SECONDS = 1
 # A deposed leader steps down by then. A lower term that persists belongs to a new cluster.
 _OLD_TERM_SECONDS = 2
 _DEAD_CONNECTION_SECONDS = 5
+_BALANCER_SECONDS = 1
+_jitter = random.SystemRandom()
 
 
 class LeaderFinder:
@@ -39,9 +44,10 @@ class LeaderFinder:
         self._problems: dict[str, str] = {}
         self._leader: Channel | None = None
         self._leader_id = ""
+        self._described: dict[str, Message] = {}
         self._term = 0
         self._found: Promise[None] = Promise()
-        self._probes: dict[str, Job[None]] = {}
+        self._probes: dict[str, list[Job[None]]] = {}
         self._watcher: Job[None] | None = None
         self._waiters = 0
         self._closed = False
@@ -105,10 +111,13 @@ class LeaderFinder:
     def _search(self) -> None:
         for address in self._addresses:
             if address not in self._probes:
-                self._probes[address] = start_io(self._probe(address, self._found))
+                self._probes[address] = [
+                    start_io(self._probe(address, self._found)),
+                    start_io(self._try_other_nodes(address)),
+                ]
 
     def _end_search(self) -> None:
-        for probe in self._probes.values():
+        for probe in itertools.chain(*self._probes.values()):
             probe.cancel()
         self._probes.clear()
         self._problems.clear()
@@ -132,6 +141,7 @@ class LeaderFinder:
                 if found.done:
                     return
                 self.reached = responded = True
+                self._described[address] = node
                 objection = self._guard.objection(address, node)
                 if self._guard.rejection:
                     return self._end_search()
@@ -143,6 +153,27 @@ class LeaderFinder:
                 self._problems[address] = objection or f"{address}: not the leader"
                 self._search()
             await asyncio.sleep(0.01 if responded else 0.1)
+
+    async def _try_other_nodes(self, address: str) -> None:
+        """Behind a TCP load balancer, only a new connection reaches another node."""
+        for tries in itertools.count():
+            # The random pause keeps clients from taking the balancer's turns in lockstep.
+            await asyncio.sleep(min(0.3, 0.05 + 0.01 * tries) * _jitter.uniform(0.5, 1.5))
+            known = self._described.get(address)
+            advertised = [each.client_address for each in known.members] if known else []
+            if not known or len(advertised) < 2 or address in advertised:
+                continue
+            with contextlib.suppress(CaxtonError):
+                channel = await self._open(address, _BALANCER_SECONDS)
+                try:
+                    node = await channel.unary(method("GetNode"), b"", _BALANCER_SECONDS)
+                    known = self._described[address]
+                    is_new = node.node_id != known.node_id or node.term > known.term
+                    if node.role == pb.NODE_ROLE_LEADER and is_new:
+                        self._described[address] = node
+                        channel, self._channels[address] = self._channels[address], channel
+                finally:
+                    channel.close("another node is the leader")
 
     async def _describe(self, channel: Channel, long_poll: bool) -> Message:
         try:
@@ -168,8 +199,15 @@ class LeaderFinder:
         self._end_search()
 
     async def _connect(self, address: str) -> Channel:
-        if address in self._channels and not self._channels[address].closed:
-            return self._channels[address]
+        if address not in self._channels or self._channels[address].closed:
+            channel = await self._open(address, _DEAD_CONNECTION_SECONDS)
+            if address in self._channels and not self._channels[address].closed:
+                channel.close("another connection has reached the leader")
+            else:
+                self._channels[address] = channel
+        return self._channels[address]
+
+    async def _open(self, address: str, seconds: float) -> Channel:
         host, _, port = address.rpartition(":")
         try:
             context = self._tls._context() if self._tls else None
@@ -179,10 +217,9 @@ class LeaderFinder:
                 int(port),
                 ssl=context,
             )
-            _, channel = await asyncio.wait_for(connecting, _DEAD_CONNECTION_SECONDS)
+            _, channel = await asyncio.wait_for(connecting, seconds)
         except (OSError, ValueError, asyncio.TimeoutError) as error:
             code = 0 if isinstance(error, ssl.SSLError) else getattr(error, "errno", 0) or 0
             problem = os.strerror(code) if code > 0 else str(error) or type(error).__name__
             raise Unavailable(f"{address}: {problem}") from None
-        self._channels[address] = channel
         return channel

@@ -95,7 +95,7 @@ public final class LeaderFinder implements NodeChoice {
 
   private Optional<Node> hinted(Node node, CallFailure failure) {
     String address = failure.details().getOrDefault("leader_address", "");
-    if (failure.reason() != ErrorReason.NOT_LEADER || address.isEmpty()) {
+    if (failure.reason() != ErrorReason.NOT_LEADER || address.isEmpty() || node.mayBeBalancer()) {
       return Optional.empty();
     }
     Node hinted = connections.nodes().at(address);

@@ -64,6 +64,8 @@ final class LeaderSearch {
     for (Node node : connections.nodes().all()) {
       if (asked.add(node)) {
         ask(node, false);
+        new BalancerProbe(connections, node, () -> over || finder.rejection().isPresent())
+            .schedule(0);
       }
     }
   }
@@ -105,6 +107,7 @@ final class LeaderSearch {
     @Override
     public void onNext(GetNodeResponse answer) {
       node.heard();
+      node.described = answer;
       if (over) {
         return;
       }

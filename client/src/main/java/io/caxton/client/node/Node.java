@@ -1,5 +1,6 @@
 package io.caxton.client.node;
 
+import io.caxton.v1.GetNodeResponse;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +20,10 @@ public final class Node {
   private final MultiplexedCalls multiplexed;
   private volatile ManagedChannel channel;
   private boolean closed;
+
+  /** The latest response to a search. */
+  volatile GetNodeResponse described = GetNodeResponse.getDefaultInstance();
+
   private volatile long openedNanos;
 
   /** When this node last answered anything, or was first owed an answer. */
@@ -31,12 +36,15 @@ public final class Node {
     this.address = address;
     this.connections = connections;
     multiplexed = new MultiplexedCalls(this, connections.timer(), connections.channels().token());
-    open();
-  }
-
-  private void open() {
     openedNanos = connections.timer().nanoTime();
     channel = connections.channels().open(address);
+  }
+
+  /** Whether the address has led to a cluster in which no node advertises it. */
+  boolean mayBeBalancer() {
+    return described.getMembersCount() > 1
+        && described.getMembersList().stream()
+            .noneMatch(member -> member.getClientAddress().equals(address));
   }
 
   public String address() {
@@ -128,12 +136,20 @@ public final class Node {
 
   /** Gives up everything that is under way to this node, and connects anew. */
   synchronized void reset() {
+    if (!closed) {
+      replace(connections.channels().open(address));
+    }
+  }
+
+  synchronized void replace(ManagedChannel next) {
     if (closed) {
-      // The client was closed meanwhile: nobody would ever close a new channel.
+      next.shutdownNow();
+
       return;
     }
     ManagedChannel old = channel;
-    open();
+    openedNanos = connections.timer().nanoTime();
+    channel = next;
     heard();
     keepWarm();
     old.shutdownNow();
