@@ -11,7 +11,7 @@ import { type Duration, limit, millis } from "./time.js";
 import { Transport } from "./transport/transport.js";
 import { QueueAgent } from "./worker/queue-agent.js";
 import { setRetention } from "./worker/retention.js";
-import { CACHED_RUNS_DEFAULT, RunCache } from "./worker/run-cache.js";
+import { CACHED_BYTES_DEFAULT, CACHED_RUNS_DEFAULT, RunCache } from "./worker/run-cache.js";
 import type { Served } from "./worker/slots.js";
 
 export interface WorkerOptions {
@@ -23,6 +23,8 @@ export interface WorkerOptions {
   grace?: Duration;
   /** How many waiting handlers stay in memory, to continue without a replay. The default is 1,000. */
   cachedRuns?: number;
+  /** Limits the total size of their histories. The default is 256 MiB. */
+  cachedBytes?: number;
 }
 
 /** @internal */
@@ -38,9 +40,15 @@ export class Worker {
 
   /** @internal */
   async start(client: Client, queues: Served[], options: WorkerOptions): Promise<this> {
-    checkOptions(options, ["concurrency", "lease", "grace", "cachedRuns"]);
+    checkOptions(options, ["concurrency", "lease", "grace", "cachedRuns", "cachedBytes"]);
     const cache = new RunCache(
       checkInteger("cachedRuns", options.cachedRuns ?? CACHED_RUNS_DEFAULT, 0),
+      checkInteger(
+        "cachedBytes",
+        options.cachedBytes ?? CACHED_BYTES_DEFAULT,
+        0,
+        Number.MAX_SAFE_INTEGER,
+      ),
     );
     const script = leaseThreadScript();
     const concurrency = checkConcurrency(options.concurrency ?? 64);

@@ -14,7 +14,7 @@ from caxton._protocol import Message, pb
 from caxton._runtime import run_sync
 from caxton._time import Duration
 from caxton._worker.intake import Served
-from caxton._worker.run_cache import CACHED_RUNS_DEFAULT
+from caxton._worker.run_cache import CACHED_BYTES_DEFAULT, CACHED_RUNS_DEFAULT
 from caxton.client import Client
 from caxton.errors import CaxtonError
 from caxton.function import Function, Handler, TaskOptions
@@ -105,14 +105,16 @@ class App:
         lease: Duration = 10,
         grace: Duration = 10,
         cached_runs: int = CACHED_RUNS_DEFAULT,
+        cached_bytes: int = CACHED_BYTES_DEFAULT,
     ) -> Worker:
         """Returns a worker to use with `with` or `async with`.
 
         `concurrency` limits the running handlers of each function. `lease` is how long the runs
         of a crashed worker wait for another, and `grace` is how long stopping waits for handlers.
-        Up to `cached_runs` waiting runs stay in memory, and continue without a replay.
+        Up to `cached_runs` waiting runs, with histories of up to `cached_bytes` in all, stay in
+        memory and continue without a replay.
         """
-        return Worker(self, concurrency, lease, grace, cached_runs)
+        return Worker(self, concurrency, lease, grace, cached_runs, cached_bytes)
 
     def serve(
         self,
@@ -121,10 +123,15 @@ class App:
         lease: Duration = 10,
         grace: Duration = 10,
         cached_runs: int = CACHED_RUNS_DEFAULT,
+        cached_bytes: int = CACHED_BYTES_DEFAULT,
     ) -> None:
         """Runs a worker until SIGTERM or SIGINT, then drains it. A second signal ends the wait."""
         worker = self.worker(
-            concurrency=concurrency, lease=lease, grace=grace, cached_runs=cached_runs
+            concurrency=concurrency,
+            lease=lease,
+            grace=grace,
+            cached_runs=cached_runs,
+            cached_bytes=cached_bytes,
         )
         self._await_cluster()
         pid = os.getpid()

@@ -19,7 +19,7 @@ from caxton._runtime import (
 )
 from caxton._time import Duration, seconds
 from caxton._worker.queue_agent import QueueAgent
-from caxton._worker.run_cache import CACHED_RUNS_DEFAULT, RunCache
+from caxton._worker.run_cache import CACHED_BYTES_DEFAULT, CACHED_RUNS_DEFAULT, RunCache
 
 if TYPE_CHECKING:
     from caxton.app import App
@@ -48,13 +48,14 @@ class Worker:
         lease: Duration,
         grace: Duration,
         cached_runs: int = CACHED_RUNS_DEFAULT,
+        cached_bytes: int = CACHED_BYTES_DEFAULT,
     ) -> None:
         self.client = app.client
         self.concurrency = check_concurrency(concurrency)
         self.lease = seconds(lease)
         self.grace = seconds(grace)
         self._app = app
-        self._cache = RunCache(cached_runs)
+        self._cache = RunCache(cached_runs, cached_bytes)
         self._stops: list[Callable[[], Awaitable[None]]] = []
         self._io_loop: asyncio.AbstractEventLoop | None = None
         self._stopping: Promise[None] = Promise()

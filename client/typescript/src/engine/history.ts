@@ -1,6 +1,8 @@
 import { pb } from "../protocol/index.js";
 import { RETRY } from "./keys.js";
 
+const ENTRY_BYTES = 512;
+
 export type Entry = pb.RecordedEffect;
 
 export function isSettled(entry: Entry): boolean {
@@ -9,6 +11,8 @@ export function isSettled(entry: Entry): boolean {
 
 /** The entries of a run that one invocation of its handler knows. */
 export class History {
+  /** An estimate of the memory that the entries take. */
+  bytes = 0;
   /** The last turn that was recorded before new code added a version marker. */
   changedAt = 0;
   readonly entries = new Map<string, Entry>();
@@ -56,7 +60,9 @@ export class History {
   learn(entry: Entry): void {
     const { key, origin, outcome } = entry;
     if (isPassedMarker(entry)) this.changedAt = Math.max(this.changedAt, origin.insertedAt);
-    if (!this.entries.has(key)) {
+    const before = this.entries.get(key);
+    this.bytes += entry.result.length + (before ? -before.result.length : ENTRY_BYTES);
+    if (!before) {
       if (origin.turn) {
         const prefix = key.slice(0, origin.scopeLength);
         if (!this.#byScope.get(prefix)?.push(key)) this.#byScope.set(prefix, [key]);

@@ -243,7 +243,8 @@ export class Scheduler {
     // A call also keeps its grant for the grace period of a stopping worker.
     if (pin === Pin.CALL && (host.cacheSize === undefined || !host.hasRoomForCall))
       return void this.#wakeAt(now() + ROOM_MILLIS);
-    return terms(host.cacheSize, pin, pauses);
+    const suspend = terms(host.cacheSize, pin, pauses);
+    return { ...suspend, prompt: suspend.cached && host.expectsSlot };
   }
 
   async #send(listed: boolean, suspend?: Init<pb.Suspend>): Promise<void> {

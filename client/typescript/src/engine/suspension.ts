@@ -40,6 +40,8 @@ export interface Host {
   readonly isRestless: boolean;
   /** If not, a run with a call in progress keeps its grant, which slows the intake. */
   readonly hasRoomForCall: boolean;
+  /** Whether the run will probably find a free slot after a short wait. */
+  readonly expectsSlot: boolean;
   /** The run is suspended. */
   parked(cached: boolean): void;
   /** The suspended handler needs a grant again. */

@@ -6,17 +6,26 @@ import { describe } from "../failures.js";
 import { handled, Latch } from "../latch.js";
 import type { Init, pb } from "../protocol/index.js";
 import { Run } from "../run/run.js";
+import { now } from "../time.js";
 import { complete, fail, release } from "./grant.js";
 import type { AgentLease } from "./lease.js";
 import { grantKey } from "./messages.js";
 import type { Cached } from "./run-cache.js";
 import type { QueueHandler, Slots } from "./slots.js";
 
+// How long a woken handler stays without progress. It may hold a lock that running ones wait for.
+const STALL_MILLIS = 5000;
+// An older push may have a lease that is nearly over.
+const PUSH_MILLIS_MAX = 1000;
+
 /** One call of a task's handler, through its suspensions, up to the report of its outcome. */
 export class Attempt implements Host, Cached {
   readonly live: Invocation;
   /** A later grant of the task that arrived on the stream. */
   nextGrant?: pb.Grant;
+  /** The outcomes that the cluster has last pushed with a grant. */
+  pushed?: pb.RunOutcomes;
+  #hasResumed = false;
   #stopped = false;
   #adopting = false;
   #wanted = false;
@@ -87,6 +96,10 @@ export class Attempt implements Host, Cached {
     return this.slots.cache.hasRoomForCall;
   }
 
+  get expectsSlot(): boolean {
+    return this.#hasResumed && this.slots.hasSpare;
+  }
+
   get hasTimers(): boolean {
     return this.live.scheduler.timers.hasPending();
   }
@@ -152,22 +165,25 @@ export class Attempt implements Host, Cached {
   async #waitInCache(): Promise<pb.RunOutcomes | undefined> {
     const { live, slots } = this;
     this.lease.drop(grantKey(this.grant));
-    if (!this.#evicted.done) slots.cache.add(this);
+    if (!this.#evicted.done) slots.cache.add(this, live.history.bytes);
+    const parked = now();
+    let patience = Infinity;
     try {
-      while (!(await this.#evicted.wait(Infinity, this.#woken, live.scheduler.closed))) {
+      while (!(await this.#evicted.wait(patience, this.#woken, live.scheduler.closed))) {
         if (live.root.closed) return undefined;
-        // A handler that queued for a slot could hold a lock that the running ones wait for.
+        if (!this.#woken.done) break;
         const inCall = this.pin === Pin.CALL;
-        if (!inCall && !slots.free) break;
+        if (inCall || slots.free) slots.reserve();
+        else if (!(await this.#queueForSlot())) break;
         this.#woken = new Latch();
-        slots.reserve();
         try {
+          if (this.#isPushed && now() - parked < PUSH_MILLIS_MAX) return this.#adopt(this.pushed!);
           const { outcomes } = await this.#resume({ claim: true, seen: live.history.seen });
           if (outcomes.grant.fence) return this.#adopt(outcomes);
         } finally {
           if (this.isParked) slots.release();
         }
-        if (!inCall) break;
+        patience = inCall ? Infinity : STALL_MILLIS;
       }
     } finally {
       slots.cache.remove(this);
@@ -177,6 +193,24 @@ export class Attempt implements Host, Cached {
     await new Promise((resolve) => setImmediate(resolve));
     live.onLate = () => this.#wakePinned();
     return undefined;
+  }
+
+  get #isPushed(): boolean {
+    return (this.pushed?.grant.fence ?? 0) > this.grant.fence;
+  }
+
+  async #queueForSlot(): Promise<boolean> {
+    const { slots } = this;
+    const { closed } = this.live.scheduler;
+    const slot = new Latch();
+    const since = now();
+    slots.resuming.add(slot);
+    // A grant must not wait, because its lease and its timeout are running.
+    while (!(slot.done || closed.done || this.#evicted.done || this.nextGrant || this.#isPushed)) {
+      if (now() - Math.max(since, slots.releasedAt) > STALL_MILLIS) break;
+      await slot.wait(1000, closed, this.#evicted);
+    }
+    return !slots.resuming.delete(slot);
   }
 
   #unwind(): void {
@@ -206,7 +240,7 @@ export class Attempt implements Host, Cached {
     this.#woken = new Latch();
     this.#evicted = new Latch();
     this.#wanted = false;
-    this.#adopting = true;
+    this.#adopting = this.#hasResumed = true;
     if (this.nextGrant && this.nextGrant.fence <= fence) this.nextGrant = undefined;
     // The new grant has its own reservation, of which the handler has used nothing yet.
     const spent = this.live.spent?.map((charge) => ({ ...charge, amount: 0 }));

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { CaxtonError } from "../errors.js";
 import { warn } from "../failures.js";
 import { handled } from "../latch.js";
-import type { pb } from "../protocol/index.js";
+import { MessageType, type pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { hasReason, isTransient } from "../transport/status.js";
 import type { Stream } from "../transport/stream.js";
@@ -12,6 +12,7 @@ import type { AgentLease } from "./lease.js";
 import type { RunCache } from "./run-cache.js";
 import { type Served, Slots } from "./slots.js";
 
+const OUTCOMES = new MessageType<pb.RunOutcomes>("RunOutcomes");
 const UNWIND_MILLIS = 1000;
 const LEVEL_CHECK_MILLIS = 30_000;
 
@@ -24,6 +25,7 @@ export class Intake {
   #stream?: Stream<"StreamGrants">;
   #credit = 0;
   #nextLevelCheck = 0;
+  #warned = false;
   #crediting?: NodeJS.Immediate;
   // The cluster reports no changes while the stream is still opening, so some renewals ask again.
   #refreshes = 0;
@@ -131,10 +133,22 @@ export class Intake {
     if (this.#refreshes-- > 0) for (const attempt of this.#attempts.values()) attempt.refresh();
   }
 
-  #onGrants({ grants, redelivered, cancelled, changed }: pb.StreamGrantsResponse): void {
+  #onGrants(response: pb.StreamGrantsResponse): void {
+    const { grants, redelivered, cancelled, changed, resumed, atLimit } = response;
     if (!redelivered) this.#credit -= grants.length;
     this.#take(grants, redelivered);
     for (const grant of cancelled) this.#holder(grant)?.stop("the run was cancelled");
+    if (atLimit && !this.#warned) {
+      this.#warned = true;
+      warn(
+        `runs of ${this.served.queue} are waiting because this worker is at its concurrency limit ` +
+          `of ${this.served.concurrency}. Raise concurrency, or start more workers`,
+      );
+    }
+    for (const outcomes of resumed.map((each) => OUTCOMES.decode(each))) {
+      const attempt = this.#attempts.get(outcomes.grant.taskId);
+      if (attempt) attempt.pushed = outcomes;
+    }
     for (const run of changed) {
       // Any worker may claim a run that has been evicted from the cache.
       if (!this.#attempts.has(run.taskId)) void handled(this.lease.send({ ...run, resume: {} }));

@@ -1,6 +1,7 @@
 import { Pin } from "../engine/suspension.js";
 
 export const CACHED_RUNS_DEFAULT = 1000;
+export const CACHED_BYTES_DEFAULT = 256 << 20;
 const IDLE_MILLIS = 60_000;
 // The other branches of a run behind a limiter may hold limiters too.
 const BRANCH_MILLIS = 600_000;
@@ -23,8 +24,14 @@ export class RunCache {
   // Only these calls may be evicted, so that a burst of short waits repeats nothing.
   readonly #oldCalls = new Set<Cached>();
   readonly #pinnedMax: number;
+  // The history sizes of the handlers without a call in progress, oldest first.
+  readonly #sizes = new Map<Cached, number>();
+  #bytes = 0;
 
-  constructor(readonly size: number) {
+  constructor(
+    readonly size: number,
+    private readonly bytesMax: number,
+  ) {
     this.#pinnedMax = Math.max(size, CACHED_RUNS_DEFAULT);
   }
 
@@ -32,7 +39,7 @@ export class RunCache {
     return this.#byPin[Pin.CALL]!.size - this.#oldCalls.size < this.#pinnedMax;
   }
 
-  add(run: Cached): void {
+  add(run: Cached, bytes: number): void {
     const { pin } = run;
     const age = () => {
       if (pin === Pin.CALL) this.#oldCalls.add(run);
@@ -42,6 +49,12 @@ export class RunCache {
       run,
       setInterval(age, pin === Pin.BRANCH ? BRANCH_MILLIS : IDLE_MILLIS).unref(),
     );
+    if (pin !== Pin.CALL) {
+      this.#sizes.set(run, bytes);
+      this.#bytes += bytes;
+    }
+    while (this.#bytes > this.bytesMax)
+      (bytes > this.bytesMax ? run : this.#sizes.keys().next().value!).evict();
     for (const oldest of pin === Pin.CALL ? this.#oldCalls : runs.keys()) {
       if (runs.size <= (pin === Pin.NOTHING ? this.size : this.#pinnedMax)) break;
       oldest.evict();
@@ -50,6 +63,8 @@ export class RunCache {
 
   remove(run: Cached): void {
     this.#oldCalls.delete(run);
+    this.#bytes -= this.#sizes.get(run) ?? 0;
+    this.#sizes.delete(run);
     for (const runs of this.#byPin) {
       clearInterval(runs.get(run));
       runs.delete(run);

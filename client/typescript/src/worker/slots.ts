@@ -1,4 +1,6 @@
+import type { Latch } from "../latch.js";
 import type { Run } from "../run/run.js";
+import { now } from "../time.js";
 import type { RunCache } from "./run-cache.js";
 
 /** Returns the stored form of the result. */
@@ -15,14 +17,25 @@ export class Slots {
   draining = false;
   streaming = false;
   stopsAt = Infinity;
+  releasedAt = 0;
+  /** Woken handlers, which get a slot before new tasks do. */
+  readonly resuming = new Set<Latch>();
 
   readonly #waiting: (() => void)[] = [];
+  readonly #size: number;
 
   constructor(
     private unused: number,
     readonly cache: RunCache,
     private readonly onChange: () => void,
-  ) {}
+  ) {
+    this.#size = unused;
+  }
+
+  /** Whether so many slots are free that other runs will hardly take them all soon. */
+  get hasSpare(): boolean {
+    return 2 * this.unused > this.#size;
+  }
 
   get free(): number {
     return Math.max(0, this.unused);
@@ -40,6 +53,12 @@ export class Slots {
   }
 
   release(): void {
+    this.releasedAt = now();
+    const [slot] = this.resuming;
+    if (slot && this.unused >= 0) {
+      this.resuming.delete(slot);
+      return slot.set();
+    }
     this.unused++;
     if (this.unused + this.#waiting.length > 0) this.#waiting.shift()?.();
     this.onChange();

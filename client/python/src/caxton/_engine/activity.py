@@ -186,8 +186,14 @@ class Activity:
                 post(task.get_loop(), task.add_done_callback, _retrieve_exit)
         self.watched, self.closed, self.detours = False, True, None
         self.tasks.clear()
+        if not self._probes and not self._waking:
+            self.detach()
         for thread in self.started:
             vars(thread).pop("_caxton_starter", None)
+
+    def detach(self) -> None:
+        """Without reference cycles, a finished scope costs the garbage collector nothing."""
+        self._on_quiet = _ignore
 
     def stir(self, loop: Any, task: object) -> None:
         if isinstance(task, asyncio.Task):
@@ -214,6 +220,10 @@ class Activity:
         else:
             self._probes.pop(loop, None)
             self._on_quiet()
+
+
+def _ignore() -> None:
+    pass
 
 
 def _retrieve_exit(task: asyncio.Task[Any]) -> None:

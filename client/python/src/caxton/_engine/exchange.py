@@ -43,7 +43,7 @@ class Exchange:
         # Set, and replaced, when items that waited for a budget or a person may succeed.
         self.unblocked: Promise[None] = Promise()
         self.blocked = 0
-        self._journal, self._history, self._lock, self._learn = journal, history, lock, learn
+        self._journal, self._history, self._lock, self.learn = journal, history, lock, learn
         self._queued: deque[tuple[Message, Promise[None]]] = deque()
         self._unwritten: Counter[str] = Counter()
         self._lazy: dict[str, int] = {}
@@ -178,7 +178,7 @@ class Exchange:
                 if known and known.outcome > entry.outcome > 0:
                     continue  # Another thread has recorded a later try meanwhile.
                 # A part of the response would keep the whole batch in memory.
-                self._learn(pb.RecordedEffect.FromString(entry.SerializeToString()))
+                self.learn(pb.RecordedEffect.FromString(entry.SerializeToString()))
             self.through = max(self.through, outcomes.through)
             self.stale |= bool(outcomes.entries) or any(
                 not item.HasField("awaits") for item, _ in done

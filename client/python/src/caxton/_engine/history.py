@@ -17,6 +17,7 @@ def is_passed_marker(entry: Message) -> bool:
 # Ends the key of an entry that withdraws a recorded timeout, or a step that followed it.
 # It is short because a key has at most 128 characters.
 VOID = "/:v"
+_ENTRY_BYTES = 512
 
 
 class History:
@@ -31,6 +32,8 @@ class History:
         # The name of each operation's last pause that took the place of a new attempt.
         self.postponed: dict[str, str] = {}
         self.latest_wall_millis = 0
+        # An estimate of the memory that the entries take.
+        self.bytes = 0
         # The last turn that was recorded before new code added a version marker.
         self.changed_at = 0
         self._ahead: set[int] = set()
@@ -66,6 +69,8 @@ class History:
     def learn(self, entry: Message) -> None:
         if entry.origin.turn and entry.key not in self.entries:
             self._by_scope.setdefault(entry.key[: entry.origin.scope_length], []).append(entry.key)
+        before = self.entries.get(entry.key)
+        self.bytes += len(entry.result) + (-len(before.result) if before else _ENTRY_BYTES)
         self.entries[entry.key] = entry
         self.latest_wall_millis = max(
             self.latest_wall_millis, entry.begun_wall_millis, entry.ended_wall_millis

@@ -19,7 +19,7 @@ from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.output import OutputWriter
-from caxton._engine.places import Place, place
+from caxton._engine.places import START, place
 from caxton._engine.scheduler import Scheduler
 from caxton._engine.scope import Operation, Scope, Waiter, current_scope
 from caxton._engine.substitutions import SubstitutionGuard
@@ -179,7 +179,7 @@ class Invocation:
             current_scope.set(scope),
             current_activity.set(scope.activity),
             worker_loop.set(self.loop),
-            place.set(Place()),
+            place.set(START),
         ]
         try:
             yield
@@ -188,21 +188,13 @@ class Invocation:
                 token.var.reset(token)
 
     @contextlib.contextmanager
-    def holding(self, writes: int = 0) -> Iterator[Promise[None]]:
+    def holding(self) -> Iterator[Promise[None]]:
         """Prevents a suspension or ends one. The promise is set when the run has a grant."""
-        scheduler = self.scheduler
-        with self.lock:
-            scheduler.holds += 1
-            scheduler.writes += writes
-            if not self.journal.held.done:
-                scheduler.advance()
+        self.scheduler.hold(0)
         try:
             yield self.journal.held
         finally:
-            with self.lock:
-                scheduler.holds -= 1
-                scheduler.writes -= writes
-                scheduler.advance()
+            self.scheduler.release(0)
 
     def _write_in_background(self, write: Callable[[], Coroutine[Any, Any, None]]) -> None:
         hold = contextlib.ExitStack()
@@ -238,6 +230,12 @@ class Invocation:
 
     def stop(self, why: str) -> None:
         self.scheduler.close(LeaseLost(why, "LEASE_LOST"))
+
+    def detach(self) -> None:
+        """Breaks the reference cycles of a finished handler, which frees its history at once."""
+        self._host = Host()
+        self.scheduler.detach()
+        self.output.detach()
 
     def scope(self) -> Scope:
         scope = current_scope.get()

@@ -103,7 +103,7 @@ class Journal:
             if after:
                 await after.wait()
             await self.held
-            return await self.send(item)
+            return (await self.send_in_order([item]))[0]
         except CaxtonError as error:
             if self.subject.task_id and isinstance(error, LeaseLost):
                 await self.agent.report_late(self.addressed(item))

@@ -54,6 +54,9 @@ class Stall(Enum):
     # New code has added `DeliveryQueue.marker`, and waiting for it may have changed the order.
     CHANGED = auto()
 
+    # The inherited method is slow, because it is written in Python.
+    __hash__ = object.__hash__
+
 
 T = TypeVar("T", bound=Ticket)
 
@@ -178,6 +181,8 @@ class DeliveryQueue(Generic[T]):
             self._admit(inserted=bool(missing))
             return Stall.IDLE
         number, _, head = heap[0]
+        if not missing and not self._inserted:
+            return self._take(head, in_order=True)
         # An inserted operation comes first in its turn, because the recorded ones may follow it.
         turn = min((each.origin.turn for each in self._inserted), default=number + 1)
         last = min(number, turn - 1)

@@ -12,6 +12,10 @@ _PART_BYTES_MAX = 256 << 10
 _SPANS_MAX = 4_000
 
 
+async def _discard(part: Message) -> None:
+    pass
+
+
 class OutputWriter:
     """Knows who said each range of the text. Code that runs again is compared with its own text."""
 
@@ -42,6 +46,10 @@ class OutputWriter:
         if not parts[-1].spans:
             # The cluster keeps the text of an earlier release only after a part with spans.
             self._flush()
+
+    def detach(self) -> None:
+        if not self._sending:
+            self._send, self._start = _discard, lambda write: None
 
     def has_text(self, prefix: str) -> bool:
         with self._lock:

@@ -43,7 +43,8 @@ class Place(NamedTuple):
     enclosing: tuple[Detour, ...] = ()
 
 
-place: ContextVar[Place] = ContextVar("caxton_place", default=Place())  # noqa: B039
+START = Place()
+place: ContextVar[Place] = ContextVar("caxton_place", default=START)
 
 
 def _digest(text: str) -> str:
@@ -75,4 +76,4 @@ def reach(key: str) -> tuple[Detour, ...]:
 
 
 def _pending(here: Place) -> tuple[Detour, ...]:
-    return tuple(each for each in here.enclosing if not each.cancelled())
+    return here.enclosing and tuple(each for each in here.enclosing if not each.cancelled())

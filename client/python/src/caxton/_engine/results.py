@@ -1,6 +1,5 @@
 """Encodes and records what the code of a step or effect returned."""
 
-import contextlib
 from collections.abc import Callable
 from typing import Any, get_args
 
@@ -41,10 +40,11 @@ class ResultType:
             decoded = self.decode(data)
             for _ in range(_STORE_TRIES):
                 # The call has been made, so its result is worth waiting for the store.
-                with contextlib.suppress(OSError):
+                try:
                     return await live.agent.references.slim(data, self.what), decoded
-                if await live.scheduler.closed.wait(1):
-                    break
+                except OSError:
+                    if await live.scheduler.closed.wait(1):
+                        break
             return await live.agent.references.slim(data, self.what), decoded
         except PayloadError as error:
             raise Unusable(error, (data or _printed(value))[:_KEPT_BYTES_MAX]) from None
@@ -78,11 +78,13 @@ def failed(kind: type[OperationFailed], entry: Message) -> OperationFailed:
 async def write(live: Invocation, operation: Operation, item: Message) -> Message:
     """Sends an intent or an outcome. The history then has the entry as the cluster has it."""
     item.key = key = operation.key
+    last = False
     if not item.HasField("end"):
         item.origin.CopyFrom(operation.origin)
-    with live.holding(writes=1) as held:
+    live.scheduler.hold(1)
+    try:
         if item.HasField("begin"):
-            await held
+            await live.journal.held
             result = await live.journal.send(item)
         else:
             # A replay skips a recorded operation, so what it said must be durable.
@@ -92,7 +94,11 @@ async def write(live: Invocation, operation: Operation, item: Message) -> Messag
         entry = _as_written(operation, item, result) or (await live.journal.read([key]))[0]
         with live.lock:
             live.scheduler.learn(entry)
+        last = item.HasField("step")
         return result
+    finally:
+        # A step ends next, and advances the scheduler then.
+        live.scheduler.release(1, advance=not last)
 
 
 def _as_written(operation: Operation, item: Message, result: Message) -> Message | None:

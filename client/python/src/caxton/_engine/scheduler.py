@@ -94,7 +94,27 @@ class Scheduler:
             if not self._journal.held.done:
                 self._journal.held.fail(LeaseLost("the run is suspended", "LEASE_LOST"))
             self.operations.clear()
+            self._unsettled.clear()
             self.closed.set(None)
+
+    def detach(self) -> None:
+        self._host = suspension.Host()
+        self.root.activity.detach()
+        self.exchange.learn = self._history.learn
+
+    def hold(self, writes: int) -> None:
+        with self.lock:
+            self.holds += 1
+            self.writes += writes
+            if not self._journal.held.done:
+                self.advance()
+
+    def release(self, writes: int, advance: bool = True) -> None:
+        with self.lock:
+            self.holds -= 1
+            self.writes -= writes
+            if advance:
+                self.advance()
 
     def notified(self) -> None:
         with self.lock:
@@ -118,7 +138,8 @@ class Scheduler:
             if not self.writes:
                 # The missing numbers belong to outcomes that have been replaced.
                 self._history.complete_through(self.exchange.through)
-            stalls = {self._deliver(scope) for scope in list(self._unsettled)} - {Stall.IDLE}
+            stalls = set(map(self._deliver, list(self._unsettled)))
+            stalls.discard(Stall.IDLE)
             if self.drained and not (stalls or self.root.running) and self.root.is_idle(False):
                 self.drained.set(None)
             if not self.exchange.in_flight:
@@ -211,7 +232,9 @@ class Scheduler:
             if (left := end - time.monotonic()) > 0:
                 self._wake_in(left)
                 return None, Pin.NOTHING
-        return suspension.terms(root, size, pin, pauses), pin
+        terms = suspension.terms(root, size, pin, pauses)
+        terms.prompt = terms.cached and self._host.expects_slot()
+        return terms, pin
 
     async def _send(self, items: list[Message], pin: Pin) -> None:
         cached = items[0].awaits.suspend.cached

@@ -53,6 +53,10 @@ class Host:
         """If not, a run with a call in progress keeps its grant, which slows the intake."""
         return True
 
+    def expects_slot(self) -> bool:
+        """Whether the run will probably find a free slot after a short wait."""
+        return False
+
     def parked(self, pin: Pin) -> None:
         """The run is suspended, and its handler stays."""
 

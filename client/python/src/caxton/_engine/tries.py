@@ -95,7 +95,7 @@ class Tries:
             if operation.stopped.done:
                 raise Dropped
             scope = operation.inner = Scope(live.history, live.scheduler.advance, operation)
-        state, begun = _guarded_state(live, operation), time.monotonic()
+        state, begun = live.guarded_state and _guarded_state(live, operation), time.monotonic()
         contention.calls.add(operation)
         try:
             if self._limit is None and not detached:
@@ -187,36 +187,48 @@ def _accepts(function: Callable[..., Any], args: tuple[Any, ...]) -> bool:
     return True
 
 
+class _Canceller:
+    """Cancels the task of a try when its operation is stopped."""
+
+    finished = False
+    _thread: Job[Any] | None = None
+
+    def __init__(self, root: Scope, scope: Scope) -> None:
+        self._root, self._scope = root, scope
+        self._task = None if is_blocking() else asyncio.current_task()
+
+    def add_job(self, job: Job[Any]) -> None:
+        self._thread = self._thread or job
+        self._scope.activity.jobs.add(job)
+
+    def __call__(self) -> None:
+        if self._task:
+            post(self._task.get_loop(), self._cancel, self._task)
+
+    def _cancel(self, task: asyncio.Task[Any]) -> None:
+        # A thread continues after a lost lease, so its result may still be recorded.
+        if (thread := self._thread) and self._root.closed:
+            if not thread.done:
+                return thread.on_done(self)
+            if thread.error or not inspect.isawaitable(thread.result()):
+                return None
+        if not self.finished:
+            # The code may catch the cancellation and return part of its result.
+            self._scope.incomplete |= self._scope.closed
+            task.cancel()
+
+
 async def _inside(
     live: Invocation, scope: Scope, function: Callable[..., Any], args: tuple[Any, ...]
 ) -> Any:
-    finished = False
-    threads: list[Job[Any]] = []
-
-    def on_job(job: Job[Any]) -> None:
-        threads.append(job)
-        scope.activity.jobs.add(job)
-
-    def cancel(task: asyncio.Task[Any]) -> None:
-        # A thread continues after a lost lease, so its result may still be recorded.
-        if threads and live.root.closed:
-            if not (thread := threads[0]).done:
-                return thread.on_done(lambda: post(task.get_loop(), cancel, task))
-            if thread.error or not inspect.isawaitable(thread.result()):
-                return None
-        if not finished:
-            # The code may catch the cancellation and return part of its result.
-            scope.incomplete |= scope.closed
-            task.cancel()
-
-    if scope.owner and not is_blocking() and (task := asyncio.current_task()):
-        scope.owner.stopped.on_done(lambda: post(task.get_loop(), cancel, task))
+    assert scope.owner
+    scope.owner.stopped.on_done(canceller := _Canceller(live.root, scope))
     handled = sys.exc_info()[1]
     scope.activity.in_call = True
     detours = scope.activity.detours = Detours(live, scope)
     with live.inside(scope):
         try:
-            result = await invoke(function, *args, on_job=on_job)
+            result = await invoke(function, *args, on_job=canceller.add_job)
             scope.succeeded = not scope.closed
             return result
         except HandlerExit:
@@ -227,5 +239,6 @@ async def _inside(
             detours.failed(error)
             raise
         finally:
-            finished = True
+            canceller.finished = True
+            scope.owner.stopped._forget(canceller)
             await live.finish(scope)

@@ -4,6 +4,7 @@ import asyncio
 import inspect
 from collections.abc import Awaitable, Callable, Coroutine
 from contextvars import Context, ContextVar, copy_context
+from types import FunctionType
 from typing import Any, TypeVar
 
 from caxton._runtime.promise import Promise
@@ -51,6 +52,7 @@ class Job(Promise[T]):
             raise
         except BaseException as error:
             self.fail(error)
+        self._task = None
         _running.discard(self)
 
 
@@ -91,6 +93,8 @@ async def in_thread(function: Callable[..., T], *args: Any) -> T:
 
 
 def is_async(function: Any) -> bool:
+    if type(function) is FunctionType and function.__code__.co_flags & inspect.CO_COROUTINE:
+        return True
     return inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(
         type(function).__call__
     )

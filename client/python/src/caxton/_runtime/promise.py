@@ -95,7 +95,8 @@ class Promise(Generic[T]):
         return self.done
 
     def __await__(self) -> Generator[Any, None, T]:
-        yield from self.wait().__await__()
+        if not self.done:
+            yield from self.wait().__await__()
         return self.result()
 
 

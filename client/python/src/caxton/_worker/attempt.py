@@ -1,6 +1,7 @@
 """One call of a task's handler, through its suspensions, up to the report of its outcome."""
 
 import asyncio
+import time
 
 from caxton import _trace
 from caxton._engine.invocation import Invocation
@@ -18,6 +19,10 @@ from caxton.run.run import Run
 
 # How long a handler whose attempt has ended may run its finally blocks before it is cancelled.
 _UNWIND_SECONDS = 5
+# How long a woken handler stays without progress. It may hold a lock that running ones wait for.
+_STALL_SECONDS = 5
+# An older push may have a lease that is nearly over.
+_PUSH_SECONDS_MAX = 1
 
 
 class Attempt(Host):
@@ -29,6 +34,9 @@ class Attempt(Host):
         self.is_parked = False
         # A later grant of the task that arrived on the stream.
         self.next_grant: Message | None = None
+        # The outcomes that the cluster has last pushed with a grant.
+        self.pushed: Message | None = None
+        self._first_fence = grant.fence
         self._lease, self._slots = lease, slots
         self._held = HeldGrant(lease, grant)
         subject = pb.RunItem(task_id=grant.task_id, fence=grant.fence)
@@ -74,6 +82,8 @@ class Attempt(Host):
             if self.job and not self.job.done:
                 scheduler.close(Suspended())
                 asyncio.get_running_loop().call_later(_UNWIND_SECONDS, self.job.cancel)
+            elif scheduler.closed.done:
+                self._live.detach()
 
     async def _take_turn(self) -> None:
         self._has_turn = await self._slots.running.acquire()
@@ -98,6 +108,9 @@ class Attempt(Host):
 
     def has_room_for_call(self) -> bool:
         return not self._slots.cache or self._slots.cache.has_room_for_call()
+
+    def expects_slot(self) -> bool:
+        return self.grant.fence != self._first_fence and self._slots.has_spare()
 
     def parked(self, pin: Pin) -> None:
         self.is_parked, self._pin = True, pin
@@ -175,21 +188,18 @@ class Attempt(Host):
         live, cache = self._live, self._slots.cache
         assert cache
         self._held.drop()
-        cache.add(self._evict, self._pin, live.root.activity.has_timers())
+        cache.add(self._evict, self._pin, live.root.activity.has_timers(), live.history.bytes)
+        parked, patience = time.monotonic(), None
         pinned = self._pin is not Pin.NOTHING
         try:
             while self._pin is Pin.CALL or not self._slots.draining:
-                await self._woken.wait_or(live.scheduler.closed, self._evicted)
-                if live.scheduler.closed.done or self._evicted.done:
-                    break
-                # A handler that queued for a slot could hold a lock that the running ones wait for.
-                if self._pin is not Pin.CALL and self._slots.free <= 0:
+                await self._woken.wait_or(live.scheduler.closed, self._evicted, seconds=patience)
+                if self._is_leaving() or not self._woken.done or not await self._take_slot():
                     break
                 self._woken = Promise()
-                if outcomes := await self._claim():
+                if outcomes := await self._claim(time.monotonic() - parked):
                     return outcomes
-                if self._pin is not Pin.CALL:
-                    break
+                patience = None if self._pin is Pin.CALL else _STALL_SECONDS
             live.scheduler.close(Suspended())
             if self._wanted or self._woken.done:
                 await self._resume()
@@ -199,13 +209,34 @@ class Attempt(Host):
         finally:
             cache.remove(self._evict)
 
-    async def _claim(self) -> Message | None:
-        self._slots.take_without_credit()
+    def _is_leaving(self) -> bool:
+        return self._live.scheduler.closed.done or self._evicted.done
+
+    def _unused_push(self) -> Message | None:
+        return self.pushed if self.pushed and self.pushed.grant.fence > self.grant.fence else None
+
+    async def _take_slot(self) -> bool:
+        slots, since = self._slots, time.monotonic()
+        if self._pin is Pin.CALL or slots.free > 0:
+            slots.take_without_credit()
+            return True
+        slot: Promise[None] = Promise()
+        slots.resuming[slot] = None
+        # A grant must not wait, because its lease and its timeout are running.
+        while not (slot.done or self._is_leaving() or self.next_grant or self._unused_push()):
+            if time.monotonic() - max(since, slots.released_at) > _STALL_SECONDS:
+                break
+            await slot.wait_or(self._live.scheduler.closed, self._evicted, seconds=1)
+        slots.resuming.pop(slot, None)
+        return slot.done
+
+    async def _claim(self, waited: float) -> Message | None:
         try:
             # Only a call in progress resumes without a free slot, and it must not wait for one.
             if self._slots.free >= 0:
                 await self._take_turn()
-            outcomes = await self._resume(claim=True, seen=self._live.history.seen)
+            pushed = self._unused_push() if waited < _PUSH_SECONDS_MAX else None
+            outcomes = pushed or await self._resume(claim=True, seen=self._live.history.seen)
             if outcomes.HasField("grant"):
                 self._adopt(outcomes.grant)
                 return outcomes

@@ -46,6 +46,7 @@ class Intake:
         self._stream: Stream | None = None
         self._credit = self._reopened = 0
         self._next_level_check = 0.0
+        self._warned = False
         lease.held, lease.on_renewed = self._held, self._on_renewed
         self._reader = start_io(self._read())
         lease.ended.on_done(lambda: post(io_loop(), self._stop, "the worker's lease has ended"))
@@ -148,6 +149,17 @@ class Intake:
             self._credit -= len(response.grants)
         self._take(response.grants, response.redelivered)
         self._lose(response.cancelled, "the run was cancelled")
+        if response.at_limit and not self._warned:
+            self._warned = True
+            log.warning(
+                "runs of %s are waiting because this worker is at its concurrency limit of %d. "
+                "Raise concurrency, or start more workers",
+                ", ".join(self._queues),
+                self._served.concurrency,
+            )
+        for outcomes in map(pb.RunOutcomes.FromString, response.resumed):
+            if attempt := self._attempts.get(outcomes.grant.task_id):
+                attempt.pushed = outcomes
         for run in response.changed:
             attempt = self._attempts.get(run.task_id)
             if not attempt:

@@ -2,12 +2,14 @@
 
 import asyncio
 import math
+import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
 from caxton._engine.invocation import Invocation
 from caxton._engine.observer import Observer
 from caxton._protocol import Message
+from caxton._runtime import Promise
 from caxton._worker.run_cache import RunCache
 from caxton.run.run import Run
 
@@ -31,16 +33,27 @@ class Slots:
         self.cache, self.observe, size = cache, served.observe, served.concurrency
         # Resumed and redelivered grants need no credit, so credit alone is no bound.
         self.running = asyncio.Semaphore(size)
-        self.free = size
+        self.free = self._size = size
+        self.released_at = 0.0
+        # Woken handlers, which get a slot before new tasks do.
+        self.resuming: dict[Promise[None], None] = {}
         self.stops_at = math.inf
         self.draining = self.streaming = False
         self._on_change = on_change
+
+    def has_spare(self) -> bool:
+        """Whether so many slots are free that other runs will hardly take them all soon."""
+        return 2 * self.free > self._size
 
     def take_without_credit(self) -> None:
         self.free -= 1
         asyncio.get_running_loop().call_soon(self._on_change)
 
     def release(self) -> None:
+        self.released_at = time.monotonic()
+        if self.resuming and self.free >= 0:
+            del self.resuming[slot := next(iter(self.resuming))]
+            return slot.set(None)
         self.free += 1
         # Handlers that end in the same iteration share one message.
         asyncio.get_running_loop().call_soon(self._on_change)

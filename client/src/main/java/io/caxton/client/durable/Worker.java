@@ -109,6 +109,7 @@ public final class Worker implements AutoCloseable {
     // thread.
     private int cachedRuns =
         Runtime.version().feature() < 24 ? 0 : CachedHandler.CACHED_RUNS_DEFAULT;
+    private long cachedBytes = CachedHandler.CACHED_BYTES_DEFAULT;
     private Consumer<AgentBuilder> options =
         agent -> agent.concurrency(64).onAttemptEnd(Worker::logFailure);
 
@@ -185,6 +186,15 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
+    /** Limits the total size of those runs' histories for each workflow; 256 MiB by default. */
+    public Builder cachedBytes(long bytes) {
+      if (bytes < 0) {
+        throw new IllegalArgumentException("cachedBytes is " + bytes + ", but must be at least 0");
+      }
+      cachedBytes = bytes;
+      return this;
+    }
+
     /** Sets how long closing waits for handlers before it interrupts them; 10 s by default. */
     public Builder closeGrace(Duration length) {
       return with(agent -> agent.closeGrace(length));
@@ -233,7 +243,8 @@ public final class Worker implements AutoCloseable {
               .id(name + '-' + UUID.randomUUID().toString().substring(24))
               .queues(queue)
               .handler(
-                  new CachedHandler(task -> worker.handle(served.handler(), task), cachedRuns));
+                  new CachedHandler(
+                      task -> worker.handle(served.handler(), task), cachedRuns, cachedBytes));
       options.accept(agent);
       return agent.start();
     }

@@ -52,6 +52,7 @@ import io.caxton.v1.SessionsGrpc;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -202,7 +203,7 @@ public final class Api implements AutoCloseable {
             new SchedulesService(writes, calls),
             new SagasService(calls),
             new IncidentsService(reads),
-            new RunsService(reads, bodies),
+            new RunsService(reads, bodies, claims),
             new QuestionsService(calls),
             new AccessService(calls),
             new GroupsService(reads),
@@ -271,6 +272,7 @@ public final class Api implements AutoCloseable {
     lists.forgetOld();
     recent.look();
     quotas.look();
+    pushes.look();
   }
 
   private static WaitingClaims.Ready ready(LiveState state, Writes writes) {
@@ -323,7 +325,9 @@ public final class Api implements AutoCloseable {
       case Effect.AgentFree free -> claims.agentFree(free.fleet(), free.agentId());
       case Effect.TaskEnded ended -> waiters.ended(ended.fleet(), ended.taskId());
       case Effect.GrantCancelled cancelled -> pushes.cancelled(cancelled);
-      case Effect.RunChanged changed -> pushes.changed(changed);
+      case Effect.RunChanged changed -> pushes.changed(changed, Optional.empty());
+      case Effect.RunResumed resumed ->
+          pushes.changed(resumed.run(), Optional.of(resumed.outcomes()));
       case Effect.Resumed resumed -> claims.lines().lookEverywhere();
       case Effect.AgentLost nothingForCallers -> {}
       case Effect.TaskMoved moved -> traces.moved(moved);

@@ -30,6 +30,7 @@ final class CommandCalls implements BindableService {
   static final Set<RequestCase> SERVED =
       Set.of(
           RequestCase.SUBMIT_TASKS,
+          RequestCase.ADVANCE_RUNS,
           RequestCase.CLAIM_TASKS,
           RequestCase.RECEIVE_MESSAGES,
           RequestCase.BEGIN_RECOVERY,

@@ -3,8 +3,10 @@ package io.caxton.server.grpc;
 import com.google.protobuf.ByteString;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.Reads;
+import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.grpc.stream.BodyStreams;
 import io.caxton.server.grpc.stream.PartSource;
+import io.caxton.server.grpc.wait.WaitingClaims;
 import io.caxton.server.read.PinnedLists;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
@@ -13,6 +15,8 @@ import io.caxton.state.run.HistoryReads;
 import io.caxton.state.run.RunReads;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.view.State;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.AdvanceRunsResponse;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.GetRunResponse;
@@ -36,10 +40,17 @@ import java.util.stream.Stream;
 final class RunsService extends RunsGrpc.RunsImplBase {
   private final Reads reads;
   private final BodyStreams bodies;
+  private final WaitingClaims claims;
 
-  RunsService(Reads reads, BodyStreams bodies) {
+  RunsService(Reads reads, BodyStreams bodies, WaitingClaims claims) {
     this.reads = reads;
     this.bodies = bodies;
+    this.claims = claims;
+  }
+
+  @Override
+  public void advanceRuns(AdvanceRunsRequest request, StreamObserver<AdvanceRunsResponse> call) {
+    UnaryReplies.send(call, () -> claims.advance(request));
   }
 
   @Override

@@ -177,7 +177,9 @@ final class TasksService extends TasksGrpc.TasksImplBase {
                   : OptionalInt.empty();
           Predicate<Agent> elsewhere =
               agent -> streams.servesOnlyOtherQueues(request.getFleet(), agent, task.getQueue());
-          return TaskExplanation.of(state, request.getFleet(), task, waiting, elsewhere).toBuilder()
+          Predicate<Agent> full = agent -> streams.isFull(request.getFleet(), agent);
+          return TaskExplanation.of(state, request.getFleet(), task, waiting, elsewhere, full)
+              .toBuilder()
               .setInfo(info)
               .build();
         });

@@ -29,6 +29,8 @@ import io.caxton.v1.ReleaseTasksRequest;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SessionsGrpc;
+import io.caxton.v1.Signal;
+import io.caxton.v1.SignalTasksRequest;
 import io.caxton.v1.StreamGrantsRequest;
 import io.caxton.v1.StreamGrantsResponse;
 import io.caxton.v1.SubmitTasksRequest;
@@ -95,7 +97,8 @@ final class TrainingLoad {
                     .setEpoch(epoch)
                     .addQueues(PUSHED)
                     .addQueues(WORKFLOWS)
-                    .setCredit(1_000))
+                    .setCredit(1_000)
+                    .setPushChanges(true))
             .build());
     TrainingStream calls = new TrainingStream(channel);
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
@@ -114,6 +117,7 @@ final class TrainingLoad {
       claimed.stream().findFirst().ifPresent(this::read);
       tasks.completeTasks(completion(claimed));
       suspendAndResume();
+      takeTurns(calls, stream);
       tasks.countTasks(
           CountTasksRequest.newBuilder().setFilter(TaskFilter.newBuilder().setQueue(DEEP)).build());
     }
@@ -186,6 +190,40 @@ final class TrainingLoad {
                 .setAnswer("yes")
                 .build());
     tasks.completeTasks(completion(claim(ASKING)));
+  }
+
+  private void takeTurns(TrainingStream calls, StreamObserver<StreamGrantsRequest> stream) {
+    // No stream serves this queue, so no other claim gets the woken run.
+    tasks.submitTasks(
+        SubmitTasksRequest.newBuilder()
+            .setCall(next())
+            .addTasks(NewTask.newBuilder().setQueue(ASKING).setLeaseMillis(2 * SECONDS_MAX * 1_000))
+            .build());
+    Grant first = claim(ASKING).getLast();
+    TrainingTurns turns =
+        new TrainingTurns(
+            item ->
+                calls
+                    .send(
+                        RunsGrpc.getAdvanceRunsMethod(),
+                        AdvanceRunsRequest.newBuilder()
+                            .setCall(next())
+                            .setAgentId(AGENT)
+                            .setEpoch(epoch)
+                            .addItems(item)
+                            .build())
+                    .join()
+                    .getResults(0),
+            () -> tasks.completeTasks(completion(granted(stream, 1))),
+            () ->
+                RunsGrpc.newBlockingStub(channel)
+                    .signalTasks(
+                        SignalTasksRequest.newBuilder()
+                            .setCall(next())
+                            .addSignals(
+                                Signal.newBuilder().setTaskId(first.getTaskId()).setName("reply"))
+                            .build()));
+    tasks.completeTasks(completion(List.of(turns.run(first, PUSHED))));
   }
 
   private void read(Grant grant) {

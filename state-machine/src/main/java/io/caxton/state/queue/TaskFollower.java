@@ -37,4 +37,9 @@ public interface TaskFollower {
   default Optional<Agent> notifyOwner(Fleet fleet, Task task) {
     return Optional.empty();
   }
+
+  /** Whether the task was granted unasked, and its agent may have ended before that. */
+  default boolean mayBeUnseen(Fleet fleet, Task granted) {
+    return false;
+  }
 }

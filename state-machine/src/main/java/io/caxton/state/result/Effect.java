@@ -2,6 +2,7 @@ package io.caxton.state.result;
 
 import io.caxton.v1.Agent;
 import io.caxton.v1.PlannedTask;
+import io.caxton.v1.RunOutcomes;
 import io.caxton.v1.Task;
 import java.util.List;
 
@@ -32,6 +33,9 @@ public sealed interface Effect {
   /** A run that this agent holds or has cached can continue, or has gone elsewhere. */
   record RunChanged(String fleet, String agentId, long epoch, String taskId, long fence)
       implements Effect {}
+
+  /** The same for a cached run that already has a new grant. */
+  record RunResumed(RunChanged run, RunOutcomes outcomes) implements Effect {}
 
   /** The agent's epoch and all before it are over: close its grant streams. */
   record EpochEnded(String fleet, String agentId, long epoch) implements Effect {}

@@ -63,6 +63,9 @@ final class AdvanceRuns {
     this.runs = runs;
     waitItems = new WaitItems(replica, waits, questions, runs);
     awaitItems = new AwaitItems(replica, waits, runs, grants);
+    waits
+        .suspensions()
+        .onPromptWake(new PromptResumes(replica, waits.suspensions(), runs, awaitItems)::resume);
   }
 
   Reply apply(AdvanceRunsRequest request) {

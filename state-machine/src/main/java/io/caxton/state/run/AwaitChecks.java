@@ -74,6 +74,9 @@ final class AwaitChecks {
     if (suspend.getExclusive() && !suspend.getCached()) {
       checks.fail(terms, "exclusive", "true", "it requires cached");
     }
+    if (suspend.getPrompt() && !suspend.getCached()) {
+      checks.fail(terms, "prompt", "true", "it requires cached");
+    }
     if (ofMessage && (suspend.getCached() || suspend.getProvisionalMillis() != 0)) {
       checks.fail(path, "suspend", "cached or provisional", "that applies only to tasks");
     }

@@ -67,7 +67,9 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
       if (!blocked || !awaits.getSuspend().getReason().isEmpty()) {
         waits.add(fleet, subject, describe(fleet, run.getId(), awaits), 0);
       }
-      waits.suspensions().begin(fleet, subject, agent, item.getFence(), awaits.getSuspend());
+      waits
+          .suspensions()
+          .begin(fleet, subject, agent, item.getFence(), awaits.getSuspend(), awaits.getSeen());
       if (!item.hasMessage()) {
         grants.release(fleet, fleet.tasks().get(subject));
       }
@@ -105,6 +107,12 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
     }
     ResumeRun resume = item.getResume();
     RunResult.Builder result = RunResult.newBuilder().setRunId(task.getRunId());
+    if (!resume.getClaim()
+        && TaskPhase.isGranted(task)
+        && task.getFence() == own.get().getPromptFence()) {
+      grants.release(fleet, task);
+      return result;
+    }
     if (resume.getDelayMillis() != 0) {
       waits.suspensions().evict(fleet, id, own.get(), resume.getDelayMillis());
       return result;
@@ -134,6 +142,11 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
 
   private RunOutcomes.Builder outcomes(
       Fleet fleet, StoredRunOrBuilder run, int seen, int replyBytes) {
+    return outcomes(fleet, run, seen, replyBytes, Entries.REPLY_BYTES_MAX);
+  }
+
+  RunOutcomes.Builder outcomes(
+      Fleet fleet, StoredRunOrBuilder run, int seen, int replyBytes, int entryBytes) {
     RunOutcomes.Builder outcomes = RunOutcomes.newBuilder().setLast(run.getOutcomes());
     if (seen < run.getOutcomes()) {
       byte[] prefix = HistoryKeys.outcomes(run.getId()).build();
@@ -146,7 +159,7 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
               .iterator();
       int bytes = 0;
       while (entries.hasNext()) {
-        RecordedEffect entry = Entries.forReply(replica.work().read(entries.next()));
+        RecordedEffect entry = Entries.within(entryBytes, replica.work().read(entries.next()));
         outcomes.addEntries(entry);
         bytes += entry.getSerializedSize();
         if (bytes >= replyBytes || replica.work().isExhausted()) {

@@ -16,7 +16,7 @@ import java.util.Locale;
 /** Classifies the entries of a run's history, and turns them into results. */
 final class Entries {
   /** Replies are stored for deduplication, so larger content is read separately. */
-  private static final int REPLY_BYTES_MAX = 1 << 10;
+  static final int REPLY_BYTES_MAX = 1 << 10;
 
   private Entries() {}
 
@@ -93,11 +93,13 @@ final class Entries {
   }
 
   static RunResult.Builder reply(RecordedEffect entry) {
-    return RunResult.newBuilder().setChildId(entry.getChildId()).setEffect(forReply(entry));
+    return RunResult.newBuilder()
+        .setChildId(entry.getChildId())
+        .setEffect(within(REPLY_BYTES_MAX, entry));
   }
 
-  static RecordedEffect forReply(RecordedEffect entry) {
-    return entry.getSerializedSize() <= REPLY_BYTES_MAX ? entry : withoutContent(entry);
+  static RecordedEffect within(int bytes, RecordedEffect entry) {
+    return entry.getSerializedSize() <= bytes ? entry : withoutContent(entry);
   }
 
   static String waitsFor(RecordedEffect entry) {

@@ -219,6 +219,18 @@ public final class RunStore implements TaskFollower {
     }
   }
 
+  @Override
+  public boolean mayBeUnseen(Fleet fleet, Task granted) {
+    return waits
+        .suspensions()
+        .find(fleet, granted.getId())
+        .filter(
+            terms ->
+                terms.getPromptFence() == granted.getFence()
+                    && terms.getPromptEntries() == rows.get(fleet, granted.getRunId()).getEffects())
+        .isPresent();
+  }
+
   /** The intents of a current grant stay in progress. */
   private void abandonCachedEffects(Fleet fleet, String taskId) {
     Task task = tasks.read(fleet, taskId);

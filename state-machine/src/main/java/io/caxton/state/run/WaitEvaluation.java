@@ -2,6 +2,7 @@ package io.caxton.state.run;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.hash.Hash64;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Settles the sleeps, signals and joins that a handler waits for, at one moment. They are evaluated
@@ -31,6 +33,9 @@ final class WaitEvaluation {
 
   /** What one index lookup counts toward the work limit. */
   static final int LOOKUP_BYTES = 256;
+
+  private static final int LARGE_JOIN_MEMBERS = 64;
+  private static final int BLOCKER_PROBES_MAX = 256;
 
   private final Replica replica;
   private final EffectStore effects;
@@ -59,7 +64,7 @@ final class WaitEvaluation {
 
   /** Returns whether the entry is settled now. */
   boolean settle(String key) {
-    return recorded(key).isPresent() || !Entries.isWaiting(settle(find(key)));
+    return recorded(key).isPresent() || (!isBlocked(key) && !Entries.isWaiting(settle(find(key))));
   }
 
   RecordedEffect settle(RecordedEffect entry) {
@@ -87,7 +92,9 @@ final class WaitEvaluation {
       if (recorded(key).isPresent()) {
         return true;
       }
-      ready(find(key)).ifPresent(ready::add);
+      if (!isBlocked(key)) {
+        ready(find(key)).ifPresent(ready::add);
+      }
     }
     ready.sort(EARLIEST);
     for (int i = 0; i < ready.size(); i++) {
@@ -125,6 +132,7 @@ final class WaitEvaluation {
         break;
       }
     }
+    chooseBlocker(join, settled);
     if (settled == join.getMembersSettled()) {
       return join;
     }
@@ -137,6 +145,53 @@ final class WaitEvaluation {
                 settled == join.getMembersCount()
                     ? EffectState.EFFECT_STATE_DONE
                     : EffectState.EFFECT_STATE_WAITING));
+  }
+
+  /**
+   * A large join is read again only when one of its children has ended. A pseudo-random choice
+   * makes that happen about log n times, in whatever order they end.
+   */
+  private void chooseBlocker(RecordedEffect join, int settled) {
+    if (!replica.progress().hasSafeguards()) {
+      return;
+    }
+    String prefix = join.getKey() + ' ';
+    List<String> others =
+        run.getJoinBlockersList().stream().filter(each -> !each.startsWith(prefix)).toList();
+    run.clearJoinBlockers().addAllJoinBlockers(others);
+    int left = join.getMembersCount() - settled;
+    if (join.getMembersCount() < LARGE_JOIN_MEMBERS
+        || left == 0
+        || !isRunningChild(join.getMembers(settled))) {
+      return;
+    }
+    long seed = Hash64.mix(replica.progress().position()) + run.getOutcomes();
+    run.addJoinBlockers(
+        prefix
+            + IntStream.range(0, Math.min(left, BLOCKER_PROBES_MAX))
+                .takeWhile(probe -> !replica.work().isExhausted())
+                .mapToObj(
+                    probe ->
+                        join.getMembers(settled + Math.floorMod(Hash64.mix(seed + probe), left)))
+                .filter(this::isRunningChild)
+                .findFirst()
+                .orElse(join.getMembers(settled)));
+  }
+
+  private boolean isRunningChild(String key) {
+    if (recorded(key).isPresent()) {
+      return false;
+    }
+    RecordedEffect entry = find(key);
+    return entry.getKind() == EntryKind.ENTRY_KIND_CHILD && Entries.isWaiting(entry);
+  }
+
+  private boolean isBlocked(String join) {
+    return run.getJoinBlockersList().stream()
+        .anyMatch(
+            each ->
+                each.startsWith(join + ' ')
+                    && recorded(each.substring(join.length() + 1)).isEmpty());
   }
 
   private RecordedEffect consume(RecordedEffect entry, Ready ready) {

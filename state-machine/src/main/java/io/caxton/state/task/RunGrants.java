@@ -29,6 +29,24 @@ public final class RunGrants {
     returns.release(FleetQueues.of(fleet).get(task.getQueue()), task, 0);
   }
 
+  /**
+   * Whether the end of the agent would come before any other end of a grant, and may then repeat
+   * the attempt.
+   */
+  public boolean mayGoUnseen(Fleet fleet, Task task, Agent agent) {
+    QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
+    return Leases.until(
+                replica.progress().tick(),
+                task.getGrantedLeaseMillis(),
+                replica.progress().tick(),
+                task)
+            > agent.getLeaseUntilTick()
+        && Backoff.atLevel(
+                    replica.progress().featureLevel(), task.getRetry(), queue.policy().retry())
+                .attemptsMax()
+            > 1;
+  }
+
   /** Grants a woken task ahead of others with its priority, if every limit of a claim allows it. */
   public void regrant(Fleet fleet, Task task, Agent agent) {
     Progress now = replica.progress();

@@ -33,18 +33,23 @@ public final class TaskReturns {
     this.compensations = compensations;
   }
 
-  /** All tasks that run at the agent go back, each charged an attempt. */
+  /** All tasks that run at the agent go back, each charged an attempt if the agent knew of it. */
   public List<PlannedTask> returnAll(Fleet fleet, Agent agent, FailureCause cause) {
     List<PlannedTask> returned = new ArrayList<>();
     for (String taskId : FleetTasks.of(fleet).at(agent.getId()).runningIds()) {
       Task task = fleet.tasks().get(taskId);
-      TaskState after = charge(FleetQueues.of(fleet).get(task.getQueue()), task, cause, "", false);
+      QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
+      boolean unseen = tasks.followers().stream().anyMatch(each -> each.mayBeUnseen(fleet, task));
+      TaskState after =
+          unseen
+              ? release(queue, interrupt(fleet, task), 0)
+              : charge(queue, task, cause, "", false);
       returned.add(
           PlannedTask.newBuilder()
               .setTaskId(task.getId())
               .setQueue(task.getQueue())
               .setFate(fate(fleet, task, after))
-              .setAttemptsCharged(task.getAttemptsCharged() + 1)
+              .setAttemptsCharged(task.getAttemptsCharged() + (unseen ? 0 : 1))
               .setStateBefore(task.getState())
               .build());
     }

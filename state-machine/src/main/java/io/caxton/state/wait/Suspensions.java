@@ -26,6 +26,9 @@ import java.util.function.BiConsumer;
 public final class Suspensions implements TaskFollower {
   private static final long OFFER_MILLIS = 2_000;
 
+  /** An agent that has suspended a run so recently is very likely still there. */
+  private static final long PROMPT_MILLIS = 200;
+
   /** How often a run with more waits than the table keeps is woken to check them. */
   private static final long OVERFLOW_MILLIS = 60_000;
 
@@ -33,6 +36,7 @@ public final class Suspensions implements TaskFollower {
   private final IndexedRows<StoredWait> rows;
   private final Waits waits;
   private BiConsumer<Fleet, String> abandonEffects = (fleet, taskId) -> {};
+  private BiConsumer<Fleet, String> resumePromptly = this::notifyAgent;
 
   Suspensions(Replica replica, IndexedRows<StoredWait> rows, Waits waits) {
     this.replica = replica;
@@ -52,6 +56,11 @@ public final class Suspensions implements TaskFollower {
     abandonEffects = listener;
   }
 
+  /** The listener gets an offered task at the end of the command, and must tell its agent. */
+  public void onPromptWake(BiConsumer<Fleet, String> listener) {
+    resumePromptly = listener;
+  }
+
   public Optional<StoredSuspension> find(Fleet fleet, String subject) {
     return row(fleet, subject).map(StoredWait::getSuspension);
   }
@@ -60,7 +69,7 @@ public final class Suspensions implements TaskFollower {
     return Optional.ofNullable(rows.get(fleet, WaitKeys.suspensionId(subject)));
   }
 
-  public void begin(Fleet fleet, String subject, Agent agent, long fence, Suspend terms) {
+  public void begin(Fleet fleet, String subject, Agent agent, long fence, Suspend terms, int seen) {
     if (find(fleet, subject)
         .filter(last -> last.getCached() && !isOf(last, agent.getId(), agent.getEpoch()))
         .isPresent()) {
@@ -81,6 +90,8 @@ public final class Suspensions implements TaskFollower {
               .setFence(fence)
               .setCached(terms.getCached())
               .setExclusive(terms.getExclusive())
+              .setPromptUntilTick(terms.getPrompt() ? replica.progress().tick() + PROMPT_MILLIS : 0)
+              .setSeen(seen)
               .setProvisionalWallMillis(after(terms.getProvisionalMillis()))
               .setDueWallMillis(after(wakeMillis)));
     }
@@ -112,12 +123,16 @@ public final class Suspensions implements TaskFollower {
               fleet,
               subject,
               terms.toBuilder().setOffered(true).setDueWallMillis(after(OFFER_MILLIS)));
-          notifyAgent(fleet, subject, terms);
+          if (replica.progress().tick() < terms.getPromptUntilTick()) {
+            replica.afterwards(() -> resumePromptly.accept(fleet, subject));
+          } else {
+            notifyAgent(fleet, subject, terms);
+          }
         });
     return cached.isPresent();
   }
 
-  private static boolean takesWork(Fleet fleet, StoredSuspension terms) {
+  public static boolean takesWork(Fleet fleet, StoredSuspension terms) {
     return AgentGuard.checkActive(fleet, fleet.name(), terms.getAgentId(), terms.getEpoch())
             .isEmpty()
         && fleet.agents().get(terms.getAgentId()).getState() != AgentState.AGENT_STATE_DRAINING;
@@ -128,7 +143,11 @@ public final class Suspensions implements TaskFollower {
     put(
         fleet,
         taskId,
-        terms.toBuilder().clearOffered().clearDueWallMillis().clearProvisionalWallMillis());
+        terms.toBuilder()
+            .clearOffered()
+            .clearPromptUntilTick()
+            .clearDueWallMillis()
+            .clearProvisionalWallMillis());
     Task task = replica.work().read(fleet.tasks().get(taskId));
     if (!TaskPhase.isGranted(task) && !task.getWaitsFor().isEmpty()) {
       waits.clear(fleet, taskId);
@@ -231,12 +250,17 @@ public final class Suspensions implements TaskFollower {
     }
   }
 
+  public void notifyAgent(Fleet fleet, String taskId) {
+    find(fleet, taskId).ifPresent(terms -> notifyAgent(fleet, taskId, terms));
+  }
+
   private void notifyAgent(Fleet fleet, String taskId, StoredSuspension terms) {
-    replica
-        .output()
-        .add(
-            new Effect.RunChanged(
-                fleet.name(), terms.getAgentId(), terms.getEpoch(), taskId, terms.getFence()));
+    replica.output().add(changed(fleet, taskId, terms));
+  }
+
+  public static Effect.RunChanged changed(Fleet fleet, String taskId, StoredSuspension terms) {
+    return new Effect.RunChanged(
+        fleet.name(), terms.getAgentId(), terms.getEpoch(), taskId, terms.getFence());
   }
 
   private void put(Fleet fleet, String subject, StoredSuspension.Builder terms) {

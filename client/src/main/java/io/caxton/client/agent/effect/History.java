@@ -20,6 +20,11 @@ import java.util.stream.IntStream;
 
 /** The entries of a run that one invocation of its handler knows. */
 final class History {
+  private static final int ENTRY_BYTES = 512;
+
+  /** An estimate of the memory that the entries take. */
+  long bytes;
+
   /** May be read without the lock. */
   final Map<String, RecordedEffect> entries = new ConcurrentHashMap<>();
 
@@ -101,9 +106,15 @@ final class History {
         && !entries.containsKey(entry.getKey().substring(0, length - 1));
   }
 
+  private static int size(RecordedEffect entry) {
+    return entry == null ? 0 : ENTRY_BYTES + entry.getResult().size();
+  }
+
   void learn(RecordedEffect entry) {
     String key = entry.getKey();
-    if (entries.put(key, entry) == null && entry.getOrigin().getTurn() > 0) {
+    RecordedEffect before = entries.put(key, entry);
+    bytes += size(entry) - size(before);
+    if (before == null && entry.getOrigin().getTurn() > 0) {
       byScope
           .computeIfAbsent(
               key.substring(0, entry.getOrigin().getScopeLength()), unused -> new ArrayList<>())

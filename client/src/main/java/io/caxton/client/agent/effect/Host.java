@@ -40,6 +40,11 @@ public interface Host {
     return true;
   }
 
+  /** Whether the run will probably find a free slot after a short wait. */
+  default boolean expectsSlot() {
+    return false;
+  }
+
   /** The suspended handler needs a grant again. This must not block. */
   default void wanted() {}
 

@@ -172,6 +172,12 @@ public final class Scheduler {
     }
   }
 
+  public long historyBytes() {
+    synchronized (live.lock) {
+      return live.history.bytes;
+    }
+  }
+
   public boolean isClosed() {
     return closed.isDone();
   }

@@ -102,6 +102,7 @@ final class Suspension {
       // The handler may have given work to a pool that it did not create.
       terms.setProvisionalMillis(UNSEEN_THREADS_MILLIS);
     }
+    terms.setPrompt(terms.getCached() && live.host.expectsSlot());
     pause.ifPresent(
         each ->
             terms.setReason(

@@ -7,6 +7,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.StreamGrantsResponse;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Keeps a grant stream open at whoever leads, with credit for the free slots. */
 final class GrantIntake {
@@ -17,6 +18,7 @@ final class GrantIntake {
   private static final long REFRESH_MILLIS = 1_000;
 
   private final AgentLife agent;
+  private final AtomicBoolean warned = new AtomicBoolean();
   private volatile boolean pushChanges = true;
 
   // Guarded by this.
@@ -139,6 +141,13 @@ final class GrantIntake {
     public void onGrants(StreamGrantsResponse response) {
       received();
       response.getCancelledList().forEach(grant -> agent.runs().lost(GrantKey.of(grant)));
+      if (response.getAtLimit() && !warned.getAndSet(true)) {
+        AgentLife.LOG.log(
+            System.Logger.Level.WARNING,
+            "runs of %s are waiting because this worker is at its concurrency limit of %d. Raise concurrency, or start more workers"
+                .formatted(agent.config().queues(), agent.config().concurrency()));
+      }
+      response.getResumedList().forEach(agent.cache()::resumed);
       response.getChangedList().forEach(agent.cache()::changed);
       if (response.getRedelivered()) {
         agent.runs().redelivered(response.getGrantsList());

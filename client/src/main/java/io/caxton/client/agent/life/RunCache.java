@@ -3,12 +3,20 @@ package io.caxton.client.agent.life;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.caxton.client.agent.effect.Pin;
 import io.caxton.v1.Grant;
 import io.caxton.v1.HeldGrant;
+import io.caxton.v1.RunOutcomes;
+import java.io.UncheckedIOException;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +35,10 @@ final class RunCache {
   /** Only these calls may be evicted, so that a burst of short waits repeats nothing. */
   private final Set<RunHost> oldCalls = new HashSet<>();
 
+  /** The history sizes of the handlers without a call in progress, oldest first. */
+  private final SequencedMap<RunHost, Long> sizes = new LinkedHashMap<>();
+
+  private long bytes;
   private boolean closed;
 
   RunCache(AgentLife agent) {
@@ -41,11 +53,20 @@ final class RunCache {
     byTask.remove(taskId, host);
   }
 
-  synchronized void add(RunHost host, Pin pin, int size) {
+  synchronized void add(RunHost host, Pin pin, int size, long historyBytes, long bytesMax) {
     Set<RunHost> hosts = parked.get(pin);
     hosts.add(host);
     if (pin == Pin.CALL ? closed || agent.over() : agent.closedToGrants()) {
       host.evict();
+    }
+    if (pin != Pin.CALL) {
+      sizes.put(host, historyBytes);
+      bytes += historyBytes;
+    }
+    while (bytes > bytesMax) {
+      RunHost oldest = historyBytes > bytesMax ? host : sizes.firstEntry().getKey();
+      bytes -= sizes.remove(oldest);
+      oldest.evict();
     }
     while (hosts.size() > limit(pin, size)) {
       RunHost oldest = hosts.iterator().next();
@@ -77,6 +98,7 @@ final class RunCache {
   synchronized void remove(RunHost host, Pin pin) {
     parked.remove(pin, host);
     oldCalls.remove(host);
+    bytes -= Objects.requireNonNullElse(sizes.remove(host), 0L);
   }
 
   /** Takes the grants back for calls in progress, so that they have the grace period too. */
@@ -98,6 +120,17 @@ final class RunCache {
   boolean offer(Grant grant) {
     RunHost host = byTask.get(grant.getTaskId());
     return host != null && host.offer(grant);
+  }
+
+  /** Precedes {@link #changed} for a run that already has a new grant. */
+  void resumed(ByteString serialized) {
+    try {
+      RunOutcomes outcomes = RunOutcomes.parseFrom(serialized);
+      Optional.ofNullable(byTask.get(outcomes.getGrant().getTaskId()))
+          .ifPresent(host -> host.pushed = outcomes);
+    } catch (InvalidProtocolBufferException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   /** The cluster reports that a run's wait has ended. */

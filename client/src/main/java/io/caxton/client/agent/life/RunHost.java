@@ -22,6 +22,17 @@ import java.util.concurrent.atomic.AtomicReference;
 final class RunHost implements Host {
   private static final long IDLE_SECONDS = 60;
 
+  /**
+   * How long a woken handler stays without progress. It may hold a lock that the running ones wait
+   * for.
+   */
+  private static final long STALL_SECONDS = 5;
+
+  /** An older push may have a lease that is nearly over. */
+  private static final long PUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+  volatile RunOutcomes pushed = RunOutcomes.getDefaultInstance();
+
   final LiveRun run;
   private final AgentLife agent;
   private final RunningTask task;
@@ -32,6 +43,7 @@ final class RunHost implements Host {
   private final AtomicReference<Grant> offered = new AtomicReference<>();
 
   private volatile boolean parked;
+  private volatile boolean hasResumed;
   private volatile boolean woken;
   private volatile boolean wanted;
   private volatile boolean evicted;
@@ -85,6 +97,11 @@ final class RunHost implements Host {
       wanted = true;
       wake();
     }
+  }
+
+  @Override
+  public boolean expectsSlot() {
+    return hasResumed && agent.runs().hasSpareSlots();
   }
 
   private void wake() {
@@ -154,6 +171,7 @@ final class RunHost implements Host {
   }
 
   private void reset() {
+    hasResumed = true;
     parked = false;
     woken = false;
     wanted = false;
@@ -165,13 +183,20 @@ final class RunHost implements Host {
   private Optional<RunOutcomes> awaitGrant(Pin pin) {
     long parkedNanos = agent.nanoTime();
 
-    agent.cache().add(this, pin, task.cacheSize.orElseThrow());
+    agent
+        .cache()
+        .add(this, pin, task.cacheSize.orElseThrow(), scheduler.historyBytes(), task.cacheBytes);
+    boolean refused = false;
     try {
       if (scheduler.isClosed()) {
         wanted();
       }
       while (true) {
-        if (!Uninterruptibles.tryAcquireUninterruptibly(events, IDLE_SECONDS, TimeUnit.SECONDS)) {
+        if (!Uninterruptibles.tryAcquireUninterruptibly(
+            events, refused ? STALL_SECONDS : IDLE_SECONDS, TimeUnit.SECONDS)) {
+          if (refused) {
+            break;
+          }
           agent.cache().age(this, pin);
           if (pin == Pin.BRANCH
               && scheduler.hasExpired(
@@ -186,15 +211,15 @@ final class RunHost implements Host {
         if (!woken) {
           continue;
         }
-        // A handler that queued for a slot could hold a lock that the running ones wait for.
-        if (!agent.runs().reserveSlot(pin == Pin.CALL)) {
+        if (!takeSlot(pin)) {
           break;
         }
         woken = false;
-        Optional<RunOutcomes> outcomes = claim(pin);
-        if (outcomes.isPresent() || pin != Pin.CALL) {
+        Optional<RunOutcomes> outcomes = claim(pin, parkedNanos);
+        if (outcomes.isPresent()) {
           return outcomes;
         }
+        refused = pin != Pin.CALL;
       }
     } catch (CaxtonException gone) {
       AgentLife.LOG.log(Level.DEBUG, "run " + task.taskId() + " was not resumed", gone);
@@ -204,12 +229,33 @@ final class RunHost implements Host {
     return Optional.empty();
   }
 
-  private Optional<RunOutcomes> claim(Pin pin) {
+  private boolean takeSlot(Pin pin) {
+    Runnable waiter = events::release;
+    long since = agent.nanoTime();
+    RunningTasks slots = agent.runs();
+    slots.queueForSlot(waiter, pin == Pin.CALL);
+    // A grant must not wait, because its lease and its timeout are running.
+    while (slots.isQueued(waiter)
+        && !evicted
+        && !scheduler.isClosed()
+        && offered.get() == null
+        && pushed.getGrant().getFence() <= task.fence()
+        && Math.min(agent.nanoTime() - since, slots.nanosSinceFreed())
+            < TimeUnit.SECONDS.toNanos(STALL_SECONDS)) {
+      boolean unused = Uninterruptibles.tryAcquireUninterruptibly(events, 1, TimeUnit.SECONDS);
+    }
+    return slots.leaveQueue(waiter);
+  }
+
+  private Optional<RunOutcomes> claim(Pin pin, long parkedNanos) {
     boolean held = false;
     try {
       agent.intake().withdrawCredit();
-      long sentNanos = agent.nanoTime();
-      RunOutcomes outcomes = scheduler.resume(true);
+      long now = agent.nanoTime();
+      boolean isPushed =
+          pushed.getGrant().getFence() > task.fence() && now - parkedNanos < PUSH_NANOS_MAX;
+      long sentNanos = isPushed ? parkedNanos : now;
+      RunOutcomes outcomes = isPushed ? pushed : scheduler.resume(true);
       held =
           outcomes.hasGrant()
               && task.resume(outcomes.getGrant(), sentNanos, () -> agent.cache().remove(this, pin));

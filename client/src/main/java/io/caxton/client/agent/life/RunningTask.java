@@ -50,6 +50,8 @@ public final class RunningTask implements TaskContext {
   /** Empty unless the handler may stay in memory while its run is suspended. */
   volatile OptionalInt cacheSize = OptionalInt.empty();
 
+  volatile long cacheBytes;
+
   /** The handler has no slot, and nothing to report if it ends. */
   private volatile boolean parked;
 

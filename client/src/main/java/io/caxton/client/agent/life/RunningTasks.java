@@ -7,9 +7,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The grants that an agent holds, and the slots that their handlers run in. */
@@ -44,9 +46,15 @@ final class RunningTasks {
   /** Open grants without a free slot: only redelivered ones can be too many. */
   private final Deque<RunningTask> waiting = new ArrayDeque<>();
 
+  /** Woken handlers, which get a slot before new tasks do. */
+  private final SequencedSet<Runnable> resuming = new LinkedHashSet<>();
+
+  private long freedNanos;
+
   RunningTasks(AgentLife agent, Optional<RunningTasks> before) {
     this.agent = agent;
     this.before = before;
+    freedNanos = agent.nanoTime();
   }
 
   boolean isAtWork() {
@@ -121,14 +129,32 @@ final class RunningTasks {
             });
   }
 
-  /** Takes a slot for a handler that is about to resume. {@link #handlerEnded} returns it. */
-  synchronized boolean reserveSlot(boolean beyondLimit) {
+  /** Asks for a slot for a handler that is about to resume. {@link #handlerEnded} returns it. */
+  synchronized void queueForSlot(Runnable waiter, boolean beyondLimit) {
     if (open >= places() && !beyondLimit) {
-      return false;
+      resuming.add(waiter);
+    } else {
+      open++;
+      running++;
     }
-    open++;
-    running++;
-    return true;
+  }
+
+  synchronized boolean isQueued(Runnable waiter) {
+    return resuming.contains(waiter);
+  }
+
+  /** Returns whether the waiter has got its slot. */
+  synchronized boolean leaveQueue(Runnable waiter) {
+    return !resuming.remove(waiter);
+  }
+
+  synchronized long nanosSinceFreed() {
+    return agent.nanoTime() - freedNanos;
+  }
+
+  /** Whether so many slots are free that other runs will hardly take them all soon. */
+  synchronized boolean hasSpareSlots() {
+    return 2 * open < places();
   }
 
   private boolean hold(RunningTask run) {
@@ -182,6 +208,12 @@ final class RunningTasks {
   private void freed() {
     synchronized (this) {
       open--;
+      freedNanos = agent.nanoTime();
+      if (open < places() && !resuming.isEmpty()) {
+        open++;
+        running++;
+        resuming.removeFirst().run();
+      }
     }
     agent.intake().giveCredit(false);
   }

@@ -13,6 +13,7 @@ import io.caxton.v1.Command;
 import io.caxton.v1.HeldGrant;
 import io.caxton.v1.OpenGrants;
 import io.caxton.v1.RedeliverGrants;
+import io.caxton.v1.RunOutcomes;
 import io.caxton.v1.StreamGrantsRequest;
 import io.caxton.v1.StreamGrantsResponse;
 import java.util.List;
@@ -116,9 +117,21 @@ public final class GrantStream extends PushRequests<StreamGrantsRequest> {
     }
 
     @Override
-    public Optional<StreamGrantsResponse> changes(List<HeldGrant> runs) {
+    public Optional<StreamGrantsResponse> atLimit() {
       return open.getPushChanges()
-          ? Optional.of(StreamGrantsResponse.newBuilder().addAllChanged(runs).build())
+          ? Optional.of(StreamGrantsResponse.newBuilder().setAtLimit(true).build())
+          : Optional.empty();
+    }
+
+    @Override
+    public Optional<StreamGrantsResponse> changes(
+        List<HeldGrant> runs, Optional<RunOutcomes> resumed) {
+      return open.getPushChanges()
+          ? Optional.of(
+              StreamGrantsResponse.newBuilder()
+                  .addAllChanged(runs)
+                  .addAllResumed(resumed.map(RunOutcomes::toByteString).stream().toList())
+                  .build())
           : Optional.empty();
     }
 

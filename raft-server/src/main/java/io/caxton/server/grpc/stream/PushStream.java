@@ -7,6 +7,7 @@ import io.caxton.server.grpc.wait.WaitingLines;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.HeldGrant;
+import io.caxton.v1.RunOutcomes;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class PushStream<R> {
   static final int CREDIT_MAX = 10_000;
   private static final int TAKE_MAX = 1_000;
   private static final long RETRY_MILLIS = 20;
+  private static final int FULL_SECONDS_MAX = 4;
 
   /**
    * What was taken.
@@ -70,7 +72,12 @@ public final class PushStream<R> {
     }
 
     /** The response that reports changed runs, if this stream reports them. */
-    default Optional<R> changes(List<HeldGrant> runs) {
+    default Optional<R> changes(List<HeldGrant> runs, Optional<RunOutcomes> resumed) {
+      return Optional.empty();
+    }
+
+    /** The response that reports a lasting lack of credit, if this stream reports that. */
+    default Optional<R> atLimit() {
       return Optional.empty();
     }
   }
@@ -86,6 +93,7 @@ public final class PushStream<R> {
   private Source<R> source;
   private WaitingLines.Waiter waiter;
   private int credit;
+  private int fullSeconds;
   private boolean delivering;
   private boolean closed;
 
@@ -175,16 +183,35 @@ public final class PushStream<R> {
     return source.queues();
   }
 
-  synchronized void changed(HeldGrant run) {
+  synchronized boolean isFull() {
+    return credit <= 0;
+  }
+
+  synchronized void checkLimit() {
+    if (closed
+        || source == null
+        || fullSeconds == FULL_SECONDS_MAX
+        || (credit > 0 && fullSeconds == 0)) {
+      return;
+    }
+    if (!lines.any(source.places())) {
+      fullSeconds = 0;
+    } else if (isFull() && ++fullSeconds == FULL_SECONDS_MAX) {
+      source.atLimit().ifPresent(call::onNext);
+    }
+  }
+
+  /** An agent that is behind gets no outcomes, and asks for them. */
+  synchronized void changed(HeldGrant run, Optional<RunOutcomes> resumed) {
     if (changed.size() < CREDIT_MAX) {
       changed.add(run);
     }
-    sendChanges();
+    sendChanges(resumed);
   }
 
-  private void sendChanges() {
+  private void sendChanges(Optional<RunOutcomes> resumed) {
     if (!changed.isEmpty() && !closed && call.isReady()) {
-      Optional<R> response = source.changes(changed);
+      Optional<R> response = source.changes(changed, resumed);
       changed.clear();
       response.ifPresent(call::onNext);
     }
@@ -212,7 +239,7 @@ public final class PushStream<R> {
    * @param expected something will be there when the take is applied
    */
   private synchronized void pump(boolean expected) {
-    sendChanges();
+    sendChanges(Optional.empty());
     sendCancellations();
     if (closed || source == null || delivering || credit <= 0 || !call.isReady()) {
       return;

@@ -3,6 +3,7 @@ package io.caxton.server.grpc.stream;
 import io.caxton.state.result.Effect;
 import io.caxton.v1.Agent;
 import io.caxton.v1.HeldGrant;
+import io.caxton.v1.RunOutcomes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -40,10 +41,10 @@ public final class PushStreams {
         .forEach(stream -> stream.cancelled(held));
   }
 
-  public void changed(Effect.RunChanged run) {
+  public void changed(Effect.RunChanged run, Optional<RunOutcomes> resumed) {
     HeldGrant held = HeldGrant.newBuilder().setTaskId(run.taskId()).setFence(run.fence()).build();
     of(new PushStream.Agent(run.fleet(), run.agentId(), run.epoch()))
-        .forEach(stream -> stream.changed(held));
+        .forEach(stream -> stream.changed(held, resumed));
   }
 
   /** False for an agent without a stream of grants on this node, which may claim from any queue. */
@@ -53,6 +54,20 @@ public final class PushStreams {
             .flatMap(stream -> stream.queues().stream())
             .toList();
     return !queues.isEmpty() && !queues.contains(queue);
+  }
+
+  /** Whether the agent has a stream of grants on this node, but no credit. */
+  public boolean isFull(String fleet, Agent agent) {
+    List<PushStream<?>> own =
+        of(new PushStream.Agent(fleet, agent.getId(), agent.getEpoch())).stream()
+            .filter(stream -> !stream.queues().isEmpty())
+            .toList();
+    return !own.isEmpty() && own.stream().allMatch(PushStream::isFull);
+  }
+
+  /** Call this every second. */
+  public void look() {
+    all().forEach(PushStream::checkLimit);
   }
 
   private synchronized List<PushStream<?>> of(PushStream.Agent agent) {

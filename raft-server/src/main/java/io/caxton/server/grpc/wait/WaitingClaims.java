@@ -4,10 +4,13 @@ import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.state.fleet.Fleets;
 import io.caxton.state.result.Result;
+import io.caxton.v1.AdvanceRunsRequest;
+import io.caxton.v1.AdvanceRunsResponse;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.Command;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.RunItem;
 import io.caxton.v1.SubmitTasksRequest;
 import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.Task;
@@ -101,15 +104,30 @@ public final class WaitingClaims {
   public CompletableFuture<SubmitTasksResponse> submit(SubmitTasksRequest request) {
     Command command = Principal.command().setSubmitTasks(request).build();
     writes.check(command);
-    NewTask first = request.getTasks(0);
+    return proposeWithClaim(command, request.getFleet(), request.getTasks(0))
+        .thenApply(result -> result.reply().getSubmitTasks());
+  }
+
+  /** The same for the first child that the request starts. */
+  public CompletableFuture<AdvanceRunsResponse> advance(AdvanceRunsRequest request) {
+    Command command = Principal.command().setAdvanceRuns(request).build();
+    writes.check(command);
+    return request.getItemsList().stream()
+        .filter(RunItem::hasChild)
+        .findFirst()
+        .map(item -> proposeWithClaim(command, request.getFleet(), item.getChild().getTask()))
+        .orElseGet(() -> writes.propose(command))
+        .thenApply(result -> result.reply().getAdvanceRuns());
+  }
+
+  private CompletableFuture<Result> proposeWithClaim(Command command, String fleet, NewTask first) {
     String queue = first.getQueue().isEmpty() ? DEFAULT_QUEUE : first.getQueue();
-    WaitingLines.Key place = key(Fleets.nameOf(request.getFleet()), queue, first.getCapability());
+    WaitingLines.Key place = key(Fleets.nameOf(fleet), queue, first.getCapability());
     boolean awaited =
         first.getDelayMillis() == 0 && first.getDueWallMillis() == 0 && lines.waitingAt(place) > 0;
-    return (awaited
-            ? writes.proposeBefore(command, () -> lines.expect(place))
-            : writes.propose(command))
-        .thenApply(result -> result.reply().getSubmitTasks());
+    return awaited
+        ? writes.proposeBefore(command, () -> lines.expect(place))
+        : writes.propose(command);
   }
 
   /** A claim on behalf of a stream. */

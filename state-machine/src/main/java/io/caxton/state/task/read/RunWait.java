@@ -48,6 +48,14 @@ final class RunWait {
               .getOrDefault(WaitKeys.suspensionId(task.getId()), StoredWait.getDefaultInstance())
               .getSuspension();
       collect(run.getAwaitedList());
+      // The members that a large join lists first may have ended since it was last read.
+      run.getJoinBlockersList().stream()
+          .map(each -> each.split(" ", 2))
+          .filter(pair -> run.getAwaitedList().contains(pair[0]))
+          .limit(1)
+          .flatMap(pair -> find(pair[1]).stream())
+          .filter(child -> !waiting.contains(child))
+          .forEach(waiting::add);
     }
   }
 

@@ -34,12 +34,20 @@ public final class TaskExplanation {
    */
   public static ExplainTaskResponse of(
       State state, String fleet, Task task, OptionalInt waitingClaims) {
-    return of(state, fleet, task, waitingClaims, agent -> false);
+    return of(state, fleet, task, waitingClaims, agent -> false, agent -> false);
   }
 
-  /** Leaves out the agents that are known to serve only other queues. */
+  /**
+   * Leaves out the agents that are known to serve only other queues. Those that are {@code full}
+   * have no free slot.
+   */
   public static ExplainTaskResponse of(
-      State state, String fleet, Task task, OptionalInt waitingClaims, Predicate<Agent> elsewhere) {
+      State state,
+      String fleet,
+      Task task,
+      OptionalInt waitingClaims,
+      Predicate<Agent> elsewhere,
+      Predicate<Agent> full) {
     Queue queue = state.queue(fleet, task.getQueue()).orElse(Queue.getDefaultInstance());
     ExplainTaskResponse.Builder answer =
         ExplainTaskResponse.newBuilder().setTask(Feed.strip(task)).setQueue(queue);
@@ -54,7 +62,9 @@ public final class TaskExplanation {
         .setAttemptsLeft(attemptsLeft);
     waitingClaims.ifPresent(answer::setWaitingClaims);
     TaskRemarks remarks = new TaskRemarks(state, fleet, task, queue);
-    boolean allFull = allFull(state, fleet, able, task.getCapability());
+    boolean allFull =
+        allFull(state, fleet, able, task.getCapability())
+            || able.stream().map(state.agents(fleet)::get).allMatch(full);
     answer.addAllRemarks(
         remarks.all(capable.size(), able.size(), allFull, attemptsLeft, waitingClaims));
     if (!ended) {

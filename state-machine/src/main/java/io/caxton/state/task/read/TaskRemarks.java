@@ -265,6 +265,13 @@ final class TaskRemarks {
           "No agent is asking for tasks from this queue, because the agents serve only other"
               + " queues. Start one for queue \"%s\".",
           task.getQueue());
+    } else if (allFull && task.getCapability().isEmpty()) {
+      say(
+          Kind.KIND_AGENTS_FULL,
+          "Every agent (%d) that serves queue \"%s\" is at its concurrency limit. Raise the"
+              + " workers' concurrency, or start more workers.",
+          ableAgents,
+          task.getQueue());
     } else if (allFull) {
       say(
           Kind.KIND_AGENTS_FULL,

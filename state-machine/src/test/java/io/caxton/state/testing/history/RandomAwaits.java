@@ -50,6 +50,7 @@ record RandomAwaits(Random random, State state) {
     return awaits.setSuspend(
         Suspend.newBuilder()
             .setCached(cached)
+            .setPrompt(cached && random.nextBoolean())
             .setExclusive(cached && random.nextBoolean())
             .setProvisionalMillis(ofTask ? random.nextInt(3) * 5_000L : 0)
             .setWakeMillis(timed ? 1L + random.nextInt(9_000) : 0)
