@@ -32,6 +32,7 @@ export class Exchange {
   blocked = 0;
   /** Counts the waiters of each operation. */
   readonly watched = new Map<Operation, number>();
+  readonly #lazy = new Set<Operation>();
   readonly #queued: { item: Item; written: Latch }[] = [];
 
   constructor(
@@ -63,6 +64,8 @@ export class Exchange {
     const count = (this.watched.get(operation) ?? 0) + change;
     if (count) this.watched.set(operation, count);
     else this.watched.delete(operation);
+    if (!count) this.#lazy.delete(operation);
+    else if (!EAGER_KINDS.includes(operation.kind)) this.#lazy.add(operation);
     this.stale ||= !operation.loaded;
   }
 
@@ -144,15 +147,13 @@ export class Exchange {
     const wait = { seen: this.history.seen, blocked: this.blocked > 0 };
     this.stale = !listed && this.isWaiting();
     if (!listed) return wait;
-    const lazy: Operation[] = [];
+    const isOpen = ({ key }: Operation) =>
+      key === starting || this.history.entries.get(key)?.state === pb.EffectState.WAITING;
+    const lazy = [...this.#lazy].filter(isOpen);
     const eager: Operation[] = [];
     for (const operation of this.watched.keys()) {
-      const { key, kind } = operation;
-      const list = EAGER_KINDS.includes(kind) ? eager : lazy;
-      if (list === eager && eager.length === EAGER_LISTED_MAX && !this.journal.olderCluster)
-        continue;
-      if (key === starting || this.history.entries.get(key)?.state === pb.EffectState.WAITING)
-        list.push(operation);
+      if (eager.length === EAGER_LISTED_MAX && !this.journal.olderCluster) break;
+      if (!this.#lazy.has(operation) && isOpen(operation)) eager.push(operation);
     }
     const keys = [...withoutSuperseded(this.#earliest(lazy)), ...eager].map(({ key }) => key);
     if (suspend && (keys.length || wait.blocked || suspend.wakeMillis))

@@ -173,7 +173,7 @@ export class Attempt implements Host, Cached {
         if (live.root.closed) return undefined;
         if (!this.#woken.done) break;
         const inCall = this.pin === Pin.CALL;
-        if (inCall || slots.free) slots.reserve();
+        if (inCall || (slots.free && !slots.resuming.size)) slots.reserve();
         else if (!(await this.#queueForSlot())) break;
         this.#woken = new Latch();
         try {
@@ -208,9 +208,14 @@ export class Attempt implements Host, Cached {
     // A grant must not wait, because its lease and its timeout are running.
     while (!(slot.done || closed.done || this.#evicted.done || this.nextGrant || this.#isPushed)) {
       if (now() - Math.max(since, slots.releasedAt) > STALL_MILLIS) break;
-      await slot.wait(1000, closed, this.#evicted);
+      this.#woken = new Latch();
+      await slot.wait(1000, this.#woken, closed, this.#evicted);
     }
-    return !slots.resuming.delete(slot);
+    this.#woken.set();
+    if (!slots.resuming.delete(slot)) return true;
+    if (!slots.free || closed.done || this.#evicted.done) return false;
+    slots.reserve();
+    return true;
   }
 
   #unwind(): void {

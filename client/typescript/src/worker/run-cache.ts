@@ -24,7 +24,7 @@ export class RunCache {
   // Only these calls may be evicted, so that a burst of short waits repeats nothing.
   readonly #oldCalls = new Set<Cached>();
   readonly #pinnedMax: number;
-  // The history sizes of the handlers without a call in progress, oldest first.
+  // The history sizes of the handlers that are not pinned, oldest first.
   readonly #sizes = new Map<Cached, number>();
   #bytes = 0;
 
@@ -49,7 +49,7 @@ export class RunCache {
       run,
       setInterval(age, pin === Pin.BRANCH ? BRANCH_MILLIS : IDLE_MILLIS).unref(),
     );
-    if (pin !== Pin.CALL) {
+    if (pin === Pin.NOTHING) {
       this.#sizes.set(run, bytes);
       this.#bytes += bytes;
     }

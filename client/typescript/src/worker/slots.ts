@@ -3,6 +3,10 @@ import type { Run } from "../run/run.js";
 import { now } from "../time.js";
 import type { RunCache } from "./run-cache.js";
 
+// This often, new tasks get a moment to take a slot, so that looping runs cannot starve them.
+const YIELD_EVERY_MILLIS = 250;
+const YIELD_MILLIS = 100;
+
 /** Returns the stored form of the result. */
 export type QueueHandler = (run: Run) => Promise<Buffer>;
 
@@ -23,6 +27,7 @@ export class Slots {
 
   readonly #waiting: (() => void)[] = [];
   readonly #size: number;
+  #yieldedAt = 0;
 
   constructor(
     private unused: number,
@@ -54,13 +59,20 @@ export class Slots {
 
   release(): void {
     this.releasedAt = now();
-    const [slot] = this.resuming;
-    if (slot && this.unused >= 0) {
-      this.resuming.delete(slot);
-      return slot.set();
-    }
     this.unused++;
     if (this.unused + this.#waiting.length > 0) this.#waiting.shift()?.();
+    if (this.resuming.size && this.releasedAt - this.#yieldedAt > YIELD_EVERY_MILLIS) {
+      this.#yieldedAt = this.releasedAt;
+      setTimeout(() => this.#handOver(), YIELD_MILLIS);
+    } else this.#handOver();
     this.onChange();
+  }
+
+  #handOver(): void {
+    const [slot] = this.resuming;
+    if (!slot || !this.free) return;
+    this.resuming.delete(slot);
+    this.reserve();
+    slot.set();
   }
 }

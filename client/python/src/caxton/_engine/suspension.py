@@ -17,6 +17,8 @@ _RECHECK_MILLIS_MIN = 10_000
 # How long a handler that cannot be cached keeps its grant for a lock, and for a timer.
 _LOCK_SECONDS, _TIMER_SECONDS = 1, 60
 _REASON_CHARACTERS_MAX = 240
+# Examining more branches after each outcome would make a fan-out quadratic.
+_EXAMINED_MAX = 128
 
 _rechecks: deque[tuple[str, int]] = deque(maxlen=1000)
 
@@ -67,7 +69,7 @@ class Host:
 def pin_of(root: Scope, paused: bool) -> Pin:
     if paused or _has_running_code(root):
         return Pin.CALL
-    return Pin.BRANCH if root.outside_wait() else Pin.NOTHING
+    return Pin.BRANCH if len(root.waiters) > _EXAMINED_MAX or root.outside_wait() else Pin.NOTHING
 
 
 def _has_running_code(root: Scope) -> bool:

@@ -217,18 +217,25 @@ class Attempt(Host):
 
     async def _take_slot(self) -> bool:
         slots, since = self._slots, time.monotonic()
-        if self._pin is Pin.CALL or slots.free > 0:
+        in_call = self._pin is Pin.CALL
+        if not in_call and (slots.resuming or slots.free <= 0):
+            slot: Promise[None] = Promise()
+            slots.resuming[slot] = None
+            # A grant must not wait, because its lease and its timeout are running.
+            while not (slot.done or self._is_leaving() or self.next_grant or self._unused_push()):
+                if time.monotonic() - max(since, slots.released_at) > _STALL_SECONDS:
+                    break
+                self._woken = Promise()
+                await slot.wait_or(
+                    self._woken, self._live.scheduler.closed, self._evicted, seconds=1
+                )
+            self._woken.set(None)
+            if slot.done:
+                return True
+            del slots.resuming[slot]
+        if taken := in_call or (slots.free > 0 and not self._is_leaving()):
             slots.take_without_credit()
-            return True
-        slot: Promise[None] = Promise()
-        slots.resuming[slot] = None
-        # A grant must not wait, because its lease and its timeout are running.
-        while not (slot.done or self._is_leaving() or self.next_grant or self._unused_push()):
-            if time.monotonic() - max(since, slots.released_at) > _STALL_SECONDS:
-                break
-            await slot.wait_or(self._live.scheduler.closed, self._evicted, seconds=1)
-        slots.resuming.pop(slot, None)
-        return slot.done
+        return taken
 
     async def _claim(self, waited: float) -> Message | None:
         try:

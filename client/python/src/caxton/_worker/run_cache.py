@@ -22,7 +22,7 @@ class RunCache:
             if not isinstance(limit, int) or limit < 0:
                 raise ValueError(f"{name} is {limit!r}, but must be an integer of at least 0")
         self.size, self._bytes_max, self._bytes = size, bytes_max, 0
-        # The history sizes of the handlers without a call in progress, oldest first.
+        # The history sizes of the handlers that are not pinned, oldest first.
         self._sizes: dict[Evict, int] = {}
         self._pinned_max = max(size, CACHED_RUNS_DEFAULT)
         self._runs: dict[Pin, dict[Evict, asyncio.TimerHandle]] = {pin: {} for pin in Pin}
@@ -38,7 +38,7 @@ class RunCache:
         runs[evict] = asyncio.get_running_loop().call_later(
             seconds, self._age, evict, pin, has_timers
         )
-        if pin is not Pin.CALL:
+        if pin is Pin.NOTHING:
             self._sizes[evict] = size
             self._bytes += size
         while self._bytes > self._bytes_max:

@@ -13,6 +13,9 @@ from caxton._runtime import Promise
 from caxton._worker.run_cache import RunCache
 from caxton.run.run import Run
 
+# This often, new tasks get a moment to take a slot, so that looping runs cannot starve them.
+_YIELD_EVERY_SECONDS, _YIELD_SECONDS = 0.25, 0.1
+
 
 @dataclass(frozen=True)
 class Served:
@@ -34,7 +37,7 @@ class Slots:
         # Resumed and redelivered grants need no credit, so credit alone is no bound.
         self.running = asyncio.Semaphore(size)
         self.free = self._size = size
-        self.released_at = 0.0
+        self.released_at = self._yielded_at = 0.0
         # Woken handlers, which get a slot before new tasks do.
         self.resuming: dict[Promise[None], None] = {}
         self.stops_at = math.inf
@@ -49,11 +52,19 @@ class Slots:
         self.free -= 1
         asyncio.get_running_loop().call_soon(self._on_change)
 
+    def _hand_over(self) -> None:
+        if self.resuming and self.free > 0:
+            del self.resuming[slot := next(iter(self.resuming))]
+            self.take_without_credit()
+            slot.set(None)
+
     def release(self) -> None:
         self.released_at = time.monotonic()
-        if self.resuming and self.free >= 0:
-            del self.resuming[slot := next(iter(self.resuming))]
-            return slot.set(None)
         self.free += 1
+        if self.resuming and self.released_at - self._yielded_at > _YIELD_EVERY_SECONDS:
+            self._yielded_at = self.released_at
+            asyncio.get_running_loop().call_later(_YIELD_SECONDS, self._hand_over)
+        else:
+            self._hand_over()
         # Handlers that end in the same iteration share one message.
         asyncio.get_running_loop().call_soon(self._on_change)

@@ -5,7 +5,6 @@ import io.caxton.v1.ClusterGrpc;
 import io.caxton.v1.GetNodeRequest;
 import io.caxton.v1.GetNodeResponse;
 import io.caxton.v1.NodeRole;
-import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,9 +17,6 @@ import java.util.function.BooleanSupplier;
  */
 record BalancerProbe(Connections connections, Node node, BooleanSupplier over) {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** An address that has not responded for this many pauses may have led to a frozen node. */
-  private static final int SILENT_TRIES = 12;
 
   /** The random pause keeps clients from taking the balancer's turns in lockstep. */
   void schedule(int tries) {
@@ -35,13 +31,7 @@ record BalancerProbe(Connections connections, Node node, BooleanSupplier over) {
     if (over.getAsBoolean() || connections.closed()) {
       return;
     }
-    if (!node.mayBeBalancer()
-        && !(node.described.getNodeId().isEmpty()
-            && tries >= SILENT_TRIES
-            && node.channel().getState(false) == ConnectivityState.CONNECTING)) {
-      schedule(tries + 1);
-      return;
-    }
+
     ManagedChannel channel = connections.channels().open(node.address());
     ListenableFuture<GetNodeResponse> response =
         ClusterGrpc.newFutureStub(channel)

@@ -36,6 +36,7 @@ final class LeaderSearch {
   private final Connections connections;
   private final LeaderFinder finder;
   private final Set<Node> asked = ConcurrentHashMap.newKeySet();
+  private final Set<Node> probed = ConcurrentHashMap.newKeySet();
   private long startNanos;
   private volatile boolean over;
 
@@ -64,8 +65,6 @@ final class LeaderSearch {
     for (Node node : connections.nodes().all()) {
       if (asked.add(node)) {
         ask(node, false);
-        new BalancerProbe(connections, node, () -> over || finder.rejection().isPresent())
-            .schedule(0);
       }
     }
   }
@@ -79,6 +78,11 @@ final class LeaderSearch {
     long waitNanos =
         Math.clamp(2 * searchedNanos, QUESTION_NANOS, 4 * QUESTION_NANOS)
             + (longPoll ? LONG_POLL_NANOS : 0);
+    if ((node.mayBeBalancer() || (searchedNanos > 4 * QUESTION_NANOS && node.isStillConnecting()))
+        && probed.add(node)) {
+      new BalancerProbe(connections, node, () -> over || finder.rejection().isPresent())
+          .schedule(0);
+    }
     CallOptions options =
         CallOptions.DEFAULT.withDeadline(connections.timer().deadlineAfter(waitNanos));
     ClientCalls.asyncUnaryCall(

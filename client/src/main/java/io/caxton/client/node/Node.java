@@ -47,6 +47,12 @@ public final class Node {
             .noneMatch(member -> member.getClientAddress().equals(address));
   }
 
+  /** A balancer may have led the first connection to a frozen node. */
+  boolean isStillConnecting() {
+    return described.getNodeId().isEmpty()
+        && channel.getState(false) == ConnectivityState.CONNECTING;
+  }
+
   public String address() {
     return address;
   }

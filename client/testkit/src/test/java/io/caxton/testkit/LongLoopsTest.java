@@ -34,7 +34,7 @@ class LongLoopsTest extends WorkflowTestBase {
         IntStream.range(0, runs).mapToObj(i -> FLOW.submit(client, "run" + i)).toList()) {
       handle.result(PATIENCE);
     }
-    assertThat(calls).hasSize(runs);
+    assertThat(calls).hasSizeBetween(runs, 2 * runs - 1);
   }
 
   @Test

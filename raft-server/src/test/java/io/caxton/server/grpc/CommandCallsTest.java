@@ -20,6 +20,7 @@ import io.caxton.v1.JournalsGrpc;
 import io.caxton.v1.RecoveriesGrpc;
 import io.caxton.v1.Reply;
 import io.caxton.v1.RoutesGrpc;
+import io.caxton.v1.RunsGrpc;
 import io.caxton.v1.SagasGrpc;
 import io.caxton.v1.SchedulesGrpc;
 import io.caxton.v1.SessionsGrpc;
@@ -53,6 +54,7 @@ class CommandCallsTest {
           BudgetsGrpc.getServiceDescriptor(),
           ValuesGrpc.getServiceDescriptor(),
           DocumentsGrpc.getServiceDescriptor(),
+          RunsGrpc.getServiceDescriptor(),
           ConflictsGrpc.getServiceDescriptor());
 
   private static final List<Class<?>> WITH_METHODS =
@@ -60,6 +62,7 @@ class CommandCallsTest {
           AccessService.class,
           AgentsService.class,
           RoutesService.class,
+          RunsService.class,
           TasksService.class,
           JournalsService.class,
           CheckpointsService.class,

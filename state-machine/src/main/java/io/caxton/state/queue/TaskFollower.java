@@ -39,7 +39,7 @@ public interface TaskFollower {
   }
 
   /** Whether the task was granted unasked, and its agent may have ended before that. */
-  default boolean mayBeUnseen(Fleet fleet, Task granted) {
+  default boolean mayBeUnseen(Fleet fleet, Task granted, Agent agent) {
     return false;
   }
 }

@@ -107,9 +107,13 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
     }
     ResumeRun resume = item.getResume();
     RunResult.Builder result = RunResult.newBuilder().setRunId(task.getRunId());
+    // A redelivered grant is extended first, and then belongs to another handler.
+    boolean extended =
+        task.getLeaseUntilTick() > task.getGrantedTick() + task.getGrantedLeaseMillis();
     if (!resume.getClaim()
         && TaskPhase.isGranted(task)
-        && task.getFence() == own.get().getPromptFence()) {
+        && task.getFence() == own.get().getPromptFence()
+        && !extended) {
       grants.release(fleet, task);
       return result;
     }

@@ -41,6 +41,7 @@ record PromptResumes(Replica replica, Suspensions suspensions, RunStore runs, Aw
         terms.toBuilder()
             .setPromptFence(replica.progress().position())
             .setPromptEntries(run.getEffects())
+            .setPromptLeaseTick(agent.getLeaseUntilTick())
             .build());
     items.grants().regrant(fleet, fleet.tasks().get(taskId), agent);
     Task granted = fleet.tasks().get(taskId);

@@ -19,6 +19,7 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.state.wait.Waits;
+import io.caxton.v1.Agent;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.Question;
 import io.caxton.v1.RunResult;
@@ -220,13 +221,14 @@ public final class RunStore implements TaskFollower {
   }
 
   @Override
-  public boolean mayBeUnseen(Fleet fleet, Task granted) {
+  public boolean mayBeUnseen(Fleet fleet, Task granted, Agent agent) {
     return waits
         .suspensions()
         .find(fleet, granted.getId())
         .filter(
             terms ->
                 terms.getPromptFence() == granted.getFence()
+                    && terms.getPromptLeaseTick() == agent.getLeaseUntilTick()
                     && terms.getPromptEntries() == rows.get(fleet, granted.getRunId()).getEffects())
         .isPresent();
   }

@@ -157,7 +157,10 @@ final class WaitEvaluation {
     }
     String prefix = join.getKey() + ' ';
     List<String> others =
-        run.getJoinBlockersList().stream().filter(each -> !each.startsWith(prefix)).toList();
+        run.getJoinBlockersList().stream()
+            .filter(each -> !each.startsWith(prefix))
+            .filter(each -> run.getAwaitedList().contains(each.substring(0, each.indexOf(' '))))
+            .toList();
     run.clearJoinBlockers().addAllJoinBlockers(others);
     int left = join.getMembersCount() - settled;
     if (join.getMembersCount() < LARGE_JOIN_MEMBERS
@@ -186,12 +189,18 @@ final class WaitEvaluation {
     return entry.getKind() == EntryKind.ENTRY_KIND_CHILD && Entries.isWaiting(entry);
   }
 
+  /** While a signal is buffered, a member before the blocker may have to take it. */
   private boolean isBlocked(String join) {
     return run.getJoinBlockersList().stream()
-        .anyMatch(
-            each ->
-                each.startsWith(join + ' ')
-                    && recorded(each.substring(join.length() + 1)).isEmpty());
+            .anyMatch(
+                each ->
+                    each.startsWith(join + ' ')
+                        && recorded(each.substring(join.length() + 1)).isEmpty())
+        && fleet
+                .table(FleetTable.SIGNALS)
+                .range(HistoryKeys.buffered(run.getId()).build())
+                .firstKey()
+            == null;
   }
 
   private RecordedEffect consume(RecordedEffect entry, Ready ready) {

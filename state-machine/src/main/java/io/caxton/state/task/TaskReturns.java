@@ -39,7 +39,8 @@ public final class TaskReturns {
     for (String taskId : FleetTasks.of(fleet).at(agent.getId()).runningIds()) {
       Task task = fleet.tasks().get(taskId);
       QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
-      boolean unseen = tasks.followers().stream().anyMatch(each -> each.mayBeUnseen(fleet, task));
+      boolean unseen =
+          tasks.followers().stream().anyMatch(each -> each.mayBeUnseen(fleet, task, agent));
       TaskState after =
           unseen
               ? release(queue, interrupt(fleet, task), 0)

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,5 +40,18 @@ class LargeJoinTest extends RunFixture {
     assertThat(blockers).hasSizeLessThan(20);
     assertThat(entry("all").getMembersSettled()).isEqualTo(members.length);
     assertThat(resumes()).isTrue();
+  }
+
+  @Test
+  void shouldGiveASignalToTheMemberThatIsNext() {
+    String[] members = IntStream.range(0, 100).mapToObj(i -> "m" + i).toArray(String[]::new);
+    for (String member : members) {
+      send(member.equals("m1") ? receive(member) : child(member, false));
+    }
+    send(join("all", true, members));
+    suspend(keys("all"), Suspend.newBuilder());
+    replica.completeOne(agent, grantChild());
+    signal("", "first");
+    assertThat(result("m1")).isEqualTo("first");
   }
 }

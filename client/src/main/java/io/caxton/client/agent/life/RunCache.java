@@ -35,7 +35,7 @@ final class RunCache {
   /** Only these calls may be evicted, so that a burst of short waits repeats nothing. */
   private final Set<RunHost> oldCalls = new HashSet<>();
 
-  /** The history sizes of the handlers without a call in progress, oldest first. */
+  /** The history sizes of the handlers that are not pinned, oldest first. */
   private final SequencedMap<RunHost, Long> sizes = new LinkedHashMap<>();
 
   private long bytes;
@@ -59,7 +59,7 @@ final class RunCache {
     if (pin == Pin.CALL ? closed || agent.over() : agent.closedToGrants()) {
       host.evict();
     }
-    if (pin != Pin.CALL) {
+    if (pin == Pin.NOTHING) {
       sizes.put(host, historyBytes);
       bytes += historyBytes;
     }

@@ -244,6 +244,9 @@ final class RunHost implements Host {
             < TimeUnit.SECONDS.toNanos(STALL_SECONDS)) {
       boolean unused = Uninterruptibles.tryAcquireUninterruptibly(events, 1, TimeUnit.SECONDS);
     }
+    if (evicted) {
+      events.release();
+    }
     return slots.leaveQueue(waiter);
   }
 

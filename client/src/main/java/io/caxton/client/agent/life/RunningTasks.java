@@ -19,6 +19,11 @@ final class RunningTasks {
   /** The stream can fall behind the renewals. */
   private static final long STREAM_LAG_NANOS = Duration.ofMinutes(1).toNanos();
 
+  /** This often, new tasks get a moment to take a slot, so that looping runs cannot starve them. */
+  private static final long YIELD_EVERY_NANOS = Duration.ofMillis(250).toNanos();
+
+  private static final long YIELD_MILLIS = 100;
+
   private final AgentLife agent;
 
   /** Of the epoch before, if handlers of it did not heed their interrupt so far. */
@@ -50,11 +55,13 @@ final class RunningTasks {
   private final SequencedSet<Runnable> resuming = new LinkedHashSet<>();
 
   private long freedNanos;
+  private long yieldedNanos;
 
   RunningTasks(AgentLife agent, Optional<RunningTasks> before) {
     this.agent = agent;
     this.before = before;
     freedNanos = agent.nanoTime();
+    yieldedNanos = freedNanos;
   }
 
   boolean isAtWork() {
@@ -131,7 +138,7 @@ final class RunningTasks {
 
   /** Asks for a slot for a handler that is about to resume. {@link #handlerEnded} returns it. */
   synchronized void queueForSlot(Runnable waiter, boolean beyondLimit) {
-    if (open >= places() && !beyondLimit) {
+    if ((open >= places() || !resuming.isEmpty()) && !beyondLimit) {
       resuming.add(waiter);
     } else {
       open++;
@@ -145,6 +152,10 @@ final class RunningTasks {
 
   /** Returns whether the waiter has got its slot. */
   synchronized boolean leaveQueue(Runnable waiter) {
+    if (resuming.contains(waiter)) {
+      resuming.addFirst(waiter);
+      handOver();
+    }
     return !resuming.remove(waiter);
   }
 
@@ -206,16 +217,29 @@ final class RunningTasks {
   }
 
   private void freed() {
+    boolean yields;
     synchronized (this) {
       open--;
       freedNanos = agent.nanoTime();
-      if (open < places() && !resuming.isEmpty()) {
-        open++;
-        running++;
-        resuming.removeFirst().run();
+      yields = !resuming.isEmpty() && freedNanos - yieldedNanos > YIELD_EVERY_NANOS;
+      if (yields) {
+        yieldedNanos = freedNanos;
+      } else {
+        handOver();
       }
     }
-    agent.intake().giveCredit(false);
+    agent.intake().giveCredit(yields);
+    if (yields) {
+      agent.later(YIELD_MILLIS, this::handOver);
+    }
+  }
+
+  private synchronized void handOver() {
+    if (open < places() && !resuming.isEmpty()) {
+      open++;
+      running++;
+      resuming.removeFirst().run();
+    }
   }
 
   void settled(RunningTask run) {

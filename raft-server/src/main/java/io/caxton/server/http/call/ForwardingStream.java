@@ -48,6 +48,7 @@ final class ForwardingStream extends ClientCall.Listener<StreamCallsResponse> {
 
   boolean carries(Endpoint endpoint) {
     return !closed
+        && call.isReady()
         && open.size() < CALLS_MAX
         && methods.contains(endpoint.method().getFullMethodName());
   }

@@ -123,6 +123,7 @@ public final class Router {
   private static boolean isPlainWrite(Endpoint endpoint, Message request) {
     return !(request instanceof UpdateValuesRequest)
         && isNumbered(endpoint, request)
+        && !endpoint.isForOperators()
         && !endpoint.waitsForWork(request)
         && request.getSerializedSize() <= Commands.REQUEST_BYTES_MAX;
   }
@@ -130,15 +131,15 @@ public final class Router {
   /** A leader that is frozen or cut off closes no connection. */
   private Message whileItLeads(Optional<String> asked, Answers answers)
       throws InterruptedException {
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS_MAX);
     do {
       Optional<Message> answer = answers.next(PAUSE_MILLIS_MAX);
       if (answer.isPresent()) {
         answers.next(ANSWER_MILLIS_MAX);
         return answer.get();
       }
-    } while (!answers.ended() && leader.get().equals(asked));
-    throw RefusedException.of(
-        ErrorReason.OUTCOME_UNKNOWN, "the leader changed before it responded");
+    } while (!answers.ended() && leader.get().equals(asked) && System.nanoTime() - endNanos < 0);
+    throw RefusedException.of(ErrorReason.OUTCOME_UNKNOWN, "the leader changed or did not respond");
   }
 
   private static Message only(Answers answers, long waitMillis) throws InterruptedException {
