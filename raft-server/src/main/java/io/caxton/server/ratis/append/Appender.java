@@ -3,7 +3,6 @@ package io.caxton.server.ratis.append;
 import io.caxton.server.ratis.link.Dialer;
 import io.caxton.server.ratis.link.Link;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -180,24 +179,10 @@ public final class Appender extends LogAppenderBase {
     long committed = getRaftLog().getLastCommittedIndex();
     // What it has committed it has, also if the reply to those entries was lost.
     long match = Math.max(reply.getMatchIndex(), Math.min(reply.getFollowerCommit(), committed));
-    // Asked before the update, so that two followers cannot each rely on the other.
-    long replicated = match > committed && hasMajorityElsewhere(match) ? match : committed;
     if (getFollower().updateMatchIndex(match)) {
-      pace.matched(match, replicated);
+      pace.matched(match, committed);
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
-  }
-
-  /**
-   * The commit index lags while the leader flushes its own log. Listeners have no vote, so they
-   * rule this out.
-   */
-  private boolean hasMajorityElsewhere(long index) {
-    long[] matches = getServer().getInfo().getFollowerMatchIndices();
-    int voters = getServer().getRaftConf().getCurrentPeers().size();
-    return matches != null
-        && matches.length == voters - 1
-        && Arrays.stream(matches).filter(match -> match >= index).count() >= voters / 2;
   }
 
   /** Any reply shows that the follower lives. */
