@@ -20,7 +20,10 @@ final class Diallers {
 
   /** The host of the one that dialled, if it is one of these processes. */
   static Optional<String> host(Socket accepted, Map<Long, String> hostsOfProcesses) {
+    // A table that changes while it is read can omit a row, and that link could never be cut.
     return inode(accepted)
+        .or(() -> inode(accepted))
+        .or(() -> inode(accepted))
         .flatMap(
             inode ->
                 hostsOfProcesses.entrySet().stream()
@@ -40,6 +43,8 @@ final class Diallers {
                 .map(line -> line.strip().split("\\s+"))
                 .filter(row -> row[LOCAL].endsWith(local) && row[REMOTE].endsWith(remote))
                 .map(row -> row[INODE])
+                // A closed connection with the same ports has no inode.
+                .filter(inode -> !inode.equals("0"))
                 .findFirst();
         if (found.isPresent()) {
           return found;
