@@ -205,11 +205,13 @@ export class Attempt implements Host, Cached {
     const slot = new Latch();
     const since = now();
     slots.resuming.add(slot);
+    // A short history is cheap to replay.
+    const patience = Math.min(STALL_MILLIS, 50 + this.live.history.bytes / 5);
     // A grant must not wait, because its lease and its timeout are running.
     while (!(slot.done || closed.done || this.#evicted.done || this.nextGrant || this.#isPushed)) {
-      if (now() - Math.max(since, slots.releasedAt) > STALL_MILLIS) break;
+      if (now() - Math.max(since, slots.releasedAt) > patience) break;
       this.#woken = new Latch();
-      await slot.wait(1000, this.#woken, closed, this.#evicted);
+      await slot.wait(patience, this.#woken, closed, this.#evicted);
     }
     this.#woken.set();
     if (!slots.resuming.delete(slot)) return true;

@@ -221,13 +221,15 @@ class Attempt(Host):
         if not in_call and (slots.resuming or slots.free <= 0):
             slot: Promise[None] = Promise()
             slots.resuming[slot] = None
+            # A short history is cheap to replay.
+            patience = min(_STALL_SECONDS, 0.05 + self._live.history.bytes / 5000)
             # A grant must not wait, because its lease and its timeout are running.
             while not (slot.done or self._is_leaving() or self.next_grant or self._unused_push()):
-                if time.monotonic() - max(since, slots.released_at) > _STALL_SECONDS:
+                if time.monotonic() - max(since, slots.released_at) > patience:
                     break
                 self._woken = Promise()
                 await slot.wait_or(
-                    self._woken, self._live.scheduler.closed, self._evicted, seconds=1
+                    self._woken, self._live.scheduler.closed, self._evicted, seconds=patience
                 )
             self._woken.set(None)
             if slot.done:

@@ -233,6 +233,8 @@ final class RunHost implements Host {
     Runnable waiter = events::release;
     long since = agent.nanoTime();
     RunningTasks slots = agent.runs();
+    // A short history is cheap to replay.
+    long patienceMillis = Math.min(1_000 * STALL_SECONDS, 50 + scheduler.historyBytes() / 5);
     slots.queueForSlot(waiter, pin == Pin.CALL);
     // A grant must not wait, because its lease and its timeout are running.
     while (slots.isQueued(waiter)
@@ -241,8 +243,9 @@ final class RunHost implements Host {
         && offered.get() == null
         && pushed.getGrant().getFence() <= task.fence()
         && Math.min(agent.nanoTime() - since, slots.nanosSinceFreed())
-            < TimeUnit.SECONDS.toNanos(STALL_SECONDS)) {
-      boolean unused = Uninterruptibles.tryAcquireUninterruptibly(events, 1, TimeUnit.SECONDS);
+            < TimeUnit.MILLISECONDS.toNanos(patienceMillis)) {
+      boolean unused =
+          Uninterruptibles.tryAcquireUninterruptibly(events, patienceMillis, TimeUnit.MILLISECONDS);
     }
     if (evicted) {
       events.release();
