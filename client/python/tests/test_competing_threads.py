@@ -1,21 +1,22 @@
 """Threads can get a lock in another order in a replay."""
 
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from replays import replay
 
-from caxton import RunFailed, SyncRun
+from caxton import RetryAfter, RunFailed, SyncRun
 from caxton._engine import invocation, order
 
 
 @pytest.fixture
-def pay(app, monkeypatch):
+def pay(app, monkeypatch, caxton_server):
     """Each pass admits people in the next of the given orders, or else in the last."""
     monkeypatch.setattr(order, "_PATIENCE_SECONDS", 0.2)
     monkeypatch.setattr(invocation, "_REPLAYS_MAX", 1)
+    announced, passes = [], []
 
-    def start(paid, orders, joined):
+    def start(paid, orders, joined, replays=1):
         @app.task
         def award(run: SyncRun):
             people = orders.pop(0) if len(orders) > 1 else orders[0]
@@ -23,10 +24,22 @@ def pay(app, monkeypatch):
                 list(pool.map(lambda x: run.effect(f"pay-{x}", lambda _: paid.append(x)), people))
             if joined:
                 run.uuid("receipt")
-            replay(run)
+            passes.append(people)
+            if len(passes) <= replays:
+                raise RetryAfter(0)
+            run.effect("announce", lambda _: announced.append(people))
 
         with app.worker():
-            award.submit_sync().result_sync(60)
+            try:
+                award.submit_sync().result_sync(60)
+            except RunFailed as failed:
+                assert not announced
+                if "Redrive" in str(failed):
+                    response = caxton_server.http(
+                        "tasks/redrive", selection={"task_ids": [failed.id]}
+                    )
+                    award.handle(response["results"][0]["new_task_id"]).result_sync(60)
+                raise
 
     return start
 
@@ -50,3 +63,38 @@ def test_a_thread_may_get_its_permit_early(pay):
 def test_a_winner_that_was_presumed_early_is_reported(pay):
     with pytest.raises(RunFailed, match="both calls were made"):
         pay([], ["a", "b"], joined=False)
+
+
+@pytest.mark.parametrize("last", "ab")
+def test_a_further_replay_still_reports_both_winners(pay, last):
+    with pytest.raises(RunFailed, match="both calls were made"):
+        pay(paid := [], ["a", "b", last], joined=False, replays=2)
+    assert paid == ["a", "b"]
+
+
+def test_a_paid_result_is_not_dropped(pay):
+    with pytest.raises(RunFailed, match="'pay-a', whose result would be lost"):
+        pay(paid := [], ["ab", "b"], joined=True)
+    assert paid == ["a", "b"]
+
+
+def test_threads_that_are_woken_together_get_a_lock_in_order(app):
+    arrived, paid = [], []
+
+    @app.task
+    def award(run: SyncRun):
+        barrier, lock = threading.Barrier(5), threading.Lock()
+
+        def pay(number):
+            arrived.append(run.step(f"find-{number}", lambda: number))
+            place = barrier.wait()
+            sum(range(200_000 * (5 - place)))
+            with lock:
+                run.effect(f"pay-{number}", lambda _: paid.append(number))
+
+        with ThreadPoolExecutor(5) as pool:
+            list(pool.map(pay, range(5)))
+
+    with app.worker():
+        award.submit_sync().result_sync(60)
+    assert paid == [arrived[-1], *arrived[:-1]]

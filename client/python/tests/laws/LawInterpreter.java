@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Runs generated programs with the Java SDK and threads. */
 public final class LawInterpreter {
@@ -82,12 +84,31 @@ public final class LawInterpreter {
     context.see(node.id(), "", "value", winner);
   }
 
+  /** All nodes but the first run under the lock. */
+  private static void branch(LawContext context, List<LawNode> nodes, Lock shared) {
+    Lock lock = new ReentrantLock();
+    for (LawNode node : nodes) {
+      lock.lock();
+      try {
+        LawContext.catching(() -> evaluate(context, node), seen -> {});
+      } finally {
+        lock.unlock();
+      }
+      lock = shared;
+    }
+  }
+
   private static void threads(LawContext context, LawNode node) {
+    Lock lock = new ReentrantLock();
     List<CompletableFuture<?>> branches = new ArrayList<>();
     for (LawNode child : node.children()) {
       branches.add(
           CompletableFuture.runAsync(
-              () -> LawContext.catching(() -> evaluate(context.thread(child), child), seen -> {}),
+              () ->
+                  branch(
+                      context.thread(child),
+                      node.has("lock") ? child.children() : List.of(child),
+                      lock),
               Thread::startVirtualThread));
     }
     CompletableFuture.allOf(branches.toArray(CompletableFuture<?>[]::new)).join();

@@ -1,5 +1,6 @@
 """Runs programs with the blocking Python API and threads."""
 
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -43,9 +44,18 @@ def group(context, node):
 
 
 def threads(context, node):
+    lock, barrier = threading.Lock(), threading.Barrier(len(node["of"]) if "barrier" in node else 1)
+
     def branch(child):
+        own = context.thread(child)
+        first, *locked = child["of"] if "lock" in node and child["of"] else [child]
         with suppress(OperationFailed):
-            evaluate(context.thread(child), child)
+            evaluate(own, first)
+        if "lock" in node:
+            barrier.wait(60)
+        for each in locked:
+            with lock, suppress(OperationFailed):
+                evaluate(own, each)
 
     with ThreadPoolExecutor(len(node["of"])) as executor:
         list(executor.map(branch, node["of"]))

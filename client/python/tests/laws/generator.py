@@ -11,9 +11,9 @@ COMMON = {"seq": 3, "loop": 1, "try": 2, "any": 2, "all": 1}
 ASYNC = {"gather": 3, "settled": 1, "race": 3, "semaphore": 1, "pool": 1, "reply": 0.5}
 NATIVE = {
     "python": {**ASYNC, "task_group": 2, "as_completed": 1},
-    "blocking": {"threads": 4, "reply": 0.5},
+    "blocking": {"threads": 4, "lock": 1, "reply": 0.5},
     "typescript": {**ASYNC, "first_success": 1, "as_completed": 1},
-    "java": {"threads": 4, "reply": 0.5},
+    "java": {"threads": 4, "lock": 1, "reply": 0.5},
 }
 # The numbers are probabilities.
 OPTIONS = {
@@ -36,6 +36,7 @@ OPTIONS = {
     "audit": 0.7,
     "foreign_child": 0.1,
     "shared": 0.02,
+    "barrier": 0.5,
     "pause": 0.06,
     "wait_for": 0.01,
 }
@@ -126,6 +127,16 @@ class Generator:
                 return self.node("gather" if self.is_async else "threads", [reply, request])
             case "semaphore" | "pool":
                 options = {"width": self.random.randint(1, 2)}
+            case "lock":
+                # A thread's second call is under the lock. Only Python orders a barrier's exits.
+                calls = [
+                    self.body(kind, 2)
+                    for _ in sizes
+                    for kind in ("step", self.pick({"step": 1, "effect": 3}))
+                ]
+                branches = [self.node("seq", calls[i : i + 2]) for i in range(0, len(calls), 2)]
+                barrier = self.sdk == "blocking" and self.has("barrier")
+                return self.node("threads", branches, lock=True, barrier=barrier)
             case "threads":
                 # The scheduler alone decides when a thread continues after joining others.
                 excluded = NATIVE[self.sdk]

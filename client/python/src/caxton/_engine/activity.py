@@ -11,8 +11,9 @@ from collections.abc import Callable
 from contextvars import Context
 from typing import Any
 
-from caxton._engine.blocked import ConditionWait, ThreadWatch, waits_only_for
+from caxton._engine.blocked import ThreadWatch, waits_only_for
 from caxton._engine.loop_hooks import Recorder, watch
+from caxton._engine.wake_order import ConditionWait
 from caxton._runtime import Job, Promise, is_blocking, post
 
 # A woken thread counts as active until it begins its next operation, ends or visibly waits.
@@ -25,6 +26,8 @@ _TIMERS_PRUNED_AT = 256
 
 
 class Activity:
+    notified_last: ConditionWait | None = None
+
     def __init__(self, on_quiet: Callable[[], None]) -> None:
         # The callbacks of a step's code matter only once it has begun an operation.
         self.watched = False
@@ -88,10 +91,17 @@ class Activity:
 
     def yield_to(self, reader: int) -> None:
         """Lets a thread react to a job, which may cancel the next, before the pool takes that."""
+        if own := self._watches.get(threading.get_ident()):
+            own.settled = True
         while reader != threading.get_ident() and self._is_active(threading.get_ident()):
             if not self._is_notified(reader) and not self._is_active(reader, _THREAD_CHECK_SECONDS):
                 return
             time.sleep(_THREAD_CHECK_SECONDS / 3)
+
+    def follow(self, thread: int) -> None:
+        """Lets that thread run until it waits."""
+        if self.watched and (watched := self._watches.get(thread)):
+            watched.wait_until_settled()
 
     def _is_notified(self, thread: int) -> bool:
         return bool((wait := self.conditions.get(thread)) and wait.is_ending())

@@ -4,6 +4,7 @@ This reads private attributes. Anything unexpected counts as an outside wait, wh
 run in its worker for longer.
 """
 
+import contextlib
 import sys
 import threading
 import time
@@ -24,21 +25,9 @@ _PAUSES = ("sleep", "select", "poll")
 _STILL_SECONDS = 0.1
 _CPU_SECONDS_MAX = 0.25
 _OVERTIME_SECONDS_MAX = 10
-# The notifying thread may keep the condition's lock while it waits for an outcome.
-_WAKING_SECONDS_MAX = 2
-
-
-class ConditionWait:
-    def __init__(self, condition: threading.Condition) -> None:
-        self._condition, self._since = condition, 0.0
-
-    def is_ending(self) -> bool:
-        """Whether the thread has been notified, but has not run yet."""
-        if getattr(self._condition, "_waiters", True):
-            self._since = 0
-            return False
-        self._since = self._since or time.monotonic()
-        return time.monotonic() - self._since < _WAKING_SECONDS_MAX
+# A thread that queues for the GIL wakes every 5 ms.
+_SETTLED_SECONDS = 0.015
+_SETTLING_SECONDS_MAX = 0.25
 
 
 class ThreadWatch:
@@ -51,6 +40,8 @@ class ThreadWatch:
         self._until, self._on_wait = until, on_wait
         self._first_cpu = self._cpu = time.thread_time()
         self._moved = until
+        self._native_id = threading.get_native_id()
+        self.settled = False
         self._clock: int | None = None
         if isinstance(sys.getprofile(), ThreadWatch | None):
             if clock_of := getattr(time, "pthread_getcpuclockid", None):
@@ -81,12 +72,30 @@ class ThreadWatch:
             self._cpu, self._moved = cpu, now
         return now - self._moved < _STILL_SECONDS and cpu - self._first_cpu < _CPU_SECONDS_MAX
 
+    def wait_until_settled(self) -> None:
+        """Returns when the thread waits, which for a plain lock only its CPU time shows."""
+        begun = moved = time.monotonic()
+        used = 0.0
+        with contextlib.suppress(OSError):
+            while not self.settled and (now := time.monotonic()) < begun + _SETTLING_SECONDS_MAX:
+                clock = self._clock
+                if clock is not None and used != (used := time.clock_gettime(clock)):
+                    moved = now
+                elif now > moved + _SETTLED_SECONDS and not self._is_runnable():
+                    break
+                time.sleep(0.0002)
+        self.settled = True
+
+    def _is_runnable(self) -> bool:
+        with open(f"/proc/self/task/{self._native_id}/stat", "rb") as status:
+            return b") R " in status.read()
+
     @staticmethod
     def stop() -> None:
         if isinstance(watch := sys.getprofile(), ThreadWatch):
             sys.setprofile(None)
             watch._on_wait()
-            watch._clock = None
+            watch._clock, watch.settled = None, True
 
 
 def waits_only_for(task: Any, own: set[object]) -> bool:

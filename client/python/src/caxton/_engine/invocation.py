@@ -96,8 +96,7 @@ class Invocation:
             self.check()
             result = await handler()
             await self._run_forgotten_tasks()
-            if problem := self.substitutions.at_end():
-                raise self.fail(FinalFailure(problem))
+            self._check_omissions()
             if self.observer:
                 self.observer.returned(result)
             if not self.ended.done:
@@ -282,6 +281,8 @@ class Invocation:
                 operation = self.open(scope, key, kind)
                 if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
                     self.arguments.note(operation, arguments)
+                    if self._is_side_thread():
+                        self.substitutions.began(operation)
                 if scope.activity.detours:
                     scope.activity.detours.began(key)
                 if self.observer:
@@ -313,13 +314,30 @@ class Invocation:
 
     def check_choice(self, operation: Operation) -> None:
         self.arguments.check(operation)
-        is_new = operation.origin.inserted_at and operation.key not in self.history.entries
-        context = starter() if is_new and operation.kind in _ACTING_KINDS else None
-        if context and context.get(current_scope) is operation.scope is self.root:
+        is_new = operation.kind in _ACTING_KINDS and operation.key not in self.history.entries
+        if not is_new or operation.scope is not self.root:
+            return
+        if operation.origin.after_threads:
+            self._check_omissions()
+        elif operation.origin.inserted_at and self._is_side_thread():
             with self.lock:
                 if problem := self.substitutions.before(operation):
                     self.replay_again(self.root, problem)
                     raise FinalFailure(problem)
+
+    def _is_side_thread(self) -> bool:
+        context = starter()
+        return bool(context and context.get(current_scope) is self.root)
+
+    def _check_omissions(self) -> None:
+        with self.lock:
+            if not self.ended.done and (reports := self.substitutions.after_threads()):
+                problem = reports[0].step.failure
+                if self.substitutions.may_recover():
+                    self.replay_again(self.root, problem)
+                for report in reports:
+                    self.scheduler.exchange.queue(report)
+                raise self.fail(FinalFailure(problem), self.root)
 
     def replay_again(self, scope: Scope, problem: str) -> None:
         """Ends the attempt without charging it, and returns only if that has not helped."""
@@ -332,7 +350,7 @@ class Invocation:
         problem = f"the handler reached '{key}' too late to observe it in its recorded order"
         self.replay_again(scope, problem)
         scope.queue.overtaken.clear()
-        log.warning("run %s continues as if its code had changed: %s", self.grant.task_id, problem)
+        log.warning("run %s continues in another order: %s", self.grant.task_id, problem)
 
 
 def _is_unstarted(task: asyncio.Task[Any]) -> bool:

@@ -11,9 +11,9 @@ from contextvars import ContextVar
 from functools import partial
 from typing import Any, Protocol
 
-from caxton._engine.blocked import ConditionWait
 from caxton._engine.places import Detour, fork, place
 from caxton._engine.task_order import NumberedTask, order_sets
+from caxton._engine.wake_order import ConditionWait, Threads
 from caxton._runtime import Promise
 
 _DEADLINES = ("_on_timeout", "_release_waiter", "_handle_timeout", "_timeout")
@@ -26,7 +26,7 @@ class Recorder(Protocol):
     def thread_timed_out(self, seconds: float) -> None: ...
 
 
-class Watcher(Protocol):
+class Watcher(Threads, Protocol):
     watched: bool
     task_count: int
     jobs: set[Promise[Any]]

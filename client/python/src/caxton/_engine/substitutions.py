@@ -9,6 +9,7 @@ from caxton._log import log
 from caxton._protocol import Message, pb
 
 _KINDS = (pb.ENTRY_KIND_EFFECT, pb.ENTRY_KIND_CHILD)
+_REPORT = "/:o"
 _ADVICE = (
     "The order in which threads get a lock must not decide which effects run. Decide that in the "
     "handler's own thread. If the code has changed, put the change behind run.version"
@@ -21,7 +22,11 @@ class SubstitutionGuard:
     def __init__(self, history: History) -> None:
         self._history = history
         self._unreached: list[Message] | None = None
-        self._presumed: dict[str, str] = {}
+        # The effects that threads began, by their outer words: all, and the inserted ones.
+        self._begun: dict[str, str] = {}
+        self._inserted: dict[str, str] = {}
+        # Those that began before their recorded turn, by their action.
+        self._early: dict[str, str] = {}
         self._last_join: Message = None
 
     def _load(self) -> list[Message]:
@@ -33,28 +38,67 @@ class SubstitutionGuard:
                 self._last_join = entry
         return [entry for entry in entries if entry.kind in _KINDS]
 
+    def began(self, effect: Operation) -> None:
+        """Notes an effect or child of a thread that the handler has started."""
+        if recorded := self._history.entries.get(effect.key):
+            words = dict.fromkeys(_outer_words(effect.key), effect.key)
+            self._begun |= words
+            if recorded.origin.inserted_at:
+                self._inserted |= words
+            elif recorded.origin.turn > effect.origin.turn > 0:
+                self._early[_action(effect.key)] = effect.key
+
     def before(self, effect: Operation) -> str:
         """Returns the problem if an earlier pass finished its threads without this new effect."""
-        effects = self._load() if self._unreached is None else self._unreached
+        unreached = self._update()
         reached, join, words = self._history.reached, self._last_join, _outer_words(effect.key)
-        self._unreached = [each for each in effects if each.key not in reached]
-        for recorded in (each for each in self._unreached if words & _outer_words(each.key)):
+        for recorded in (each for each in unreached if words & _outer_words(each.key)):
             if join and join.key not in reached and 0 < recorded.outcome < join.origin.turn:
                 return f"{_describe(recorded.key, effect.key)}. {_ADVICE}"
-            if not self._presumed:
+            if not self._inserted:
                 log.warning("run %s: %s", self._history.run_id, _describe(recorded.key, effect.key))
-            self._presumed.setdefault(recorded.key, effect.key)
+            self._inserted |= dict.fromkeys(words, effect.key)
         return ""
 
-    def at_end(self) -> str:
-        """Returns the problem if the recorded thread never followed."""
-        for recorded, new in self._presumed.items():
-            if recorded not in self._history.reached:
-                return (
-                    f"{_describe(recorded, new)}, so both calls were made. {_ADVICE}. "
-                    "Redrive the run to accept both"
-                )
-        return ""
+    def after_threads(self) -> list[Message]:
+        """Returns a failed entry for each recorded call that the finished threads have left out.
+
+        A redrive resets the failures of such an entry, which accepts the omission.
+        """
+        suspected = self._begun or self._inserted
+        reports = []
+        for recorded in self._update() if suspected else ():
+            earlier = self._history.entries.get(key := recorded.key + _REPORT)
+            if (not earlier or earlier.failures) and (problem := self._omission(recorded)):
+                # The entry counts as nested, so it has no place in the order.
+                origin = pb.Origin(turn=1, scope_length=len(key))
+                failure = f"{problem}. {_ADVICE}. Redrive the run to accept this"
+                reports.append(pb.RunItem(key=key, origin=origin, step={"failure": failure}))
+        return reports
+
+    def may_recover(self) -> bool:
+        """Whether another replay can still match the history."""
+        return bool(self._early) and not self._inserted
+
+    def _omission(self, recorded: Message) -> str:
+        rivals = self._begun if recorded.origin.inserted_at else {}
+        for word in sorted(_outer_words(recorded.key)):
+            if rival := self._inserted.get(word) or rivals.get(word):
+                return f"{_describe(recorded.key, rival)}, so both calls were made"
+        early = self._early.get(_action(recorded.key))
+        return f"{_describe(recorded.key, early)}, whose result would be lost" if early else ""
+
+    def _update(self) -> list[Message]:
+        effects = self._load() if self._unreached is None else self._unreached
+        self._unreached = [each for each in effects if each.key not in self._history.reached]
+        return self._unreached
+
+
+def _action(key: str) -> str:
+    """Removes the item from send-mail-7, pay-ann or ann/pay."""
+    name = key.rpartition("/")[2]
+    numbered = re.sub(r"([-_.:][a-zA-Z]*)?\d.*", "", name)
+    return numbered if numbered != name else re.sub("[-_.][a-zA-Z]*$", "", name)
 
 
 def _outer_words(key: str) -> set[str]:

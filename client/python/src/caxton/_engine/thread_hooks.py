@@ -8,10 +8,11 @@ from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import Context, ContextVar, copy_context
 from functools import cache, wraps
-from typing import Any
+from typing import Any, cast
 
-from caxton._engine.blocked import ConditionWait, ThreadWatch
+from caxton._engine.blocked import ThreadWatch
 from caxton._engine.loop_hooks import current_activity
+from caxton._engine.wake_order import ConditionWait
 from caxton._runtime import Promise
 
 _submitter: ContextVar[Context | None] = ContextVar("caxton_submitter", default=None)
@@ -92,13 +93,14 @@ def watch_threads() -> None:
             # A library's background thread is not part of the handler.
             owner = owner if owner and (_submitter.get() or owner.has_calling_thread()) else None
         if owner and owner.is_reader():
-            owner.conditions[threading.get_ident()] = ConditionWait(condition)
+            ordered = owner.conditions[threading.get_ident()] = ConditionWait(condition, owner)
             try:
-                if plain_wait(condition, timeout):
+                if plain_wait(cast(threading.Condition, ordered), timeout):
                     owner.watch_thread()
                     return True
             finally:
                 del owner.conditions[threading.get_ident()]
+                ordered.finish()
         elif plain_wait(condition, timeout):
             return True
         if timeout and activity and not activity.in_call and (detours := activity.detours):

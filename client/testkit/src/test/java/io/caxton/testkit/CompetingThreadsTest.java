@@ -2,7 +2,9 @@ package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.client.agent.RetryAfter;
 import io.caxton.client.durable.RunHandle;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +30,10 @@ class CompetingThreadsTest extends WorkflowTestBase {
             run.uuid("receipt");
           }
           replayOnce(run);
-          return "";
+          if (!joined && orders.length > 2 && passes.get() == 2) {
+            throw RetryAfter.release(Duration.ofMillis(1), "again");
+          }
+          return order;
         });
   }
 
@@ -47,5 +52,16 @@ class CompetingThreadsTest extends WorkflowTestBase {
   @Test
   void shouldReportAWinnerThatWasPresumedEarly() {
     assertThat(ended(pay(false, "a", "b").id()).toString()).contains("both calls were made");
+  }
+
+  @Test
+  void shouldStillReportBothWinnersAfterAFurtherReplay() {
+    assertThat(ended(pay(false, "a", "b", "a").id()).toString()).contains("both calls were made");
+  }
+
+  @Test
+  void shouldReplayAgainInsteadOfDroppingAResult() throws Exception {
+    assertThat(pay(true, "ab", "b", "ab").result(PATIENCE)).isEqualTo("ab");
+    assertThat(calls).containsExactly("a", "b");
   }
 }

@@ -242,8 +242,10 @@ final class Effect {
   private void attempt(int number, String settled) {
     live.arguments.check(operation);
     synchronized (live.lock) {
-      if (operation.origin.getInsertedAt() > 0 && live.history.find(operation.key).isEmpty()) {
-        operation.scope.queue().beforeInsertedEffect(operation);
+      if (live.history.find(operation.key).isEmpty()) {
+        if (operation.origin.getInsertedAt() > 0) {
+          operation.scope.queue().beforeInsertedEffect(operation);
+        }
         live.substitutions.before(operation);
       }
     }

@@ -45,6 +45,7 @@ final class Invocation {
   final ForeignWaits foreignWaits = new ForeignWaits(this);
   final ArgumentGuard arguments = new ArgumentGuard(this);
   final SubstitutionGuard substitutions = new SubstitutionGuard(this);
+  final StartOrder startOrder = new StartOrder(this);
   final DrainGate drain = new DrainGate(this);
   final Rechecks rechecks = new Rechecks(this);
 
@@ -117,7 +118,7 @@ final class Invocation {
     synchronized (lock) {
       if (succeeded && !scheduler.ended.isDone()) {
         output.finish(root.speaker);
-        substitutions.atEnd();
+        substitutions.afterThreads();
       }
       scheduler.holds++;
       scheduler.advance();
@@ -322,6 +323,7 @@ final class Invocation {
                               || each.caller.isVirtual()
                               || each.caller.equals(root.main));
       scope.queue().add(operation, isReplayed(scope));
+      substitutions.began(operation);
     }
     Contention.note(operation);
     if (scope.isRoot() && isReplayed(scope)) {
@@ -377,27 +379,30 @@ final class Invocation {
     String problem =
         "the handler reached '"
             + key
-            + "' too late to observe it in its recorded order. Use run.sleep for timers, and"
-            + " run.any where the order of branches matters";
+            + "' too late to observe it in its recorded order, as can happen behind a lock, a"
+            + " limiter or a plain timer";
     replayIfAllowed(scope, problem);
     scope.queue().expected.overtaken.clear();
 
-    LOG.log(
-        Level.WARNING,
-        "run " + history.runId + " continues as if its code had changed: " + problem);
+    LOG.log(Level.WARNING, "run " + history.runId + " continues in another order: " + problem);
   }
 
   /** Ends the attempt for a slower replay, and returns only if those are used up. */
   void replayIfAllowed(Scope scope, String problem) {
     check(scope);
-    int count = REPLAYS.merge(localId(), 1, Integer::sum);
-    if (count <= REPLAYS_MAX) {
-      throw fail(
-          RetryAfter.release(
-              Duration.ofMillis(ThreadLocalRandom.current().nextLong(1, 250L << (2 * count))),
-              problem),
-          scope);
+    Optional<RuntimeException> again = nextReplay(problem);
+    if (again.isPresent()) {
+      throw fail(again.get(), scope);
     }
+  }
+
+  Optional<RuntimeException> nextReplay(String problem) {
+    int count = REPLAYS.merge(localId(), 1, Integer::sum);
+    if (count > REPLAYS_MAX) {
+      return Optional.empty();
+    }
+    long millis = ThreadLocalRandom.current().nextLong(1, 250L << (2 * count));
+    return Optional.of(RetryAfter.release(Duration.ofMillis(millis), problem));
   }
 
   int replays() {

@@ -3,13 +3,20 @@ package io.caxton.client.agent.effect;
 import com.google.common.base.Splitter;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.EntryKind;
+import io.caxton.v1.Origin;
+import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RunItem;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Notices a replay in which another thread wins a lock, and acts instead of the recorded one. A
@@ -17,6 +24,7 @@ import java.util.Map;
  */
 final class SubstitutionGuard {
   private static final Splitter WORDS = Splitter.onPattern("[^A-Za-z]").omitEmptyStrings();
+  private static final String REPORT = "/:o";
   private static final String ADVICE =
       ". The order in which threads get a lock must not decide which effects run. Decide that in"
           + " the handler's own thread"
@@ -24,7 +32,17 @@ final class SubstitutionGuard {
 
   private final Invocation live;
   private List<RecordedEffect> unreached;
-  private final Map<String, String> presumed = new LinkedHashMap<>();
+
+  /** The recorded effects that threads began, by their outer words. */
+  private final Map<String, String> begun = new HashMap<>();
+
+  /** The same for the inserted effects. */
+  private final Map<String, String> inserted = new HashMap<>();
+
+  /** The effects that began before their recorded turn, by their action. */
+  private final Map<String, String> early = new HashMap<>();
+
+  private final Set<Thread> threads = new HashSet<>();
   private RecordedEffect lastJoin = RecordedEffect.getDefaultInstance();
 
   SubstitutionGuard(Invocation live) {
@@ -36,8 +54,7 @@ final class SubstitutionGuard {
     List<RecordedEffect> entries = List.copyOf(live.history.begunIn(""));
     for (int i = 0; i < entries.size(); i++) {
       RecordedEffect entry = entries.get(i);
-      if (entry.getKind() == EntryKind.ENTRY_KIND_EFFECT
-          || entry.getKind() == EntryKind.ENTRY_KIND_CHILD) {
+      if (acts(entry)) {
         unreached.add(entry);
       }
       boolean alone =
@@ -49,20 +66,63 @@ final class SubstitutionGuard {
     }
   }
 
-  /** Rejects a new effect if an earlier pass finished its threads without it. */
-  void before(Operation effect) {
-    Thread caller = effect.isLocal() ? effect.caller : Thread.currentThread();
-    if (effect.origin.getInsertedAt() == 0
-        || !effect.scope.isRoot()
-        || effect.mayBeNested
-        || caller == null
-        || caller.equals(live.root.main)) {
-      return;
-    }
+  private static boolean acts(RecordedEffect entry) {
+    return entry.getKind() == EntryKind.ENTRY_KIND_EFFECT
+        || entry.getKind() == EntryKind.ENTRY_KIND_CHILD;
+  }
+
+  private void update() {
     if (unreached == null) {
       load();
     }
     unreached.removeIf(each -> live.history.reached.contains(each.getKey()));
+  }
+
+  private boolean isOnSideThread(Operation operation, Thread caller) {
+    return operation.scope.isRoot()
+        && !operation.mayBeNested
+        && caller != null
+        && !caller.equals(live.root.main);
+  }
+
+  void began(Operation operation) {
+    String key = operation.key;
+    RecordedEffect recorded = live.history.entries.get(key);
+    if (recorded == null || !acts(recorded) || !isOnSideThread(operation, Thread.currentThread())) {
+      return;
+    }
+    threads.add(Thread.currentThread());
+    outerWords(key).forEach(word -> begun.put(word, key));
+    int turn = operation.origin.getTurn();
+    if (recorded.getOrigin().getInsertedAt() > 0) {
+      outerWords(key).forEach(word -> inserted.put(word, key));
+    } else if (turn > 0 && turn < recorded.getOrigin().getTurn()) {
+      early.put(action(key), key);
+    }
+  }
+
+  /** Virtual threads that still queue for a permit are out of sight, unlike those of a pool. */
+  private boolean haveThreadsEnded() {
+    if (threads.isEmpty() || threads.stream().anyMatch(Thread::isAlive)) {
+      return false;
+    }
+    update();
+    return live.history.reached.contains(lastJoin.getKey())
+        || threads.stream().noneMatch(Thread::isVirtual);
+  }
+
+  /** Rejects a new effect if an earlier pass finished its threads without it. */
+  void before(Operation effect) {
+    if (effect.scope.isRoot() && effect.origin.getAfterThreads() && haveThreadsEnded()) {
+      afterThreads();
+      live.check(live.root);
+    }
+    Thread caller = effect.isLocal() ? effect.caller : Thread.currentThread();
+    if (effect.origin.getInsertedAt() == 0 || !isOnSideThread(effect, caller)) {
+      return;
+    }
+    threads.add(caller);
+    update();
     List<String> words = outerWords(effect.key);
     for (RecordedEffect recorded : unreached) {
       if (Collections.disjoint(words, outerWords(recorded.getKey()))) {
@@ -75,28 +135,72 @@ final class SubstitutionGuard {
         live.replayIfAllowed(live.root, problem);
         throw live.fail(new FinalFailure(problem), live.root);
       }
-      if (presumed.isEmpty()) {
+      if (inserted.isEmpty()) {
         Invocation.LOG.log(
             Level.WARNING,
             "run " + live.history.runId + ": " + describe(recorded.getKey(), effect.key));
       }
-      presumed.putIfAbsent(recorded.getKey(), effect.key);
+      words.forEach(word -> inserted.put(word, effect.key));
     }
   }
 
-  /** Fails the run if the recorded thread never followed. */
-  void atEnd() {
-    presumed.forEach(
-        (recorded, effect) -> {
-          if (!live.history.reached.contains(recorded)) {
-            live.scheduler.fail(
-                new FinalFailure(
-                    describe(recorded, effect)
-                        + ", so both calls were made"
-                        + ADVICE
-                        + ". Redrive the run to accept both"));
-          }
-        });
+  /**
+   * Ends the attempt if the finished threads have left out a recorded call. A redrive resets the
+   * failures of the entry that reports this, which accepts the omission.
+   */
+  void afterThreads() {
+    if (threads.isEmpty()) {
+      return;
+    }
+    update();
+    Map<String, String> reports = new LinkedHashMap<>();
+    for (RecordedEffect recorded : unreached) {
+      String key = recorded.getKey() + REPORT;
+      if (live.history.find(key).map(earlier -> earlier.getFailures() > 0).orElse(true)) {
+        omission(recorded)
+            .ifPresent(
+                problem -> reports.put(key, problem + ADVICE + ". Redrive the run to accept this"));
+      }
+    }
+    if (reports.isEmpty()) {
+      return;
+    }
+    String problem = reports.values().iterator().next();
+    Optional<RuntimeException> again =
+        inserted.isEmpty() && !early.isEmpty() ? live.nextReplay(problem) : Optional.empty();
+    if (again.isEmpty()) {
+      reports.forEach(this::report);
+    }
+    live.scheduler.fail(again.orElseGet(() -> new FinalFailure(problem)));
+  }
+
+  private void report(String key, String problem) {
+    // The entry counts as nested, so it has no place in the order.
+    live.scheduler.exchange.queue(
+        RunItem.newBuilder()
+            .setKey(key)
+            .setOrigin(Origin.newBuilder().setTurn(1).setScopeLength(key.length()))
+            .setStep(RecordStep.newBuilder().setFailure(problem)));
+  }
+
+  private Optional<String> omission(RecordedEffect recorded) {
+    String key = recorded.getKey();
+    Map<String, String> rivals = recorded.getOrigin().getInsertedAt() > 0 ? begun : Map.of();
+    for (String word : outerWords(key)) {
+      String rival = inserted.getOrDefault(word, rivals.get(word));
+      if (rival != null) {
+        return Optional.of(describe(key, rival) + ", so both calls were made");
+      }
+    }
+    return Optional.ofNullable(early.get(action(key)))
+        .map(rival -> describe(key, rival) + ", whose result would be lost");
+  }
+
+  /** Removes the item from send-mail-7, pay-ann or ann/pay. */
+  private static String action(String key) {
+    String name = key.substring(key.lastIndexOf('/') + 1);
+    String numbered = name.replaceFirst("([-_.:][a-zA-Z]*)?\\d.*", "");
+    return numbered.equals(name) ? name.replaceFirst("[-_.][a-zA-Z]*$", "") : numbered;
   }
 
   /**

@@ -31,7 +31,11 @@ record ThreadScope(WeakReference<Scope> scope, boolean direct, AtomicBoolean uns
             return NONE;
           }
           creator.activity.unseenThreads.incrementAndGet();
-          return new ThreadScope(creator, false, true);
+          ThreadScope child = new ThreadScope(creator, false, true);
+          if (creator.isRoot() && parent.direct) {
+            creator.live.startOrder.before(child.unseen);
+          }
+          return child;
         }
       };
 
