@@ -17,6 +17,8 @@ export class OutputWriter {
   readonly #text = new Bytes();
   readonly #spans: { start: number; speaker: string }[] = [];
   readonly #said = new Map<string, Bytes>();
+  /** The texts of each step or effect and of those inside it. */
+  readonly #within = new Map<string, Bytes[]>();
   #sent = 0;
   #seq = 0;
   #changed = false;
@@ -38,8 +40,7 @@ export class OutputWriter {
   }
 
   hasText(prefix: string): boolean {
-    if (this.#said.get(prefix)?.length) return true;
-    return this.#spans.some(({ speaker }) => speaker.startsWith(prefix));
+    return this.#within.get(prefix)?.some((text) => text.length) ?? false;
   }
 
   say(speaker: Speaker, text: string): void {
@@ -76,8 +77,18 @@ export class OutputWriter {
     if (!data.length) return;
     if (this.#spans.at(-1)?.speaker !== speaker)
       this.#spans.push({ start: this.#text.length, speaker });
-    if (!this.#said.has(speaker)) this.#said.set(speaker, new Bytes());
+    if (!this.#said.has(speaker)) this.#addSpeaker(speaker);
     for (const text of [this.#text, this.#said.get(speaker)!]) text.replaceFrom(text.length, data);
+  }
+
+  #addSpeaker(speaker: string): void {
+    const text = new Bytes();
+    this.#said.set(speaker, text);
+    for (const { index } of speaker.matchAll(/\//g)) {
+      const prefix = speaker.slice(0, index + 1);
+      if (!this.#within.has(prefix)) this.#within.set(prefix, []);
+      this.#within.get(prefix)!.push(text);
+    }
   }
 
   #truncate(size: number): void {

@@ -209,9 +209,10 @@ export class Attempt implements Host, Cached {
     const patience = Math.min(STALL_MILLIS, 50 + this.live.history.bytes / 5);
     // A grant must not wait, because its lease and its timeout are running.
     while (!(slot.done || closed.done || this.#evicted.done || this.nextGrant || this.#isPushed)) {
-      if (now() - Math.max(since, slots.releasedAt) > patience) break;
+      const left = Math.max(since, slots.releasedAt) + patience - now();
+      if (left <= 0) break;
       this.#woken = new Latch();
-      await slot.wait(patience, this.#woken, closed, this.#evicted);
+      await slot.wait(left, this.#woken, closed, this.#evicted);
     }
     this.#woken.set();
     if (!slots.resuming.delete(slot)) return true;

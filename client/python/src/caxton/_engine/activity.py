@@ -196,6 +196,7 @@ class Activity:
                 post(task.get_loop(), task.add_done_callback, _retrieve_exit)
         self.watched, self.closed, self.detours = False, True, None
         self.tasks.clear()
+        self.notified_last = None
         if not self._probes and not self._waking:
             self.detach()
         for thread in self.started:

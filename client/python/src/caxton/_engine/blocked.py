@@ -55,7 +55,7 @@ class ThreadWatch:
             if waits and (name != "get" or called.__self__.empty()):
                 return self.stop()
             if name in _PAUSES and module != "caxton._engine.activity":
-                self._clock = None
+                self._clock, self.settled = None, True
         if time.monotonic() > self._until and not self.is_running():
             self.stop()
 

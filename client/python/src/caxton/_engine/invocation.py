@@ -318,7 +318,7 @@ class Invocation:
         if not is_new or operation.scope is not self.root:
             return
         if operation.origin.after_threads:
-            self._check_omissions()
+            self._check_omissions(operation.origin.turn)
         elif operation.origin.inserted_at and self._is_side_thread():
             with self.lock:
                 if problem := self.substitutions.before(operation):
@@ -329,9 +329,9 @@ class Invocation:
         context = starter()
         return bool(context and context.get(current_scope) is self.root)
 
-    def _check_omissions(self) -> None:
+    def _check_omissions(self, turn: float = math.inf) -> None:
         with self.lock:
-            if not self.ended.done and (reports := self.substitutions.after_threads()):
+            if not self.ended.done and (reports := self.substitutions.after_threads(turn)):
                 problem = reports[0].step.failure
                 if self.substitutions.may_recover():
                     self.replay_again(self.root, problem)

@@ -1,5 +1,6 @@
 """Writes a run's streamed text, so that a replay or a retry continues it."""
 
+import re
 import threading
 from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from typing import Any
@@ -32,6 +33,8 @@ class OutputWriter:
         # Where each range starts, and its speaker.
         self._spans: list[tuple[int, str]] = []
         self._said: dict[str, bytearray] = {}
+        # The speakers inside each step or effect.
+        self._nested: dict[str, list[str]] = {}
         self._sent = self._seq = 0
         self._changed = self._sending = False
 
@@ -53,9 +56,7 @@ class OutputWriter:
 
     def has_text(self, prefix: str) -> bool:
         with self._lock:
-            return bool(self._said.get(prefix)) or any(
-                text and speaker.startswith(prefix) for speaker, text in self._said.items()
-            )
+            return any(self._said.get(each) for each in (prefix, *self._nested.get(prefix, ())))
 
     def say(self, space: KeySpace, data: bytes) -> None:
         with self._lock:
@@ -86,6 +87,9 @@ class OutputWriter:
     def _append(self, speaker: str, data: bytes) -> None:
         if data and (not self._spans or self._spans[-1][1] != speaker):
             self._spans.append((len(self._text), speaker))
+        if speaker not in self._said:
+            for slash in re.finditer("/(?=.)", speaker):
+                self._nested.setdefault(speaker[: slash.end()], []).append(speaker)
         self._text += data
         self._said.setdefault(speaker, bytearray()).extend(data)
 

@@ -60,7 +60,7 @@ class SubstitutionGuard:
             self._inserted |= dict.fromkeys(words, effect.key)
         return ""
 
-    def after_threads(self) -> list[Message]:
+    def after_threads(self, turn: float) -> list[Message]:
         """Returns a failed entry for each recorded call that the finished threads have left out.
 
         A redrive resets the failures of such an entry, which accepts the omission.
@@ -68,6 +68,8 @@ class SubstitutionGuard:
         suspected = self._begun or self._inserted
         reports = []
         for recorded in self._update() if suspected else ():
+            if recorded.origin.after_threads or recorded.origin.turn > turn:
+                continue
             earlier = self._history.entries.get(key := recorded.key + _REPORT)
             if (not earlier or earlier.failures) and (problem := self._omission(recorded)):
                 # The entry counts as nested, so it has no place in the order.
@@ -96,9 +98,9 @@ class SubstitutionGuard:
 
 def _action(key: str) -> str:
     """Removes the item from send-mail-7, pay-ann or ann/pay."""
-    name = key.rpartition("/")[2]
+    name = re.sub(r"(/\d+)+$", "", key).rpartition("/")[2]
     numbered = re.sub(r"([-_.:][a-zA-Z]*)?\d.*", "", name)
-    return numbered if numbered != name else re.sub("[-_.][a-zA-Z]*$", "", name)
+    return numbered if numbered != name else re.sub("[-_.:][a-zA-Z]*$", "", name)
 
 
 def _outer_words(key: str) -> set[str]:

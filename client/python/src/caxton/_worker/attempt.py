@@ -225,11 +225,11 @@ class Attempt(Host):
             patience = min(_STALL_SECONDS, 0.05 + self._live.history.bytes / 5000)
             # A grant must not wait, because its lease and its timeout are running.
             while not (slot.done or self._is_leaving() or self.next_grant or self._unused_push()):
-                if time.monotonic() - max(since, slots.released_at) > patience:
+                if (left := max(since, slots.released_at) + patience - time.monotonic()) <= 0:
                     break
                 self._woken = Promise()
                 await slot.wait_or(
-                    self._woken, self._live.scheduler.closed, self._evicted, seconds=patience
+                    self._woken, self._live.scheduler.closed, self._evicted, seconds=left
                 )
             self._woken.set(None)
             if slot.done:

@@ -118,7 +118,7 @@ final class Invocation {
     synchronized (lock) {
       if (succeeded && !scheduler.ended.isDone()) {
         output.finish(root.speaker);
-        substitutions.afterThreads();
+        substitutions.afterThreads(Integer.MAX_VALUE);
       }
       scheduler.holds++;
       scheduler.advance();

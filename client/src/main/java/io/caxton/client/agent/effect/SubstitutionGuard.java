@@ -114,7 +114,7 @@ final class SubstitutionGuard {
   /** Rejects a new effect if an earlier pass finished its threads without it. */
   void before(Operation effect) {
     if (effect.scope.isRoot() && effect.origin.getAfterThreads() && haveThreadsEnded()) {
-      afterThreads();
+      afterThreads(effect.origin.getTurn());
       live.check(live.root);
     }
     Thread caller = effect.isLocal() ? effect.caller : Thread.currentThread();
@@ -148,15 +148,18 @@ final class SubstitutionGuard {
    * Ends the attempt if the finished threads have left out a recorded call. A redrive resets the
    * failures of the entry that reports this, which accepts the omission.
    */
-  void afterThreads() {
-    if (threads.isEmpty()) {
+  void afterThreads(int turn) {
+    threads.clear();
+    if (begun.isEmpty() && inserted.isEmpty()) {
       return;
     }
     update();
     Map<String, String> reports = new LinkedHashMap<>();
     for (RecordedEffect recorded : unreached) {
       String key = recorded.getKey() + REPORT;
-      if (live.history.find(key).map(earlier -> earlier.getFailures() > 0).orElse(true)) {
+      if (!recorded.getOrigin().getAfterThreads()
+          && recorded.getOrigin().getTurn() <= turn
+          && live.history.find(key).map(earlier -> earlier.getFailures() > 0).orElse(true)) {
         omission(recorded)
             .ifPresent(
                 problem -> reports.put(key, problem + ADVICE + ". Redrive the run to accept this"));
@@ -198,9 +201,9 @@ final class SubstitutionGuard {
 
   /** Removes the item from send-mail-7, pay-ann or ann/pay. */
   private static String action(String key) {
-    String name = key.substring(key.lastIndexOf('/') + 1);
+    String name = key.replaceFirst("(/\\d+)+$", "").replaceFirst(".*/", "");
     String numbered = name.replaceFirst("([-_.:][a-zA-Z]*)?\\d.*", "");
-    return numbered.equals(name) ? name.replaceFirst("[-_.][a-zA-Z]*$", "") : numbered;
+    return numbered.equals(name) ? name.replaceFirst("[-_.:][a-zA-Z]*$", "") : numbered;
   }
 
   /**

@@ -245,7 +245,8 @@ final class RunHost implements Host {
         && Math.min(agent.nanoTime() - since, slots.nanosSinceFreed())
             < TimeUnit.MILLISECONDS.toNanos(patienceMillis)) {
       boolean unused =
-          Uninterruptibles.tryAcquireUninterruptibly(events, patienceMillis, TimeUnit.MILLISECONDS);
+          Uninterruptibles.tryAcquireUninterruptibly(
+              events, patienceMillis / 4, TimeUnit.MILLISECONDS);
     }
     if (evicted) {
       events.release();

@@ -67,12 +67,7 @@ final class ClusterStatus extends ClientCommand {
           object.put("nodes", nodes);
           return object;
         },
-        () ->
-            table
-                + (leader.isPresent()
-                    ? upgrade(current)
-                    : "No leader is available. A majority of the nodes must be running and able to"
-                        + " reach each other."));
+        () -> table + (leader.isPresent() ? upgrade(current) : noLeader(current)));
     return leader.isPresent() ? ExitCode.OK : ExitCode.UNAVAILABLE;
   }
 
@@ -84,6 +79,21 @@ final class ClusterStatus extends ClientCommand {
     return first.stream().anyMatch(status -> status.view().isPresent())
         ? first
         : join(client.cluster().status());
+  }
+
+  private static String noLeader(List<NodeStatus> statuses) {
+    return "No leader is available. A majority of the nodes must be running and able to reach each"
+               + " other."
+        + statuses.stream()
+            .flatMap(status -> status.view().stream())
+            .filter(view -> view.getReady() && !view.getLeaderId().isEmpty())
+            .findFirst()
+            .map(
+                view ->
+                    " However, %s follows %s, which did not respond as the leader at %s. This command must reach each node directly, without a load balancer."
+                        .formatted(
+                            view.getNodeId(), view.getLeaderId(), view.getLeaderClientAddress()))
+            .orElse("");
   }
 
   /** Those that answer name the members that nobody asked yet. */
