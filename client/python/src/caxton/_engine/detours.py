@@ -63,6 +63,8 @@ class Detours:
         around = places.reach(key)
         for detour in around:
             detour.guarded.append(key)
+        if not self._scope.queue.is_replay:
+            return
         # New code may have changed a timeout's length, or put another one around it.
         for fits in (_is_unchanged, _has_length, _has_nesting) if key in self._keys_by_mark else ():
             for detour in reversed(around):

@@ -40,6 +40,15 @@ _replayed_again: deque[str] = deque(maxlen=10_000)
 current_invocation: ContextVar[Invocation | None] = ContextVar("caxton_run", default=None)
 
 
+class _Entered(list[Token[Any]]):
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, *_: object) -> None:
+        for token in self:
+            token.var.reset(token)
+
+
 class Invocation:
     def __init__(self, agent: Agent, subject: Message, grant: Message, host: Host) -> None:
         watch_threads()
@@ -135,6 +144,8 @@ class Invocation:
     async def finish(self, scope: Scope) -> None:
         """Waits for running steps and effects, because a replay might not reach them."""
         scope.returned = True
+        if not scope.activity.watched and not scope.running:
+            return
         with self.lock:
             running = list(scope.running)
             for operation in running:
@@ -170,21 +181,14 @@ class Invocation:
                 scope.waiters.discard(waiter)
             raise
 
-    @contextlib.contextmanager
-    def inside(self, scope: Scope) -> Iterator[None]:
+    def inside(self, scope: Scope) -> _Entered:
         """Sets the whole context, because a thread that the handler starts inherits none."""
-        tokens: list[Token[Any]] = [
-            current_invocation.set(self),
-            current_scope.set(scope),
-            current_activity.set(scope.activity),
-            worker_loop.set(self.loop),
-            place.set(START),
-        ]
-        try:
-            yield
-        finally:
-            for token in tokens:
-                token.var.reset(token)
+        entered = _Entered(
+            (current_scope.set(scope), current_activity.set(scope.activity), place.set(START))
+        )
+        if current_invocation.get() is not self:
+            entered += current_invocation.set(self), worker_loop.set(self.loop)
+        return entered
 
     @contextlib.contextmanager
     def holding(self) -> Iterator[Promise[None]]:
@@ -263,7 +267,8 @@ class Invocation:
         return exit
 
     def begin(self, prefix: str, given: Any, kind: int, *arguments: Any) -> Operation:
-        scope, space = self.scope(), self.key_space()
+        scope = self.scope()
+        space = self.key_space() if self.framework_keys else scope
         key = space.prefix + escape(f"{prefix}{given}")
         with self.lock:
             recorded = self.history.entries.get(key)

@@ -22,6 +22,8 @@ class KeySpace:
 
 def escape(key: str) -> str:
     """Writes each byte that a key cannot contain as a colon and two hexadecimal digits."""
+    if not _UNSAFE.search(key):
+        return key
     return _UNSAFE.sub(lambda unsafe: ":" + unsafe[0].encode(errors="replace").hex(":"), key)
 
 

@@ -83,7 +83,10 @@ class DeliveryQueue(Generic[T]):
         self._begun: set[str] = set()
         self._causes = {e.origin.turn - 1 for e in self._expected if not e.origin.lag_millis}
         self._replaying = bool(self._expected if prefix else history.entries)
-        self._patience = _patience(self._expected)
+        self.is_replay = bool(self._expected)
+        self._patience = (
+            _patience(self._expected) if self._expected else _SEQUENTIAL_PATIENCE_SECONDS
+        )
         self._heap: list[tuple[int, int, T]] = []
         self._arrivals = itertools.count()
         self._held: list[T] = []

@@ -37,7 +37,7 @@ class ResultType:
         data = None
         try:
             data = _codec.encode(value, self.type, self.what, sort=False)
-            decoded = self.decode(data)
+            decoded = value if type(value) is self.type is str else self.decode(data)
             for _ in range(_STORE_TRIES):
                 # The call has been made, so its result is worth waiting for the store.
                 try:
