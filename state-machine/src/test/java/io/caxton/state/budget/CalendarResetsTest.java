@@ -2,11 +2,13 @@ package io.caxton.state.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.caxton.state.testing.Seeds;
 import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.ZoneOffsets;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CalendarResetsTest {
@@ -15,7 +17,7 @@ class CalendarResetsTest {
     for (String name : ZoneId.getAvailableZoneIds()) {
       ZoneId zone = ZoneId.of(name);
       ZoneOffsets offsets = ZoneOffsetsCodec.encode(zone.getRules());
-      for (int year : new int[] {2024, 2100}) {
+      for (int year : List.of(2100, 2024).subList(0, Seeds.rounds(1, 2))) {
         for (LocalDate day = LocalDate.of(year, 1, 1);
             day.getYear() == year;
             day = day.plusDays(1)) {

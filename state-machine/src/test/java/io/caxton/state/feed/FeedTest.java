@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.pack.RowBytes;
+import io.caxton.state.testing.Seeds;
 import io.caxton.v1.Change;
 import io.caxton.v1.Task;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ class FeedTest {
 
   @Test
   void shouldNeverGiveBytesThatWereWrittenOver() throws Exception {
-    int commands = 300_000;
+    int commands = Seeds.rounds(100_000, 300_000);
     Feed narrow = new Feed(200, 1 << 30);
     CompletableFuture<Integer> reader =
         CompletableFuture.supplyAsync(() -> followOldest(narrow, commands));
@@ -172,7 +173,7 @@ class FeedTest {
   @Test
   void shouldGiveEachChangeOnceToReadersWhileItIsWritten() throws Exception {
     // given
-    int commands = 200_000;
+    int commands = Seeds.rounds(50_000, 200_000);
     Feed wide = new Feed(1_024, 1 << 30);
     CompletableFuture<Integer> reader = CompletableFuture.supplyAsync(() -> follow(wide, commands));
 

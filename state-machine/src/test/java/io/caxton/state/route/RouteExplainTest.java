@@ -31,7 +31,10 @@ class RouteExplainTest {
 
   @Test
   void shouldSayBeforeWhatTheNextSendDoes() {
-    Seeds.each(RouteExplainTest.class, Integer.getInteger("caxton.histories", 3), this::run);
+    Seeds.each(
+        RouteExplainTest.class,
+        Integer.getInteger("caxton.histories", Seeds.rounds(1, 3)),
+        this::run);
     assertThat(compared).isGreaterThan(30);
   }
 
