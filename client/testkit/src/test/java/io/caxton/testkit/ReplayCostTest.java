@@ -158,11 +158,11 @@ class ReplayCostTest extends WorkflowTestBase {
     }
     assertThat(handle.result(PATIENCE)).isEqualTo("sum 499500");
 
-    // A wait costs the suspension, the resumption and the signal. The rest is housekeeping.
+    // A wait costs the suspension and the signal, and a resumption unless the signal is prompt.
     Task task = ended(handle.id());
     long commands = task.getRevision() - task.getSubmittedPosition();
     System.out.println(commands + " commands for " + waits + " waits");
-    assertThat(commands).isBetween(3L * waits, 5L * waits);
+    assertThat(commands).isBetween(2L * waits, 4L * waits);
   }
 
   private Stream<String> networkCalls() {
