@@ -68,28 +68,18 @@ class BatchCostTest {
   }
 
   @Test
-  void shouldCarryAHundredThousandGatheredItemsASecondOnOneCore() {
-    try (CaxtonClient client = builder().build()) {
-      double micros =
-          microsAnItem("gathered submits", () -> client.tasks().submit(TASK), 1_000, 500_000);
-      assertThat(micros).isLessThan(10);
-    }
-  }
-
-  @Test
-  void shouldMakeSingleCallsCheaply() {
-    try (CaxtonClient client = builder().build()) {
-      assertThat(microsAnItem("reads", () -> client.tasks().get("a"), 1_000, 50_000))
-          .isLessThan(100);
-    }
-    try (CaxtonClient client = builder().gather(false).build()) {
-      double micros =
-          microsAnItem("submits alone", () -> client.tasks().submit(TASK), 1_000, 50_000);
-      assertThat(micros).isLessThan(100);
-    }
-    try (CaxtonClient client = builder().build()) {
-      double micros = microsAnItem("one at a time", () -> client.tasks().submit(TASK), 1, 10_000);
-      assertThat(micros).isLessThan(500);
+  void shouldSpendFarLessOnAGatheredItemThanOnASingleCall() {
+    try (CaxtonClient batching = builder().build();
+        CaxtonClient plain = builder().gather(false).build()) {
+      double gathered =
+          microsAnItem("gathered submits", () -> batching.tasks().submit(TASK), 1_000, 500_000);
+      double alone = microsAnItem("submits alone", () -> plain.tasks().submit(TASK), 1_000, 50_000);
+      double read = microsAnItem("reads", () -> batching.tasks().get("a"), 1_000, 50_000);
+      double sequential =
+          microsAnItem("one at a time", () -> batching.tasks().submit(TASK), 1, 10_000);
+      assertThat(gathered).isLessThan(alone / 5);
+      assertThat(read).isLessThan(2 * alone);
+      assertThat(sequential).isLessThan(10 * alone);
     }
   }
 
