@@ -63,7 +63,10 @@ class Worker:
         self.is_stopping = False
         with self._log.open("ab") as log:
             self.process = subprocess.Popen(
-                self._command, env={**os.environ, **self._environment}, stdout=log, stderr=log
+                self._command,
+                env={"PYTHONFAULTHANDLER": "1", **os.environ, **self._environment},
+                stdout=log,
+                stderr=log,
             )
 
     def check(self):

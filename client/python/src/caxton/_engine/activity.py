@@ -200,7 +200,7 @@ class Activity:
         if not self._probes and not self._waking:
             self.detach()
         for thread in self.started:
-            vars(thread).pop("_caxton_starter", None)
+            thread._caxton_starter = None  # type: ignore[attr-defined]
 
     def detach(self) -> None:
         """Without reference cycles, a finished scope costs the garbage collector nothing."""
