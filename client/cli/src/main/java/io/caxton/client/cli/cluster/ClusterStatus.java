@@ -83,7 +83,7 @@ final class ClusterStatus extends ClientCommand {
 
   private static String noLeader(List<NodeStatus> statuses) {
     return "No leader is available. A majority of the nodes must be running and able to reach each"
-               + " other."
+        + " other."
         + statuses.stream()
             .flatMap(status -> status.view().stream())
             .filter(view -> view.getReady() && !view.getLeaderId().isEmpty())
