@@ -2,6 +2,7 @@
 
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import pytest
 
@@ -38,7 +39,9 @@ def pay(app, monkeypatch, caxton_server):
                     response = caxton_server.http(
                         "tasks/redrive", selection={"task_ids": [failed.id]}
                     )
-                    award.handle(response["results"][0]["new_task_id"]).result_sync(60)
+                    with suppress(RunFailed):
+                        award.handle(response["results"][0]["new_task_id"]).result_sync(60)
+                    assert announced
                 raise
 
     return start
