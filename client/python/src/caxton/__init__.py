@@ -48,6 +48,7 @@ from caxton.run.pending import Pending, SyncPending
 from caxton.run.questions import Answer, Question
 from caxton.run.run import Run, current_run
 from caxton.run.sync import SyncRun
+from caxton.runs import ChangedRuns, RepairedEntry, Runs
 from caxton.schedules import Schedule
 from caxton.stateful.agent import StatefulAgent
 from caxton.stateful.replica import ApplyFailed
@@ -62,6 +63,7 @@ __all__ = [
     "ApplyFailed",
     "Budget",
     "CaxtonError",
+    "ChangedRuns",
     "Charge",
     "ChildFailed",
     "Client",
@@ -92,11 +94,13 @@ __all__ = [
     "PermissionDenied",
     "Question",
     "QuotaExceeded",
+    "RepairedEntry",
     "RetryAfter",
     "RevisionMismatch",
     "Run",
     "RunCancelled",
     "RunFailed",
+    "Runs",
     "Schedule",
     "SignalTimeout",
     "State",

@@ -41,12 +41,17 @@ class _Decorator(Protocol):
 
 
 class App:
-    """Defines durable functions and serves them. Creating an app does not contact the cluster."""
+    """Defines durable functions and serves them. Creating an app does not contact the cluster.
 
-    def __init__(self, client: Client | None = None) -> None:
+    With `declare_options`, a function's options apply whoever submits it, even from the CLI.
+    """
+
+    def __init__(self, client: Client | None = None, *, declare_options: bool = False) -> None:
         if not isinstance(client, Client | None):
             raise TypeError("use App() or App(Client(addresses, fleet=...))")
         self.client = client or Client()
+        self._declares_options = declare_options
+        self._declared: dict[str, list[Message]] = {}
         self._queues: dict[str, Served] = {}
         # Each starts with a worker, and returns the function that stops it.
         self._services: list[Callable[[Worker], Awaitable[Callable[[], Awaitable[None]]]]] = []
@@ -88,6 +93,7 @@ class App:
                 self, name or f.__name__, handler.input_type, handler.output_type, options
             )
             self._serve(function.name, handler, blocking=handler.blocking, concurrency=concurrency)
+            self._declare(function)
             return function
 
         return define if f is None else define(f)
@@ -106,15 +112,17 @@ class App:
         grace: Duration = 10,
         cached_runs: int = CACHED_RUNS_DEFAULT,
         cached_bytes: int = CACHED_BYTES_DEFAULT,
+        version: str = "",
     ) -> Worker:
         """Returns a worker to use with `with` or `async with`.
 
         `concurrency` limits the running handlers of each function. `lease` is how long the runs
         of a crashed worker wait for another, and `grace` is how long stopping waits for handlers.
         Up to `cached_runs` waiting runs, with histories of up to `cached_bytes` in all, stay in
-        memory and continue without a replay.
+        memory and continue without a replay. With a `version`, runs stay on the version that
+        started them.
         """
-        return Worker(self, concurrency, lease, grace, cached_runs, cached_bytes)
+        return Worker(self, concurrency, lease, grace, cached_runs, cached_bytes, version)
 
     def serve(
         self,
@@ -124,6 +132,7 @@ class App:
         grace: Duration = 10,
         cached_runs: int = CACHED_RUNS_DEFAULT,
         cached_bytes: int = CACHED_BYTES_DEFAULT,
+        version: str = "",
     ) -> None:
         """Runs a worker until SIGTERM or SIGINT, then drains it. A second signal ends the wait."""
         worker = self.worker(
@@ -132,6 +141,7 @@ class App:
             grace=grace,
             cached_runs=cached_runs,
             cached_bytes=cached_bytes,
+            version=version,
         )
         self._await_cluster()
         pid = os.getpid()
@@ -173,6 +183,14 @@ class App:
                     return
                 log.warning("the worker is waiting for the cluster: %s", error)
                 time.sleep(2)
+
+    def _declare(self, function: Function[Any, Any]) -> None:
+        options = function._template
+        if not self._declares_options:
+            method = [label for label in options.labels if label.key == "method"]
+            options = pb.NewTask(pause_on_failure=options.pause_on_failure, labels=method)
+        if self._declares_options or options.pause_on_failure:
+            self._declared.setdefault(function.name, []).append(options)
 
     def _serve(
         self,

@@ -16,6 +16,7 @@ from caxton._transport.transport import Transport
 from caxton.budgets import Budgets
 from caxton.documents import Documents
 from caxton.errors import AlreadyExists
+from caxton.runs import Runs
 from caxton.schedules import Schedules
 from caxton.store.references import ObjectStore, References
 from caxton.tls import Tls
@@ -70,6 +71,10 @@ class Client:
     @property
     def budgets(self) -> Budgets:
         return Budgets(self)
+
+    @property
+    def runs(self) -> Runs:
+        return Runs(self)
 
     @property
     def schedules(self) -> Schedules:

@@ -16,6 +16,7 @@ from caxton._protocol import Message, pb
 from caxton._runtime import blocking, invoke, is_async
 from caxton._time import Duration, limit, millis
 from caxton.charge import Charge, _messages
+from caxton.errors import FinalFailure
 from caxton.handle import Handle
 from caxton.run.held_keys import check_direct_call
 from caxton.run.run import Run
@@ -33,10 +34,21 @@ Out = TypeVar("Out")
 _NAME = re.compile(r"[A-Za-z0-9._:/-]{1,128}")
 # A waiting write makes the session retain all later responses, so a longer wait uses a read.
 _EXECUTE_SECONDS = 0.5
+# The cluster would read a zero in these fields as a request for the declared value.
+_CLEARABLE = (
+    "attempt_timeout_millis",
+    "start_timeout_millis",
+    "total_timeout_millis",
+    "delay_millis",
+    "priority",
+    "ordering_key",
+    "fairness_key",
+    "pause_on_failure",
+)
 
 
 class TaskOptions(TypedDict, total=False):
-    """The options that a caller sends with each run."""
+    """The options of a function's runs."""
 
     attempts: int
     backoff: Duration
@@ -49,6 +61,7 @@ class TaskOptions(TypedDict, total=False):
     fairness_key: str
     labels: Mapping[str, str]
     charges: Sequence[Charge]
+    pause_on_failure: bool
 
 
 class Function(Generic[In, Out]):
@@ -67,6 +80,11 @@ class Function(Generic[In, Out]):
         self._output_type = output_type
         self._options = options
         self._template = _template(name, options)
+        self._cleared = [
+            field
+            for field in (_CLEARABLE if app._declares_options else ("pause_on_failure",))
+            if field.removesuffix("_millis") in options and not getattr(self._template, field)
+        ]
 
     if not TYPE_CHECKING:
 
@@ -124,7 +142,7 @@ class Function(Generic[In, Out]):
         payload = await (client or self._app.client)._pack(
             input, self._input_type, f"the input of '{self.name}'"
         )
-        task = pb.NewTask(payload=payload)
+        task = pb.NewTask(payload=payload, cleared_options=self._cleared)
         task.MergeFrom(self._template)
         _trace.inject(task)
         return task
@@ -153,6 +171,7 @@ def _template(queue: str, options: Mapping[str, Any]) -> Message:
         fairness_key=get("fairness_key"),
         labels=[pb.Label(key=key, value=value) for key, value in sorted(get("labels", {}).items())],
         charges=_messages(get("charges", ())),
+        pause_on_failure=get("pause_on_failure"),
     )
 
 
@@ -201,6 +220,14 @@ class Handler:
         except Exception as error:
             detours.failed(error)
             raise
+        if continuation := run._live.continuation:
+            if result is not continuation:
+                raise FinalFailure("the handler must return the result of run.continue_as_new")
+            continuation.seen = run._live.root.queue.position
+            if self.input_type is None and continuation.input is not None:
+                raise FinalFailure(f"{run.queue} takes no input, so it cannot continue with one")
+            what = f"the next input of '{run.queue}'"
+            return await run.client._pack(continuation.input, self.input_type, what)
         return await run.client._pack(
             result, self.output_type, f"the result of '{run.queue}'", sort=False
         )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import math
 import time
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
@@ -19,6 +19,7 @@ from caxton._time import Duration, from_wall, millis, seconds
 from caxton.errors import CaxtonError, NotFound, RunCancelled, RunFailed, TaskFinished
 from caxton.run.output import Output, OutputReader
 from caxton.run.questions import Question
+from caxton.runs import ChangedRuns, RepairedEntry
 
 if TYPE_CHECKING:
     from caxton.client import Client
@@ -48,7 +49,7 @@ class HistoryEntry:
 
 
 class Handle(Generic[Out]):
-    """A reference to a run. If an operator redrives the run, the handle follows it."""
+    """A reference to a run."""
 
     def __init__(self, client: Client, id: str, returns: Any = Any) -> None:
         self.id = id
@@ -94,6 +95,22 @@ class Handle(Generic[Out]):
         except TaskFinished:
             return False
         return True
+
+    async def pause(self) -> bool:
+        """Holds the run after its calls in progress. Returns false if it is paused or has ended."""
+        return _changed(await self._client.runs.pause(id=(await self._latest()).id))
+
+    async def resume(self, *, retry: Sequence[str] = ()) -> bool:
+        """Continues a paused or failed run; see `Runs.resume`. Returns false if it was neither."""
+        return _changed(await self._client.runs.resume(id=(await self._latest()).id, retry=retry))
+
+    async def preview_resume(self, *, retry: Sequence[str] = ()) -> list[RepairedEntry]:
+        """Lists what `resume` would run again and which failures it would keep."""
+        return await self._client.runs.preview_resume(id=(await self._latest()).id, retry=retry)
+
+    async def paused(self) -> bool:
+        """Whether the run waits to be resumed."""
+        return bool((await self._latest()).HasField("pause"))
 
     async def follow(self) -> AsyncIterator[Output]:
         """Streams the run's output from its start until the run ends."""
@@ -180,6 +197,10 @@ class Handle(Generic[Out]):
     done_sync = blocking(done)
     signal_sync = blocking(signal)
     cancel_sync = blocking(cancel)
+    pause_sync = blocking(pause)
+    resume_sync = blocking(resume)
+    preview_resume_sync = blocking(preview_resume)
+    paused_sync = blocking(paused)
     follow_sync = blocking_iter(follow)
     history_sync = blocking(history)
     question_sync = blocking(question)
@@ -266,6 +287,12 @@ class Handle(Generic[Out]):
         return TimeoutError(
             f"run {self.id} {what} yet. To see why, run: caxton task explain {self.id}"
         )
+
+
+def _changed(result: ChangedRuns) -> bool:
+    for error in result.rejected.values():
+        raise error
+    return result.changed > 0
 
 
 def _deadline(timeout: Duration | None) -> float:

@@ -53,7 +53,7 @@ class History:
                 self.paused_tries[owner] = int(number)
             elif retry:
                 self.postponed[owner] = number
-            elif not entry.origin.turn:
+            elif not entry.origin.turn and not entry.origin.repaired:
                 self._without_turn.append(entry)
         self._without_turn += filter(self._is_in_unfinished_step, entries)
         unnumbered = [entry for entry in entries if is_settled(entry) and not entry.outcome]

@@ -14,6 +14,7 @@ from contextvars import ContextVar, Token
 from typing import Any, TypeVar
 
 from caxton._engine.arguments import ArgumentGuard
+from caxton._engine.continuation import Continuation
 from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
@@ -63,6 +64,10 @@ class Invocation:
         self.output = OutputWriter(self._send_part, self._write_in_background, self.lock)
         # The fields of a Commit that completes the task.
         self.commit: Message | None = None
+        self.continuation: Continuation | None = None
+        self.may_continue = False
+        # The last observed outcome when the handler first read each started operation's failure.
+        self.failures_read: dict[str, int] = {}
         # Set by a framework that resumes in the middle of the handler, to separate its parts.
         self.framework_keys: Callable[[], KeySpace | None] | None = None
         # The failed effects that a framework has reacted to, which a redrive must not repeat.
@@ -226,7 +231,9 @@ class Invocation:
             self.output.say(scope if scope.owner else self.key_space(), data)
 
     def check_time_for(self, operation: Operation, held: bool = False) -> None:
-        """Leaves a call to another worker if the end of the grace period would cut it off."""
+        """Starts no call if the run is paused, or the grace period is too short."""
+        if self.journal.paused and not operation.scope.owner:
+            raise self.fail(LeaseLost("the run is paused", "LEASE_LOST"), operation.scope)
         needed = math.inf if held else 1.5 * self.longest_call
         if not operation.scope.owner and self._host.stops_at() < time.monotonic() + needed:
             raise self.fail(LeaseLost("the worker is stopping", "LEASE_LOST"), operation.scope)

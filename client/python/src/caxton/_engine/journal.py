@@ -55,6 +55,7 @@ class Journal:
         self.held: Promise[None] = Promise()
         self.held.set(None)
         self.held_since = time.monotonic()
+        self.paused = False
         self._history = history
         self._token = new_token()
 
@@ -83,6 +84,7 @@ class Journal:
             request = pb.AdvanceRunsRequest(items=map(self.addressed, items))
             results = (await self.agent.call("AdvanceRuns", request)).results
         self._history.run_id = results[0].run_id or self._history.run_id
+        self.paused = results[-1].paused
         return results
 
     async def _write_older(self, item: Message) -> Message:
@@ -137,7 +139,8 @@ class Journal:
         parts: list[Message] = []
 
         async def read() -> None:
-            request = pb.ReadPartsRequest(task_id=self.subject.task_id, from_seq=len(parts) + 1)
+            start = parts[-1].seq + 1 if parts else 0
+            request = pb.ReadPartsRequest(task_id=self.subject.task_id, from_seq=start)
             with await self.agent.transport.stream("ReadParts", request) as stream:
                 async for response in stream:
                     parts.extend(response.parts)

@@ -11,6 +11,7 @@ from caxton._engine.suspension import Host, Pin, recheck_millis
 from caxton._log import log, unwrap
 from caxton._protocol import Message, pb
 from caxton._runtime import Job, Promise, spawn, spawn_thread
+from caxton._worker.failed_entries import failed_entries
 from caxton._worker.grant import HeldGrant
 from caxton._worker.lease import AgentLease
 from caxton._worker.slots import Served, Slots
@@ -177,6 +178,7 @@ class Attempt(Host):
         with _trace.resumed(self.grant):
             if not self._slots.cache:  # A stateful agent completes its turns itself.
                 return await live.around(lambda: served.handler(run))
+            live.may_continue = True
             return await live.around(lambda: live.complete(lambda: served.handler(run)))
 
     async def _unwind(self) -> None:
@@ -285,6 +287,8 @@ class Attempt(Host):
             await self._held.release()
         elif error := ended or self.job.error:
             if not isinstance(error, Suspended):
-                await self._held.fail(unwrap(error))
+                await self._held.fail(
+                    unwrap(error), failed_entries(error, self._live.failures_read)
+                )
         elif (result := self.job.result()) is not None:
-            await self._held.complete(result, self._live.commit)
+            await self._held.complete(result, self._live.commit, self._live.continuation)

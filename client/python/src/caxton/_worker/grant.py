@@ -3,8 +3,9 @@
 import asyncio
 import time
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
+from caxton._engine.continuation import Continuation
 from caxton._log import describe, log
 from caxton._protocol import Message, pb
 from caxton._runtime import Job, start_io
@@ -78,8 +79,12 @@ class HeldGrant:
         release = pb.Release(**self._held, delay_millis=max(1, millis(delay)))
         await self._lease.item("ReleaseTasks", "releases", release)
 
-    async def complete(self, result: bytes, commit: Message | None) -> None:
+    async def complete(
+        self, result: bytes, commit: Message | None, continuation: Continuation | None
+    ) -> None:
         completion = pb.Completion(**self._held, result=result)
+        if continuation:
+            completion.continuation.seen = continuation.seen
         try:
             if commit:
                 commit.completions.append(completion)
@@ -93,7 +98,7 @@ class HeldGrant:
         except CaxtonError as error:
             await self.fail(error)
 
-    async def fail(self, error: BaseException) -> None:
+    async def fail(self, error: BaseException, entries: Sequence[Message] = ()) -> None:
         if isinstance(error, QuotaExceeded):
             error = error.as_retry()
         if isinstance(error, RetryAfter) and not error.charged:
@@ -103,6 +108,7 @@ class HeldGrant:
             message=describe(error),
             final=isinstance(error, FinalFailure),
             traceback="" if self._lease.older_cluster else _traceback(error),
+            entries=() if self._lease.older_cluster else entries,
         )
         if isinstance(error, RetryAfter):
             failure.delay_millis = max(1, millis(error.delay))

@@ -51,7 +51,16 @@ class QueueAgent:
             lease_millis=millis(worker.lease),
             instance=f"{socket.gethostname()} pid {os.getpid()}",
         )
-        epoch = (await self._transport.call("RegisterAgent", request)).agent.epoch
+        functions = worker._app._declared.get(self._queue, [])
+        request.worker.queue, request.worker.version = self._queue, worker.version
+        request.worker.functions.extend(functions)
+        try:
+            epoch = (await self._transport.call("RegisterAgent", request)).agent.epoch
+        except CaxtonError as error:
+            if error.reason != "UNSUPPORTED" or functions or worker.version:
+                raise
+            request.ClearField("worker")
+            epoch = (await self._transport.call("RegisterAgent", request)).agent.epoch
         self._lease = AgentLease(worker.client, self._id, epoch, worker.lease)
         self._intake = Intake(
             self._lease, [self._queue], self._served, worker.loop, cache=worker._cache

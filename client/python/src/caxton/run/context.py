@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from caxton._engine.continuation import Continuation
 from caxton._engine.invocation import Invocation
 from caxton._protocol import Message, pb
-from caxton.errors import HandlerExit
+from caxton.errors import FinalFailure, HandlerExit
 
 if TYPE_CHECKING:
     from caxton.client import Client
@@ -24,7 +25,7 @@ class RunContext:
 
     @property
     def id(self) -> str:
-        """The id of the run's task. A redrive or fork has a new id."""
+        """The id of the run's task. It stays the same when the run is resumed or continues."""
         return str(self._grant.task_id)
 
     @property
@@ -71,6 +72,18 @@ class RunContext:
         if not self.id:
             raise RuntimeError("only a task handler can stream output")
         self._live.say(text.encode(errors="replace"))
+
+    def continue_as_new(self, input: Any = None) -> Any:
+        """Return this from the handler to start it again with this input and an empty history.
+
+        The run keeps its id and its buffered signals.
+        """
+        live = self._live
+        if not live.may_continue or live.scope().owner or live.continuation:
+            problem = "only the handler of a function or keyed agent can continue as new"
+            raise self._fail(FinalFailure(f"{problem}; use 'return run.continue_as_new(input)'"))
+        live.continuation = Continuation(input)
+        return live.continuation
 
     def _commit(self, **fields: Any) -> None:
         """Adds fields to a Commit that also completes the task."""

@@ -44,10 +44,12 @@ class Pending(Generic[T]):
             raise self._deadlock
         live, operation = self._live, self._operation
         await observe(live, operation, sole)
+        entry = live.history.entries[self.key]
+        if entry.failure and not sole:
+            live.failures_read.setdefault(self.key, operation.scope.queue.position)
         if not self._read:
             value: T = operation.ended.result()
             return value
-        entry = live.history.entries[self.key]
         if entry.cancelled:
             raise WaitCancelled(self.key, "it was cancelled")
         if isinstance(operation.data, Exception):

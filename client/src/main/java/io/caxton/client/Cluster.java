@@ -22,6 +22,8 @@ import io.caxton.v1.RaiseFeatureLevelRequest;
 import io.caxton.v1.RaiseFeatureLevelResponse;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ReferencesGrpc;
+import io.caxton.v1.ResumeClusterRequest;
+import io.caxton.v1.ResumeClusterResponse;
 import io.caxton.v1.TransferLeadershipRequest;
 import io.caxton.v1.TransferLeadershipResponse;
 import io.caxton.v1.VerifyReplicasRequest;
@@ -194,6 +196,11 @@ public final class Cluster {
   /** Marks incidents as those of a drill. */
   public CompletableFuture<NoteDrillResponse> noteDrill(NoteDrillRequest request) {
     return calls.ask(calls.leader(), ClusterGrpc.getNoteDrillMethod(), request, 0);
+  }
+
+  /** Lets a cluster that was restored in the paused state hand out work. */
+  public CompletableFuture<ResumeClusterResponse> resume(ResumeClusterRequest request) {
+    return calls.ask(calls.leader(), ClusterGrpc.getResumeClusterMethod(), request, 0);
   }
 
   /**

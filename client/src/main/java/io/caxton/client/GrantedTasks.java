@@ -8,6 +8,7 @@ import io.caxton.client.call.Calls;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.Completion;
+import io.caxton.v1.Continuation;
 import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Extension;
 import io.caxton.v1.Grant;
@@ -18,6 +19,7 @@ import io.caxton.v1.TasksGrpc;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -89,7 +91,27 @@ public final class GrantedTasks {
    */
   public CompletableFuture<TaskState> complete(
       Grant grant, ByteString result, DocumentWrite document) {
-    Completion completion = completion(grant, result);
+    return commit(completion(grant, result), document);
+  }
+
+  /**
+   * With a continuation, the task starts again with the result as its input. That requires feature
+   * level 12.
+   */
+  public CompletableFuture<TaskState> complete(
+      Grant grant,
+      ByteString result,
+      Optional<DocumentWrite> document,
+      Optional<Continuation> continuation) {
+    Completion plain = completion(grant, result);
+    Completion completion =
+        continuation.map(next -> plain.toBuilder().setContinuation(next).build()).orElse(plain);
+    return document
+        .map(write -> commit(completion, write))
+        .orElseGet(() -> completions.offer(completion));
+  }
+
+  private CompletableFuture<TaskState> commit(Completion completion, DocumentWrite document) {
     DocumentWrite write = calls.references().slim(document);
     CompletableFuture<TaskState> state = new CompletableFuture<>();
     var unused =
@@ -103,7 +125,10 @@ public final class GrantedTasks {
             .handle(
                 (response, failure) ->
                     failure == null
-                        ? state.complete(TaskState.TASK_STATE_COMPLETED)
+                        ? state.complete(
+                            completion.hasContinuation()
+                                ? TaskState.TASK_STATE_PENDING
+                                : TaskState.TASK_STATE_COMPLETED)
                         : state.completeExceptionally(
                             failure instanceof CompletionException ? failure.getCause() : failure));
     return state;

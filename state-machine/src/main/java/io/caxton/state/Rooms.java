@@ -105,7 +105,8 @@ final class Rooms {
                       stores.mailRouting)),
           new Noun<>(
               DeadLetterRoom.COMMANDS,
-              stores -> new DeadLetterRoom(stores.replica, stores.queues, stores.tasks)),
+              stores ->
+                  new DeadLetterRoom(stores.replica, stores.queues, stores.tasks, stores.repairs)),
           new Noun<>(BudgetRoom.COMMANDS, stores -> new BudgetRoom(stores.replica, stores.budgets)),
           new Noun<>(
               QuestionRoom.COMMANDS, stores -> new QuestionRoom(stores.replica, stores.questions)),

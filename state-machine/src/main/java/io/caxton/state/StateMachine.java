@@ -12,6 +12,7 @@ import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
 import io.caxton.state.message.Redelivered;
+import io.caxton.state.order.VersionedCapability;
 import io.caxton.state.pack.FrozenPacks;
 import io.caxton.state.pack.PackPart;
 import io.caxton.state.pack.PackSection;
@@ -289,7 +290,7 @@ public final class StateMachine {
   public Set<String> capabilities(String fleet, String agentId) {
     Fleet known = stores.replica.fleets().get(fleet);
     Agent agent = known == null ? null : known.agents().get(agentId);
-    return agent == null ? Set.of() : Capabilities.all(agent);
+    return agent == null ? Set.of() : VersionedCapability.offered(agent, Capabilities.all(agent));
   }
 
   /** The same, without that of which the agent runs as many tasks as it takes at once. */
@@ -298,6 +299,13 @@ public final class StateMachine {
     return known == null || !known.agents().contains(agentId)
         ? Set.of()
         : FleetTasks.of(known).at(agentId).freeCapabilities();
+  }
+
+  /** Whether the agent gets the queue's tasks that are not pinned to a version. */
+  public boolean startsRuns(String fleet, String queue, String agentId) {
+    QueueState known = stores.queues.find(fleet, queue);
+    Agent agent = known == null ? null : known.fleet().agents().get(agentId);
+    return agent == null || known.versions().startsRuns(agent.getVersion());
   }
 
   public boolean isAtPayloadLimit(String fleetName, String agentId) {
@@ -311,6 +319,7 @@ public final class StateMachine {
   public boolean hasMessages(String fleet, String agentId) {
     Fleet known = stores.replica.fleets().get(fleet);
     return known != null
+        && !stores.replica.progress().restoreTerms().getPaused()
         && FleetMail.of(known).hasMailbox(agentId)
         && FleetMail.of(known).mailbox(agentId).firstReady(featureLevel()) != null;
   }

@@ -20,6 +20,8 @@ import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.quota.QuotaRoom;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.run.RunContinuations;
+import io.caxton.state.run.RunRepairs;
 import io.caxton.state.run.RunStore;
 import io.caxton.state.saga.SagaStore;
 import io.caxton.state.schedule.ScheduleStore;
@@ -51,6 +53,7 @@ final class Stores {
   final QuestionStore questions;
   final GroupStore groups;
   final RunStore runs;
+  final RunRepairs repairs;
   final ConflictStore conflicts;
   final ValueStore values;
   final DocumentStore documents;
@@ -79,12 +82,21 @@ final class Stores {
     questions = new QuestionStore(replica, waits, mail, submits);
     groups = new GroupStore(replica, tasks, submits, waits, mail);
     runs = new RunStore(replica, waits, tasks, submits, budgets, questions, groups);
+    repairs = new RunRepairs(replica, tasks, waits, runs);
     conflicts = new ConflictStore(replica);
     values = new ValueStore(replica, conflicts);
     documents = new DocumentStore(replica);
     access = new AccessStore(replica);
     audit = new AuditLog(replica, Commands::kind);
-    List.of(waits, waits.suspensions(), budgets, groups, runs).forEach(tasks::follow);
+    List.of(
+            waits,
+            waits.suspensions(),
+            budgets,
+            groups,
+            runs,
+            repairs,
+            new RunContinuations(replica, waits, runs))
+        .forEach(tasks::follow);
     questions.onEnded(runs::questionEnded);
     inboxes.onDeliveryEnded(
         (fleet, message) -> {
@@ -92,6 +104,6 @@ final class Stores {
           runs.deliveryEnded(fleet, message);
         });
     mailRouting.onAcked(runs::acked);
-    mailRouting.onRedelivered(runs::redelivered);
+    mailRouting.onRedelivered(repairs::redelivered);
   }
 }

@@ -25,6 +25,7 @@ import io.caxton.v1.DeleteIdentityRequest;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.FleetRole;
 import io.caxton.v1.Identity;
+import io.caxton.v1.RestoreTerms;
 import io.caxton.v1.RevokeTokenRequest;
 import io.caxton.v1.RoleBinding;
 import io.caxton.v1.Token;
@@ -164,7 +165,7 @@ class AccessStateTest {
             .orElseThrow()
             .machine();
     assertThat(replica.machine.freeze().digest()).isEqualTo(digest);
-    Generations.begin(replica.machine, replica.wallMillis);
+    Generations.begin(replica.machine, replica.wallMillis, RestoreTerms.getDefaultInstance());
 
     assertThat(view().enabled()).isTrue();
     assertThat(view().token(secret("root"))).isPresent();

@@ -10,6 +10,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Grant;
 import io.caxton.v1.LateResults;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.RestoreTerms;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ class GenerationsTest {
 
   private void restore(TestReplica which, long laterMillis) {
     which.wallMillis += laterMillis;
-    Generations.begin(which.machine, which.wallMillis);
+    Generations.begin(which.machine, which.wallMillis, RestoreTerms.getDefaultInstance());
   }
 
   @Test

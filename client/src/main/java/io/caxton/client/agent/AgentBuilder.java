@@ -2,6 +2,7 @@ package io.caxton.client.agent;
 
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.agent.life.TaskWork;
+import io.caxton.v1.WorkerDeclaration;
 
 /** Builds an {@link Agent}. Id and handler are needed. */
 public final class AgentBuilder extends AgentOptions<AgentBuilder> {
@@ -13,6 +14,15 @@ public final class AgentBuilder extends AgentOptions<AgentBuilder> {
 
   @Override
   AgentBuilder self() {
+    return this;
+  }
+
+  /**
+   * Declares that the agent serves a durable function, with its version and options. A Worker does
+   * this.
+   */
+  public AgentBuilder declare(WorkerDeclaration worker) {
+    registration.setWorker(worker);
     return this;
   }
 

@@ -21,7 +21,7 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
     permits AgentBuilder, StatefulAgentBuilder {
   private final CaxtonClient client;
   private final List<String> queues = new ArrayList<>();
-  private final RegisterAgentRequest.Builder registration =
+  final RegisterAgentRequest.Builder registration =
       RegisterAgentRequest.newBuilder()
           .setCriticality(Criticality.CRITICALITY_NORMAL)
           .setInstance(ThisProcess.name())

@@ -70,9 +70,23 @@ public final class DurableRun {
     return new DurableRun(task, live, codec, "");
   }
 
-  /** The id of the run's task, as in {@link RunHandle#id}. A redrive or fork has a new id. */
+  /**
+   * The id of the run's task, as in {@link RunHandle#id}. It stays the same when the run is resumed
+   * or continues.
+   */
   public String id() {
     return task.taskId();
+  }
+
+  /**
+   * Return this from the handler to start it again with this input and an empty history. The run
+   * keeps its id and its buffered signals.
+   */
+  @SuppressWarnings(
+      "TypeParameterUnusedInFormals") // The value only stands in for the handler's result.
+  public <O> O continueAsNew(Object input) {
+    HandlerExit.guardAction(run, () -> run.ending().continueWith(input));
+    return null;
   }
 
   /** The current attempt, with its fencing token and labels. Its values are not recorded. */

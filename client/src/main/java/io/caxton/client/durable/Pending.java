@@ -1,5 +1,6 @@
 package io.caxton.client.durable;
 
+import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.effect.Operation;
 import io.caxton.v1.RecordedEffect;
@@ -35,15 +36,20 @@ public final class Pending<T> {
    */
   public T get() {
     requireAwaitable();
-    return HandlerExit.guard(
-        run,
-        () -> {
-          RecordedEffect settled = run.waits().await(entry);
-          if (settled.getCancelled()) {
-            throw new WaitCancelled(key());
-          }
-          return outcome.apply(settled);
-        });
+    try {
+      return HandlerExit.guard(
+          run,
+          () -> {
+            RecordedEffect settled = run.waits().await(entry);
+            if (settled.getCancelled()) {
+              throw new WaitCancelled(key());
+            }
+            return outcome.apply(settled);
+          });
+    } catch (OperationFailed failed) {
+      run.ending().failureRead(key());
+      throw failed;
+    }
   }
 
   /**

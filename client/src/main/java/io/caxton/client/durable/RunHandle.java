@@ -8,6 +8,8 @@ import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.Lives;
 import io.caxton.client.codec.Codec;
+import io.caxton.v1.ChangeTasksRequest;
+import io.caxton.v1.ChangeTasksResponse;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.ForkRunRequest;
@@ -16,9 +18,12 @@ import io.caxton.v1.PreviewForkRequest;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ReadPartsRequest;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.RepairPreview;
 import io.caxton.v1.SettleEffectRequest;
 import io.caxton.v1.Signal;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskChange;
+import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -37,8 +42,7 @@ import java.util.stream.Stream;
 
 /**
  * A reference to a run, usable from any process and thread. Calls block, and throw {@link
- * CaxtonException} if the cluster rejects them. If an operator has redriven the run, the handle
- * follows it to its new task.
+ * CaxtonException} if the cluster rejects them.
  */
 public final class RunHandle<O> {
   private static final Duration AWAIT_MAX = Duration.ofMinutes(1);
@@ -144,6 +148,59 @@ public final class RunHandle<O> {
     return done;
   }
 
+  /** Holds the run after its calls in progress. Returns false if it is paused or has ended. */
+  public boolean pause() {
+    return change(ChangeTasksRequest.newBuilder().setChange(TaskChange.TASK_CHANGE_PAUSE))
+            .getChanged()
+        > 0;
+  }
+
+  /** Whether the run waits to be resumed. */
+  public boolean isPaused() {
+    return latest().hasPause();
+  }
+
+  /**
+   * Continues a paused or failed run under its id, with its failed descendants. Returns false if it
+   * was neither.
+   *
+   * @param retry the keys of failures to retry although later calls may depend on them
+   * @throws IllegalStateException if the run must not be resumed, as when its parent has handled
+   *     its failure
+   */
+  public boolean resume(String... retry) {
+    return change(resumption(retry)).getChanged() > 0;
+  }
+
+  /** Lists what {@link #resume} would run again and which failures it would keep. */
+  public RepairPreview previewResume(String... retry) {
+    return change(resumption(retry).setPreview(true)).getTasksList().stream()
+        .findFirst()
+        .orElse(Task.getDefaultInstance())
+        .getRepair();
+  }
+
+  private static ChangeTasksRequest.Builder resumption(String... retry) {
+    return ChangeTasksRequest.newBuilder()
+        .setChange(TaskChange.TASK_CHANGE_RESUME)
+        .addAllRetryKeys(List.of(retry));
+  }
+
+  private ChangeTasksResponse change(ChangeTasksRequest.Builder request) {
+    ChangeTasksResponse response =
+        CaxtonException.join(
+            client
+                .tasks()
+                .change(
+                    request
+                        .setFilter(TaskFilter.newBuilder().setTaskId(latest().getId()))
+                        .build()));
+    if (response.getRefusedCount() > 0) {
+      throw new IllegalStateException(response.getRefused(0).getRefusal().getMessage());
+    }
+    return response;
+  }
+
   /** Returns the entries in the order in which they were first recorded. */
   public List<HistoryEntry> history() {
     return entries(List.of()).map(HistoryEntry::of).toList();
@@ -165,7 +222,7 @@ public final class RunHandle<O> {
       if (System.nanoTime() - begun >= TimeUnit.NANOSECONDS.convert(timeout)) {
         throw timedOut("has not asked '" + key + "'", timeout);
       }
-      pause(millis);
+      sleep(millis);
     }
   }
 
@@ -284,7 +341,7 @@ public final class RunHandle<O> {
       }
       AgentLife.LOG.log(
           System.Logger.Level.WARNING, "still waiting for run " + id + ": " + failure.getMessage());
-      pause(PAUSE_MILLIS_MAX);
+      sleep(PAUSE_MILLIS_MAX);
       return Optional.empty();
     }
   }
@@ -374,7 +431,7 @@ public final class RunHandle<O> {
             + id);
   }
 
-  private void pause(long millis) {
+  private void sleep(long millis) {
     try {
       Thread.sleep(millis);
     } catch (InterruptedException e) {

@@ -10,7 +10,9 @@ import io.caxton.client.agent.TaskHandler;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.CachedHandler;
 import io.caxton.v1.Queue;
+import io.caxton.v1.WorkerDeclaration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +105,9 @@ public final class Worker implements AutoCloseable {
     private record Served(Queue defaults, TaskHandler handler) {}
 
     final CaxtonClient client;
+    private final List<Workflow<?, ?>> workflows = new ArrayList<>();
+    private String version = "";
+    private boolean declaresOptions;
     private final Map<String, Served> queues = new LinkedHashMap<>();
 
     // Before JDK 24, a handler that waits inside a synchronized block would keep its carrier
@@ -122,6 +127,7 @@ public final class Worker implements AutoCloseable {
      * days with their input, so that they can be inspected and forked.
      */
     public <I, O> Builder handle(Workflow<I, O> workflow, WorkflowHandler<I, O> handler) {
+      workflows.add(workflow);
       return serve(defaults(workflow.name()), workflow.taskHandler(handler));
     }
 
@@ -130,6 +136,7 @@ public final class Worker implements AutoCloseable {
      * them.
      */
     public <S, I, O> Builder handle(KeyedMethod<S, I, O> method, KeyedHandler<S, I, O> handler) {
+      workflows.add(method.workflow());
       String queue = method.agent().name();
       if (queues.containsKey(queue)
           && queues.get(queue).handler() instanceof KeyedDispatcher existing) {
@@ -195,6 +202,18 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
+    /** Names the version of this code. Runs then stay on the version that started them. */
+    public Builder version(String name) {
+      version = Objects.requireNonNull(name, "name");
+      return this;
+    }
+
+    /** Makes the options of the served workflows apply whoever submits them, even from the CLI. */
+    public Builder declareOptions() {
+      declaresOptions = true;
+      return this;
+    }
+
     /** Sets how long closing waits for handlers before it interrupts them; 10 s by default. */
     public Builder closeGrace(Duration length) {
       return with(agent -> agent.closeGrace(length));
@@ -245,6 +264,16 @@ public final class Worker implements AutoCloseable {
               .handler(
                   new CachedHandler(
                       task -> worker.handle(served.handler(), task), cachedRuns, cachedBytes));
+      agent.declare(
+          WorkerDeclaration.newBuilder()
+              .setQueue(queue)
+              .setVersion(version)
+              .addAllFunctions(
+                  workflows.stream()
+                      .filter(each -> each.name().equals(queue))
+                      .flatMap(each -> each.declaration(declaresOptions).stream())
+                      .toList())
+              .build());
       options.accept(agent);
       return agent.start();
     }

@@ -4,17 +4,23 @@ import com.google.protobuf.ByteString;
 import io.caxton.client.CaxtonClient;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.agent.TaskHandler;
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.agent.effect.RunEnding;
 import io.caxton.client.codec.Codec;
 import io.caxton.client.codec.TypeRef;
 import io.caxton.client.store.References;
+import io.caxton.v1.Charge;
 import io.caxton.v1.Label;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.RetryPolicy;
 import io.caxton.v1.Submitted;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The name and types of a durable function, shared by its callers and its {@link Worker}. Each run
@@ -114,6 +120,44 @@ public final class Workflow<I, O> {
     return with(template.toBuilder().addLabels(Label.newBuilder().setKey(key).setValue(value)));
   }
 
+  /** Reserves these budget amounts for each attempt. */
+  public Workflow<I, O> charges(Charge... charges) {
+    return with(template.toBuilder().addAllCharges(List.of(charges)));
+  }
+
+  /** Makes a run pause whenever it would fail, until an operator resumes it. */
+  public Workflow<I, O> pauseOnFailure() {
+    return with(template.toBuilder().setPauseOnFailure(true));
+  }
+
+  /**
+   * Overrides options that the worker declares with their defaults. The names are fields of
+   * NewTask, such as "priority".
+   */
+  public Workflow<I, O> without(String... fields) {
+    NewTask.Builder changed = template.toBuilder().addAllClearedOptions(List.of(fields));
+    Stream.of(fields)
+        .map(NewTask.getDescriptor()::findFieldByName)
+        .filter(Objects::nonNull)
+        .forEach(changed::clearField);
+    return with(changed);
+  }
+
+  /** What a worker declares. Pausing applies to all callers even if the other options do not. */
+  Optional<NewTask> declaration(boolean allOptions) {
+    return allOptions
+        ? Optional.of(template.toBuilder().clearClearedOptions().build())
+        : Optional.of(
+                NewTask.newBuilder()
+                    .setPauseOnFailure(template.getPauseOnFailure())
+                    .addAllLabels(
+                        template.getLabelsList().stream()
+                            .filter(label -> label.getKey().equals(KeyedMethod.LABEL))
+                            .toList())
+                    .build())
+            .filter(NewTask::getPauseOnFailure);
+  }
+
   private Workflow<I, O> with(NewTask.Builder changed) {
     return new Workflow<>(changed.build(), inputType, outputType, codec);
   }
@@ -155,12 +199,26 @@ public final class Workflow<I, O> {
               inputType,
               run.hasEntries(),
               "the input of workflow '" + name() + "'");
-      return Payloads.encode(
-          codec,
-          handler.handle(run, input),
-          outputType,
-          run.references(),
-          "the result of workflow '" + name() + "'");
+      RunEnding ending = ((LiveRun) run.untyped()).ending();
+      ending.allowContinuation(
+          next ->
+              Payloads.encode(
+                  codec,
+                  next,
+                  inputType,
+                  run.references(),
+                  "the next input of workflow '" + name() + "'"));
+      O result = handler.handle(run, input);
+      return ending
+          .returned(result)
+          .orElseGet(
+              () ->
+                  Payloads.encode(
+                      codec,
+                      result,
+                      outputType,
+                      run.references(),
+                      "the result of workflow '" + name() + "'"));
     };
   }
 

@@ -1,7 +1,7 @@
 package io.caxton.jepsen.sim;
 
 import com.google.protobuf.ByteString;
-import io.caxton.state.task.read.ChangeableTasks;
+import io.caxton.state.deadletter.ChangeableTasks;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.Capability;
 import io.caxton.v1.ChangeFoundTasks;

@@ -3,15 +3,18 @@ package io.caxton.server.access;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
 import io.caxton.state.frame.RequestPolicy;
+import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.queue.QueueChecks;
 import io.caxton.state.view.State;
 import io.caxton.v1.CallPolicy;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.CloseConversationRequest;
+import io.caxton.v1.DeleteScheduleRequest;
 import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.ListAuditEntriesRequest;
 import io.caxton.v1.Policies;
 import io.caxton.v1.PutQueueRequest;
+import io.caxton.v1.PutScheduleRequest;
 import io.caxton.v1.Queue;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,6 +54,8 @@ public final class AccessRules {
         case DiscardEffectRequest discard when discard.getFence() == 0 -> Permission.ADMINISTER;
         case ListAuditEntriesRequest list when list.getAllFleets() -> Permission.OPERATE;
         case PutQueueRequest put when setsWorkerDefaults(put, state) -> Permission.WORK;
+        case PutScheduleRequest put when checksOwners(state) -> Permission.WORK;
+        case DeleteScheduleRequest delete when checksOwners(state) -> Permission.WORK;
         default -> permission;
       };
     }
@@ -97,5 +102,10 @@ public final class AccessRules {
                 .setRetentionMillis(WORKER_RETENTION_MILLIS)
                 .setKeepPayload(true)
                 .build());
+  }
+
+  /** From this level on, the state machine lets a worker change only its own schedules. */
+  private static boolean checksOwners(Supplier<State> state) {
+    return state.get().header().getFeatureLevel() >= FeatureLevel.SAFEGUARDS;
   }
 }

@@ -9,6 +9,7 @@ import io.caxton.state.limit.Limits;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.Whole;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.v1.RestoreTerms;
 import io.caxton.v1.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public final class Seed {
    * @param digest that the state had while it lived
    * @return the position at which the new cluster begins
    */
-  public static long make(Path folder, long digest, long nowWallMillis)
+  public static long make(Path folder, long digest, long nowWallMillis, RestoreTerms terms)
       throws IOException, InterruptedException {
     SnapshotStore store = SnapshotStore.open(folder);
     Whole<SnapshotManifest> whole = store.newestWhole();
@@ -59,7 +60,7 @@ public final class Seed {
               .formatted(
                   Instant.ofEpochMilli(nowWallMillis), Instant.ofEpochMilli(machine.wallMillis())));
     }
-    Generations.begin(machine, nowWallMillis);
+    Generations.begin(machine, nowWallMillis, terms);
     store.write(
         machine.freezeForSnapshot().source(), TERM, manifest.getIndex() + 1, Pacer.UNLIMITED);
     store.retain(1);

@@ -149,6 +149,10 @@ public final class LiveState
     return ask(state -> state.freeCapabilities(fleet, agentId));
   }
 
+  public boolean startsRuns(String fleet, String queue, String agentId) {
+    return ask(state -> state.startsRuns(fleet, queue, agentId));
+  }
+
   public boolean isAtPayloadLimit(String fleet, String agentId) {
     return ask(state -> state.isAtPayloadLimit(fleet, agentId));
   }

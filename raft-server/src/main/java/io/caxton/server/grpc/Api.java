@@ -293,6 +293,11 @@ public final class Api implements AutoCloseable {
       }
 
       @Override
+      public boolean startsRuns(String fleet, String queue, String agentId) {
+        return state.startsRuns(fleet, queue, agentId);
+      }
+
+      @Override
       public boolean holdsBack(String fleet, String agentId) {
         return writes.holdsBack(fleet, agentId) || state.isAtPayloadLimit(fleet, agentId);
       }
@@ -328,7 +333,10 @@ public final class Api implements AutoCloseable {
       case Effect.RunChanged changed -> pushes.changed(changed, Optional.empty());
       case Effect.RunResumed resumed ->
           pushes.changed(resumed.run(), Optional.of(resumed.outcomes()));
-      case Effect.Resumed resumed -> claims.lines().lookEverywhere();
+      case Effect.Resumed resumed -> {
+        claims.lines().lookEverywhere();
+        inboxes.lines().lookEverywhere();
+      }
       case Effect.AgentLost nothingForCallers -> {}
       case Effect.TaskMoved moved -> traces.moved(moved);
       case Effect.Measured measured -> {

@@ -11,12 +11,14 @@ import io.caxton.server.read.Scan;
 import io.caxton.state.Fingerprint;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
+import io.caxton.state.deadletter.ChangeableTasks;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.frame.Priority;
+import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.run.RepairPreviews;
 import io.caxton.state.table.Keyed;
-import io.caxton.state.task.read.ChangeableTasks;
 import io.caxton.state.view.State;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangeTasksRequest;
@@ -91,6 +93,15 @@ final class TaskChanges {
     @Override
     public Stream<Keyed<Task>> after(State state, ByteString key) {
       Stream<Keyed<Task>> tasks = ChangeableTasks.list(state, request, key);
+      if (request.getPreview()
+          && priority(request.getChange()) == Priority.NEW_WORK
+          && state.header().getFeatureLevel() >= FeatureLevel.SAFEGUARDS) {
+        RepairPreviews previews =
+            new RepairPreviews(state.fleet(request.getFleet()), request.getRetryKeysList());
+        return tasks.map(
+            row ->
+                row.map(task -> Feed.strip(task).toBuilder().setRepair(previews.of(task)).build()));
+      }
       if (request.getPreview()) {
         return tasks.map(row -> row.map(Feed::strip));
       }
@@ -126,6 +137,8 @@ final class TaskChanges {
             .setFleet(request.getFleet())
             .setChange(request.getChange())
             .setPriority(request.getPriority())
+            .setVersion(request.getVersion())
+            .addAllRetryKeys(request.getRetryKeysList())
             .addAllStates(ChangeableTasks.states(request))
             .setAgentId(request.getFilter().getAgentId());
     tasks.forEach(task -> found.addTaskIds(task.getId()));
@@ -153,6 +166,8 @@ final class TaskChanges {
   }
 
   private static Priority priority(TaskChange change) {
-    return change == TaskChange.TASK_CHANGE_REDRIVE ? Priority.NEW_WORK : Priority.ORDINARY;
+    return change == TaskChange.TASK_CHANGE_REDRIVE || change == TaskChange.TASK_CHANGE_RESUME
+        ? Priority.NEW_WORK
+        : Priority.ORDINARY;
   }
 }

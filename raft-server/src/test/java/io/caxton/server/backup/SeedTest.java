@@ -7,6 +7,7 @@ import io.caxton.state.snapshot.SnapshotSource;
 import io.caxton.state.snapshot.SnapshotStore;
 import io.caxton.state.snapshot.SourceTable;
 import io.caxton.state.snapshot.run.Pacer;
+import io.caxton.v1.RestoreTerms;
 import io.caxton.v1.StateHeader;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ class SeedTest {
     SnapshotSource state = new Empty(newer, OptionalLong.empty(), OptionalLong.empty(), List.of());
     SnapshotStore.open(folder).write(state, 1, 1, Pacer.UNLIMITED);
 
-    assertThatThrownBy(() -> Seed.make(folder, 0, 0))
+    assertThatThrownBy(() -> Seed.make(folder, 0, 0, RestoreTerms.getDefaultInstance()))
         .hasMessageContainingAll("the backup needs feature level", "use a newer Caxton");
   }
 }

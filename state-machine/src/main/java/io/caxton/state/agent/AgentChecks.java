@@ -4,6 +4,8 @@ import io.caxton.state.check.Characters;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
+import io.caxton.state.queue.DeclaredOptions;
+import io.caxton.state.task.TaskChecks;
 import io.caxton.v1.Capability;
 import io.caxton.v1.Criticality;
 import io.caxton.v1.DeleteAgentRequest;
@@ -12,6 +14,7 @@ import io.caxton.v1.DrainAgentRequest;
 import io.caxton.v1.RegisterAgentRequest;
 import io.caxton.v1.RenewAgentsRequest;
 import io.caxton.v1.Renewal;
+import io.caxton.v1.WorkerDeclaration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +37,11 @@ public final class AgentChecks {
   public static void registration(Checks checks, Path path, RegisterAgentRequest request) {
     CommonChecks.agent(checks, path, request.getAgentId());
     capabilities(checks, path, request.getCapabilitiesList());
+    if (request.hasWorker() && !path.equals(Path.ROOT)) {
+      checks.fail(path, "worker", "given", "only RegisterAgent accepts it");
+    } else if (request.hasWorker()) {
+      worker(checks, path.in("worker"), request.getWorker());
+    }
     CommonChecks.labels(checks, path, request.getLabelsList());
     if (request.getCriticality() == Criticality.UNRECOGNIZED) {
       checks.fail(
@@ -107,5 +115,21 @@ public final class AgentChecks {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
     CommonChecks.agent(checks, Path.ROOT, request.getAgentId());
+  }
+
+  private static void worker(Checks checks, Path path, WorkerDeclaration worker) {
+    CommonChecks.queueGiven(checks, path, "queue", worker.getQueue());
+    CommonChecks.workerVersion(checks, path, worker.getVersion());
+    checks.countMax(path, "functions", worker.getFunctionsCount(), Checks.ITEMS_MAX);
+    checks.bytesMax(path, "functions", worker.getSerializedSize(), DeclaredOptions.BYTES_MAX);
+    for (int i = 0; i < worker.getFunctionsCount() && !checks.failed(); i++) {
+      Path item = path.in("functions", i);
+      TaskChecks.newTask(checks, item, worker.getFunctions(i));
+      worker.getFunctions(i).getAllFields().keySet().stream()
+          .filter(field -> !DeclaredOptions.canDeclare(field.getName()))
+          .findFirst()
+          .ifPresent(
+              field -> checks.fail(item, field.getName(), "given", "a function cannot declare it"));
+    }
   }
 }

@@ -3,6 +3,8 @@ package io.caxton.state.agent;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.epoch.RecoveryStore;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.queue.FunctionWorkers;
+import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Agent;
 import io.caxton.v1.AgentState;
@@ -13,9 +15,15 @@ public final class AgentMoves {
   private final AgentStore agents;
   private final RecoveryStore recoveries;
   private final MailRouting mailRouting;
+  final FunctionWorkers workers;
 
   public AgentMoves(
-      Replica replica, AgentStore agents, RecoveryStore recoveries, MailRouting mailRouting) {
+      Replica replica,
+      AgentStore agents,
+      RecoveryStore recoveries,
+      MailRouting mailRouting,
+      TaskStore tasks) {
+    workers = new FunctionWorkers(replica, tasks.queues());
     this.replica = replica;
     this.agents = agents;
     this.recoveries = recoveries;
@@ -23,6 +31,7 @@ public final class AgentMoves {
   }
 
   public void put(Fleet fleet, Agent agent) {
+    workers.agentChanged(fleet, fleet.agents().get(agent.getId()), agent);
     putQuietly(fleet, agent);
     replica.feed().add(fleet.name(), agent);
     mailRouting.agentChanged(fleet, agent);

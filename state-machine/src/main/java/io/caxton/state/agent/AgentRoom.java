@@ -83,7 +83,7 @@ public final class AgentRoom implements Room {
     this.recoveries = recoveries;
     this.agents = agents;
     checkpoints = new CheckpointStore(replica, uploads);
-    moves = new AgentMoves(replica, agents, recoveries, mailRouting);
+    moves = new AgentMoves(replica, agents, recoveries, mailRouting, tasks);
     Compensations compensations = new Compensations(replica, tasks);
     returns = new TaskReturns(replica, tasks, compensations);
     newEpoch = new NewEpoch(replica, agents, uploads, recoveries, moves, returns);

@@ -56,6 +56,10 @@ public final class NewEpoch {
     if (fleet == null) {
       return replica.checkFleets();
     }
+    Optional<Refusal> noQueue = moves.workers.check(fleet, request);
+    if (noQueue.isPresent()) {
+      return noQueue;
+    }
     Agent before = fleet.agents().get(request.getAgentId());
     if (before == null) {
       return agents.hasRoom(fleet)
@@ -104,6 +108,9 @@ public final class NewEpoch {
               .build();
     }
     moves.put(fleet, agent);
+    if (request.hasWorker()) {
+      moves.workers.declare(fleet, request.getWorker());
+    }
     return new Begun(fleet, agent, returned);
   }
 
@@ -123,6 +130,8 @@ public final class NewEpoch {
         .setRevision(position)
         .setRegisteredWallMillis(replica.progress().wallMillis())
         .setInstance(request.getInstance())
+        .setVersion(request.getWorker().getVersion())
+        .setFunctionQueue(request.getWorker().getQueue())
         .build();
   }
 

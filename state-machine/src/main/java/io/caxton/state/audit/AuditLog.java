@@ -11,6 +11,7 @@ import io.caxton.state.table.IndexKey;
 import io.caxton.v1.AuditEntry;
 import io.caxton.v1.AuditEntryOrBuilder;
 import io.caxton.v1.Command;
+import io.caxton.v1.Detail;
 import io.caxton.v1.Reply;
 import java.util.function.Function;
 
@@ -54,6 +55,25 @@ public final class AuditLog {
     }
   }
 
+  /** The state continues from an older position, so entries after that one may have been lost. */
+  public void recordRestore(String action, long lastPosition) {
+    Progress now = replica.progress();
+    append(
+        AuditEntry.newBuilder()
+            .setAction(action)
+            .setTarget("position " + lastPosition)
+            .setPosition(now.position())
+            .setWallMillis(now.wallMillis())
+            .addDetails(
+                Detail.newBuilder()
+                    .setKey("paused")
+                    .setValue(Boolean.toString(now.restoreTerms().getPaused())))
+            .addDetails(
+                Detail.newBuilder()
+                    .setKey("unknown_effects")
+                    .setValue(Boolean.toString(now.restoreTerms().getUnknownEffects()))));
+  }
+
   void append(AuditEntry.Builder entry) {
     DiskTable<AuditEntry> table = replica.fleets().add(Fleets.CLUSTER).table(FleetTable.AUDIT);
     byte[] own = AuditKeys.byIdentity(entry.getIdentity()).build();
@@ -65,9 +85,17 @@ public final class AuditLog {
                 .findFirst()
                 .map(AuditEntry::getSequence)
                 .orElse(0L);
+    // Jumps past the numbers that a restore has lost. The remainder still counts the entries.
+    long floor =
+        replica.progress().hasSafeguards()
+            ? replica.progress().restoredPosition() / ENTRIES_MAX * ENTRIES_MAX
+            : 0;
+    if (sequence < floor) {
+      sequence = floor + sequence % ENTRIES_MAX;
+    }
     table.insert(id(entry), entry.setSequence(sequence).build());
     AuditEntry oldestOwn = table.first(own);
-    if (sequence - oldestOwn.getSequence() >= entriesPerIdentityMax) {
+    if ((sequence - oldestOwn.getSequence()) % ENTRIES_MAX >= entriesPerIdentityMax) {
       table.remove(id(oldestOwn));
     } else if (table.size() > entriesMax) {
       table.remove(id(table.first(AuditKeys.all().build())));

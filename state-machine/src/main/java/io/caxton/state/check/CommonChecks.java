@@ -198,4 +198,8 @@ public final class CommonChecks {
   public static void shortId(Checks checks, String name, String id) {
     checks.name(Path.ROOT, name, id, Characters.ID, 200);
   }
+
+  public static void workerVersion(Checks checks, Path path, String version) {
+    checks.nameOrEmpty(path, "version", version, Characters.PLAIN, 64);
+  }
 }

@@ -47,6 +47,8 @@ public final class PageChecks {
     CommonChecks.labels(checks, path, filter.getLabelsList());
     prefix(checks, path, "id_prefix", filter.getIdPrefix());
     CommonChecks.agentOrEmpty(checks, path, filter.getAgentId());
+    prefix(checks, path, "task_id", filter.getTaskId());
+    CommonChecks.workerVersion(checks, path, filter.getVersion());
     checks.range(path, "age_min_millis", filter.getAgeMinMillis(), 0, AGE_MILLIS_MAX);
   }
 

@@ -8,9 +8,12 @@ import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.result.Refusals;
+import io.caxton.state.run.RunRepairs;
 import io.caxton.state.task.CancelTasks;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangedTasks;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.RefusedTask;
 import io.caxton.v1.Reply;
@@ -27,13 +30,16 @@ final class ChangeFound {
   private final CancelTasks cancels;
   private final PurgeQueue purges;
   private final RedriveTasks redrives;
+  private final RunRepairs repairs;
 
   ChangeFound(
       Replica replica,
       TaskStore tasks,
       CancelTasks cancels,
       PurgeQueue purges,
-      RedriveTasks redrives) {
+      RedriveTasks redrives,
+      RunRepairs repairs) {
+    this.repairs = repairs;
     this.replica = replica;
     this.tasks = tasks;
     this.cancels = cancels;
@@ -68,6 +74,9 @@ final class ChangeFound {
         && switch (request.getChange()) {
           case TASK_CHANGE_REDRIVE -> TaskPhase.isDeadLetter(task);
           case TASK_CHANGE_PRIORITY -> task.getPriority() != request.getPriority();
+          case TASK_CHANGE_PAUSE -> !task.hasPause();
+          case TASK_CHANGE_RESUME -> !TaskPhase.isFinished(task) || TaskPhase.isDeadLetter(task);
+          case TASK_CHANGE_MOVE -> ChangeableTasks.canMove(task, request.getVersion());
           default -> true;
         };
   }
@@ -91,11 +100,37 @@ final class ChangeFound {
         setPriority(queue, task, request.getPriority());
         yield Optional.empty();
       }
+      case TASK_CHANGE_PAUSE -> {
+        repairs.pause(queue, task);
+        yield Optional.empty();
+      }
+      case TASK_CHANGE_RESUME ->
+          (TaskPhase.isDeadLetter(task) ? redrives.checkRoom(queue) : Optional.<Refusal>empty())
+              .or(() -> repairs.resume(fleet, task, index, request.getRetryKeysList()));
+      case TASK_CHANGE_MOVE -> move(queue, task, request.getVersion());
       case TASK_CHANGE_UNSPECIFIED, UNRECOGNIZED ->
           throw new IllegalStateException(
               "the Raft log contains a bulk task change that this version does not know; upgrade"
                   + " this node");
     };
+  }
+
+  private Optional<Refusal> move(QueueState queue, Task task, String version) {
+    if (!queue.versions().has(version)) {
+      return Optional.of(
+          Refusals.of(
+              ErrorReason.NOT_FOUND,
+              "no worker of '"
+                  + queue.name()
+                  + "' has declared the version '"
+                  + version
+                  + "'; start one first"));
+    }
+    tasks.amend(
+        queue,
+        task,
+        task.toBuilder().setVersion(version).setRevision(replica.progress().position()).build());
+    return Optional.empty();
   }
 
   private void purge(QueueState queue, Task task) {

@@ -13,6 +13,7 @@ import io.caxton.state.queue.PurgeQueue;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.run.RunRepairs;
 import io.caxton.state.task.CancelTasks;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.Command;
@@ -29,9 +30,7 @@ public final class DeadLetterRoom implements Room {
                   Footprint.BY_PRIORITY,
                   Demand::rateOnly,
                   Audit.of("reply.results.task_id", "selection.filter.queue"))
-              .with(
-                  DeadChecks::check,
-                  room -> new RedriveTasks(room.replica, room.tasks, room.letters)::apply),
+              .with(DeadChecks::check, room -> room.redrives::apply),
           ordinary(Command::getPurgeDeadTasks, PurgeDeadTasksRequest::getCall)
               .policy(
                   Footprint.BY_PRIORITY,
@@ -42,10 +41,15 @@ public final class DeadLetterRoom implements Room {
                   room -> new PurgeDeadTasks(room.replica, room.tasks, room.letters)::apply),
           internal(
               CommandKind.finishing(Command::getChangeFoundTasks, ChangeFoundTasks::getCall),
-              Audit.of("task_ids", "change", "priority", "reply.changed"),
+              Audit.of("task_ids", "change", "priority", "version", "retry_keys", "reply.changed"),
               room ->
                   new ChangeFound(
-                          room.replica, room.tasks, room.cancels, room.purges, room.redrives)
+                          room.replica,
+                          room.tasks,
+                          room.cancels,
+                          room.purges,
+                          room.redrives,
+                          room.repairs)
                       ::apply));
 
   private final Replica replica;
@@ -53,14 +57,16 @@ public final class DeadLetterRoom implements Room {
   private final CancelTasks cancels;
   private final PurgeQueue purges;
   private final DeadLetters letters;
+  private final RunRepairs repairs;
   private final RedriveTasks redrives;
 
-  public DeadLetterRoom(Replica replica, QueueStore queues, TaskStore tasks) {
+  public DeadLetterRoom(Replica replica, QueueStore queues, TaskStore tasks, RunRepairs repairs) {
+    this.repairs = repairs;
     this.replica = replica;
     this.tasks = tasks;
     cancels = new CancelTasks(replica, tasks);
     purges = new PurgeQueue(replica, queues, tasks);
     letters = new DeadLetters(replica, queues);
-    redrives = new RedriveTasks(replica, tasks, letters);
+    redrives = new RedriveTasks(replica, tasks, letters, repairs);
   }
 }

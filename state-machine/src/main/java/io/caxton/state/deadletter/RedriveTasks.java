@@ -10,16 +10,23 @@ import io.caxton.state.quota.Allowance;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.run.RunRepairs;
 import io.caxton.state.task.SubmitTasks;
 import io.caxton.v1.DeadResult;
+import io.caxton.v1.ErrorReason;
 import io.caxton.v1.RedriveTasksRequest;
 import io.caxton.v1.RedriveTasksResponse;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskState;
+import java.util.List;
 import java.util.Optional;
 
-/** Submits dead letters again, each as a new task with all attempts before it. */
+/**
+ * Gives dead letters new attempts. A run keeps its id, and any other task is submitted as a new
+ * one.
+ */
 final class RedriveTasks {
   /** Only a selection by id can reach this size, at the feature levels that split no batches. */
   private static final int BYTES_MAX = 64 << 20;
@@ -27,8 +34,10 @@ final class RedriveTasks {
   private final Replica replica;
   private final TaskStore tasks;
   private final DeadLetters letters;
+  private final RunRepairs repairs;
 
-  RedriveTasks(Replica replica, TaskStore tasks, DeadLetters letters) {
+  RedriveTasks(Replica replica, TaskStore tasks, DeadLetters letters, RunRepairs repairs) {
+    this.repairs = repairs;
     this.replica = replica;
     this.tasks = tasks;
     this.letters = letters;
@@ -53,18 +62,29 @@ final class RedriveTasks {
         .setRedriveTasks(
             RedriveTasksResponse.newBuilder()
                 .setApplied(replica.applied())
-                .addAllResults(done.results())
+                .addAllResults(
+                    done.results().stream()
+                        .map(result -> withParents(request.getFleet(), result))
+                        .toList())
                 .setNextOrder(done.nextOrder()))
         .build();
   }
 
   /** {@code index} tells the tasks of one command apart. */
   DeadResult redrive(QueueState queue, Task dead, int index) {
+    boolean keepsId = replica.progress().hasSafeguards() && queue.isRun(dead);
     Optional<Refusal> refusal =
-        SubmitTasks.checkRoom(queue)
-            .or(() -> new Allowance(replica, queue.fleet()).check(Demand.REDRIVE));
+        checkRoom(queue)
+            .or(
+                () ->
+                    keepsId
+                        ? repairs.resume(queue.fleet(), dead, index, List.of())
+                        : Optional.empty());
     if (refusal.isPresent()) {
       return DeadLetters.refused(dead.getId(), refusal.get());
+    }
+    if (keepsId) {
+      return DeadResult.newBuilder().setTaskId(dead.getId()).setNewTaskId(dead.getId()).build();
     }
     String id = "t-" + replica.progress().position() + "-" + index;
     while (!tasks.insert(queue, anew(queue.fleet(), dead, id, index))) {
@@ -86,6 +106,25 @@ final class RedriveTasks {
       tasks.followers().forEach(follower -> follower.redriven(queue.fleet(), next));
     }
     return DeadResult.newBuilder().setTaskId(dead.getId()).setNewTaskId(id).build();
+  }
+
+  Optional<Refusal> checkRoom(QueueState queue) {
+    return SubmitTasks.checkRoom(queue)
+        .or(() -> new Allowance(replica, queue.fleet()).check(Demand.REDRIVE));
+  }
+
+  /** It is no error to name a child after its parent, whose redrive has already resumed it. */
+  private DeadResult withParents(String fleet, DeadResult result) {
+    Task task =
+        result.getRefusal().getReason() == ErrorReason.TASK_NOT_DEAD
+            ? replica.fleets().get(fleet).tasks().get(result.getTaskId())
+            : null;
+    return task != null
+            && task.getResumedWithParent()
+            && !task.hasPause()
+            && task.getState() != TaskState.TASK_STATE_CANCELLED
+        ? result.toBuilder().clearRefusal().setNewTaskId(task.getId()).build()
+        : result;
   }
 
   private Task anew(Fleet fleet, Task dead, String id, int index) {

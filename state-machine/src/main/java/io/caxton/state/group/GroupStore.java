@@ -23,6 +23,7 @@ import io.caxton.v1.NewTask;
 import io.caxton.v1.Performative;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.StoredJob;
+import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskGroup;
 import io.caxton.v1.TaskGroupOrBuilder;
@@ -100,8 +101,11 @@ public final class GroupStore implements TaskFollower {
             .setNeeded(asked.getCollect() ? 0 : needed)
             .setOrder(replica.progress().nextOrder())
             .build());
+    StoredRun parent = fleet.table(FleetTable.RUNS).get(group.getRunId());
+    long origin = parent == null ? 0 : replica.progress().origin(parent.getOriginWallMillis());
     for (int i = 0; i < named.size(); i++) {
-      submits.submitLinked(fleet, named.get(i), i, row -> row.setGroupId(group.getId()));
+      submits.submitLinked(
+          fleet, named.get(i), i, row -> row.setGroupId(group.getId()).setOriginWallMillis(origin));
     }
     return Optional.empty();
   }

@@ -14,6 +14,9 @@ import io.caxton.v1.Command;
 import io.caxton.v1.Degradation;
 import io.caxton.v1.Incident;
 import io.caxton.v1.Reply;
+import io.caxton.v1.RestoreTerms;
+import io.caxton.v1.ResumeClusterRequest;
+import io.caxton.v1.ResumeClusterResponse;
 import java.util.List;
 
 /** What the frame knows of incidents. */
@@ -22,6 +25,9 @@ public final class IncidentRoom implements Room {
       List.of(
           internal(Command::getRecordIncident, room -> room::record),
           internal(Command::getDegrade, room -> room::degrade),
+          CommandKind.withoutCall(Priority.ORDINARY, Command::getResumeCluster)
+              .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("end_unknown_effects"))
+              .with((checks, request) -> {}, room -> room::resume),
           CommandKind.withoutCall(Priority.ORDINARY, Command::getNoteDrill)
               .policy(Footprint.BY_PRIORITY, Demand::exempt, Audit.of("drill"))
               .with(NoteDrill::check, room -> new NoteDrill(room.replica, room.incidents)::apply));
@@ -36,6 +42,20 @@ public final class IncidentRoom implements Room {
 
   private Reply record(Incident incident) {
     return Reply.newBuilder().setRecordIncident(incidents.put(incident)).build();
+  }
+
+  private Reply resume(ResumeClusterRequest request) {
+    RestoreTerms terms =
+        RestoreTerms.newBuilder()
+            .setUnknownEffects(
+                replica.progress().restoreTerms().getUnknownEffects()
+                    && !request.getEndUnknownEffects())
+            .build();
+    replica.progress().restoreTerms(terms);
+    replica.output().add(new Effect.Resumed());
+    return Reply.newBuilder()
+        .setResumeCluster(ResumeClusterResponse.newBuilder().setTerms(terms))
+        .build();
   }
 
   private Reply degrade(Degradation asked) {

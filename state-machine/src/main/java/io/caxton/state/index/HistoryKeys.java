@@ -16,7 +16,12 @@ public final class HistoryKeys {
     List<byte[]> keys = RowKeys.due(run.getDueWallMillis(), run.getOrder());
     keys.add(RowKeys.byAge().number(run.getOrder()).build());
     if (run.getParts() > 0) {
-      keys.add(StreamKeys.of(run.getOrder(), 1, run.getParts(), run.getPartsBytes()));
+      keys.add(
+          StreamKeys.of(
+              run.getOrder(),
+              run.getDeletedParts() + 1,
+              run.getParts() - run.getDeletedParts(),
+              run.getPartsBytes()));
     }
     return keys;
   }

@@ -16,11 +16,17 @@ public final class WaitKeys {
   /** Begins the name of a wait that only the agent knows. Its reason and a parenthesis follow. */
   public static final String RETRY = "retry (";
 
+  /** The name of the wait of an effect whose task is paused. */
+  public static final String OPERATOR = "operator";
+
   private WaitKeys() {}
 
   /** Whether this wait is one that blocks an item, and that ends without an awaited entry. */
   public static boolean blocks(String what) {
-    return what.startsWith(BUDGET) || what.startsWith("question ") || what.startsWith("group ");
+    return what.startsWith(BUDGET)
+        || what.equals(OPERATOR)
+        || what.startsWith("question ")
+        || what.startsWith("group ");
   }
 
   /** The subject's waits, read lazily from a function that returns null for an unknown id. */

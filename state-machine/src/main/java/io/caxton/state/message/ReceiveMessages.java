@@ -44,7 +44,8 @@ final class ReceiveMessages {
     }
     ReceiveMessagesResponse.Builder response =
         ReceiveMessagesResponse.newBuilder().setApplied(replica.applied());
-    if (FleetMail.of(fleet).hasMailbox(request.getAgentId())) {
+    if (FleetMail.of(fleet).hasMailbox(request.getAgentId())
+        && !replica.progress().restoreTerms().getPaused()) {
       deliver(FleetMail.of(fleet).mailbox(request.getAgentId()), request, response);
     }
     return Reply.newBuilder().setReceiveMessages(response).build();

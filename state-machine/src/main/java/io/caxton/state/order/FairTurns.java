@@ -189,7 +189,7 @@ public final class FairTurns {
     return StoredTurn.newBuilder()
         .setQueue(queue)
         .setFairnessKey(task.getFairnessKey())
-        .setCapability(task.getCapability())
+        .setCapability(VersionedCapability.of(task))
         .setPriority(task.getPriority())
         .setTurn(nextTurn.getAsLong());
   }

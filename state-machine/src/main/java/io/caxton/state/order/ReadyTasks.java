@@ -51,7 +51,7 @@ public final class ReadyTasks {
     Task task = tasks.first(prefix);
     while (task != null) {
       added(task);
-      byte[] next = IndexKey.after(TaskKeys.special(queue, task.getCapability()).build());
+      byte[] next = IndexKey.after(TaskKeys.special(queue, VersionedCapability.of(task)).build());
       task =
           tasks.freeze().scan(prefix, next, IndexKey.after(prefix), false).findFirst().orElse(null);
     }
@@ -63,7 +63,7 @@ public final class ReadyTasks {
       fair.added(task);
     } else if (!TaskKeys.isPlain(task)) {
       special.computeIfAbsent(
-          task.getCapability(), name -> tasks.range(TaskKeys.special(queue, name).build()));
+          VersionedCapability.of(task), name -> tasks.range(TaskKeys.special(queue, name).build()));
     }
   }
 
@@ -75,17 +75,17 @@ public final class ReadyTasks {
     }
     if (!TaskKeys.isPlain(task)) {
       special.computeIfPresent(
-          task.getCapability(), (name, range) -> range.isEmpty() ? null : range);
+          VersionedCapability.of(task), (name, range) -> range.isEmpty() ? null : range);
     }
-    if (!fair.isEmpty() && !hasWithoutKey(task.getCapability())) {
-      fair.removeWithoutKey(task.getCapability());
+    if (!fair.isEmpty() && !hasWithoutKey(VersionedCapability.of(task))) {
+      fair.removeWithoutKey(VersionedCapability.of(task));
     }
   }
 
   /** A claim has taken this task, so the other fairness keys go first. */
   public void endTurn(Task task) {
     if (!fair.isEmpty()
-        && (!task.getFairnessKey().isEmpty() || hasWithoutKey(task.getCapability()))) {
+        && (!task.getFairnessKey().isEmpty() || hasWithoutKey(VersionedCapability.of(task)))) {
       fair.endTurn(task);
     }
   }
@@ -128,6 +128,17 @@ public final class ReadyTasks {
       best = earlier(best, special.get(capability));
     }
     return best.first();
+  }
+
+  /** The same for an agent that only continues the runs of its version. */
+  public Task firstPinned(Set<String> capabilities) {
+    return capabilities.stream()
+        .filter(VersionedCapability::isPinned)
+        .map(capability -> inTurn(capability, special.get(capability)))
+        .reduce(Candidate::orEarlier)
+        .filter(best -> best.rank != null)
+        .map(best -> best.task.get())
+        .orElse(null);
   }
 
   private Task firstInTurn(Set<String> capabilities) {

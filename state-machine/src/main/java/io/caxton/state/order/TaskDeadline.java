@@ -33,7 +33,7 @@ public enum TaskDeadline {
             | task.getStartByTick()
             | task.getHoldAtTick()
             | task.getNotBeforeTick();
-    return times == 0 ? List.of() : ALL;
+    return times == 0 || task.hasPause() ? List.of() : ALL;
   }
 
   public char tag() {

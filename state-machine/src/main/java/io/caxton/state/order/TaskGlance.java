@@ -87,6 +87,8 @@ public final class TaskGlance {
       case Task.ORDERING_KEY_FIELD_NUMBER,
           Task.FAIRNESS_KEY_FIELD_NUMBER,
           Task.CAPABILITY_FIELD_NUMBER,
+          Task.VERSION_FIELD_NUMBER,
+          Task.PAUSE_FIELD_NUMBER,
           Task.CHARGES_FIELD_NUMBER -> {
         plain = false;
         skip(tag);

@@ -75,7 +75,7 @@ public final class TaskKeys {
     }
 
     List<byte[]> keys = new ArrayList<>(4);
-    if (task.getNotBeforeTick() != 0) {
+    if (TaskPhase.isDelayed(task)) {
       keys.add(byOrder(DELAYED, task));
     } else if (hasLane && !leadsLane) {
       keys.add(byOrder(BLOCKED, task));
@@ -84,7 +84,11 @@ public final class TaskKeys {
     } else {
       keys.add(byOrder(FAIR, task));
       keys.add(
-          inTurn(task.getQueue(), task.getFairnessKey(), task.getCapability(), task.getPriority())
+          inTurn(
+                  task.getQueue(),
+                  task.getFairnessKey(),
+                  VersionedCapability.of(task),
+                  task.getPriority())
               .number(task.getOrder())
               .build());
     }
@@ -128,7 +132,7 @@ public final class TaskKeys {
 
   static boolean isPlain(Task task) {
     return task.getOrderingKey().isEmpty()
-        && task.getCapability().isEmpty()
+        && VersionedCapability.of(task).isEmpty()
         && task.getLateResults() != LateResults.LATE_RESULTS_PARK;
   }
 
@@ -178,7 +182,7 @@ public final class TaskKeys {
     IndexKey key =
         isPlain(task)
             ? inQueue(PLAIN, task.getQueue())
-            : special(task.getQueue(), task.getCapability());
+            : special(task.getQueue(), VersionedCapability.of(task));
     return ranked(key, task.getPriority(), task.getOrder());
   }
 

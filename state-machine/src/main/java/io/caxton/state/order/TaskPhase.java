@@ -25,7 +25,7 @@ public final class TaskPhase {
 
   /** Whether it is unfinished and waits for nothing but a claim or its ordering key. */
   public static boolean isReady(Task task) {
-    return !isFinished(task) && !isGranted(task) && !isHeld(task) && task.getNotBeforeTick() == 0;
+    return !isFinished(task) && !isGranted(task) && !isHeld(task) && !isDelayed(task);
   }
 
   public static boolean isFinished(Task task) {
@@ -49,5 +49,15 @@ public final class TaskPhase {
         && task.getNotBeforeTick() != 0
         && task.getAttempt() == 0
         && task.getWaitsFor().isEmpty();
+  }
+
+  /** Whether a task that no agent has waits for a time, an outcome or an operator. */
+  public static boolean isDelayed(Task task) {
+    return task.getNotBeforeTick() != 0 || task.hasPause();
+  }
+
+  /** Whether it is a dead letter, or has paused instead of becoming one. */
+  public static boolean hasFailed(Task task) {
+    return isDeadLetter(task) || task.getPause().getAfterFailure();
   }
 }

@@ -31,7 +31,8 @@ public final class TurnKeys {
   }
 
   public static String id(Task task) {
-    return id(task.getQueue(), task.getFairnessKey(), task.getCapability(), task.getPriority());
+    return id(
+        task.getQueue(), task.getFairnessKey(), VersionedCapability.of(task), task.getPriority());
   }
 
   static String id(StoredTurn row) {

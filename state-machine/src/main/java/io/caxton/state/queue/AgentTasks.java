@@ -3,6 +3,7 @@ package io.caxton.state.queue;
 import io.caxton.state.fleet.AgentLoad;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.limit.FeatureLevel;
+import io.caxton.state.order.VersionedCapability;
 import io.caxton.state.route.Ask;
 import io.caxton.state.route.Capabilities;
 import io.caxton.state.route.RouteRule;
@@ -77,12 +78,12 @@ public final class AgentTasks {
     }
     Set<String> all = Capabilities.all(agent);
     if (asking.isEmpty()) {
-      return all;
+      return VersionedCapability.offered(agent, all);
     }
     AgentLoad load = load();
     Set<String> free = new TreeSet<>(all);
     free.removeIf(capability -> isFull(agent, load, capability));
-    return free;
+    return VersionedCapability.offered(agent, free);
   }
 
   /** Whether it takes no more tasks now that ask for this. */

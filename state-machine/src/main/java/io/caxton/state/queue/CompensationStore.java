@@ -6,6 +6,7 @@ import io.caxton.state.order.QueueDefaults;
 import io.caxton.state.replica.Replica;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.SagaOrBuilder;
 import io.caxton.v1.SagaStepOrBuilder;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
@@ -73,12 +74,14 @@ public final class CompensationStore {
         TaskMaker.of(replica.progress(), queue.name(), compensation, ended.getId())
             .setId(id)
             .setFairnessKey(ended.getFairnessKey())
+            .setOriginWallMillis(replica.progress().origin(TaskMaker.origin(ended)))
             .setTraceparent(ended.getTraceparent())
             .setTracestate(ended.getTracestate()));
   }
 
   /** The step of this number, from 1; gives its task's id. */
-  public String submitStep(Fleet fleet, String sagaId, int number, NewTask task) {
+  public String submitStep(Fleet fleet, SagaOrBuilder saga, int number, NewTask task) {
+    String sagaId = saga.getId();
     QueueState queue = queue(fleet, task.getQueue());
     String id = freeId(fleet, sagaId + '/' + number);
     insert(
@@ -86,12 +89,14 @@ public final class CompensationStore {
         TaskMaker.of(replica.progress(), queue.name(), task)
             .setId(id)
             .setSagaId(sagaId)
+            .setOriginWallMillis(replica.progress().origin(saga.getSubmittedWallMillis()))
             .setSagaStep(number));
     return id;
   }
 
   /** What undoes the completed step; gives its task's id. */
-  public String submitUndo(Fleet fleet, String sagaId, int number, SagaStepOrBuilder step) {
+  public String submitUndo(Fleet fleet, SagaOrBuilder saga, int number, SagaStepOrBuilder step) {
+    String sagaId = saga.getId();
     Compensation task = step.getCompensation();
     QueueState queue = queue(fleet, task, step.getTask().getQueue());
     String id = freeId(fleet, sagaId + '/' + number + UNDO);
@@ -100,6 +105,7 @@ public final class CompensationStore {
             .setId(id)
             .setFairnessKey(step.getTask().getFairnessKey())
             .setSagaId(sagaId)
+            .setOriginWallMillis(replica.progress().origin(saga.getSubmittedWallMillis()))
             .setSagaStep(number);
     if (replica.progress().hasTraces()) {
       undo.setTraceparent(step.getTask().getTraceparent());

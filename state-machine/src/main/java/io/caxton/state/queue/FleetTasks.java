@@ -12,6 +12,7 @@ public final class FleetTasks implements FleetPart {
   private static final Key<FleetTasks> KEY = new Key<>(FleetTasks::new);
 
   private final Fleet fleet;
+  private final RunningSuspects suspects = new RunningSuspects();
   private final Map<String, AgentTasks> agents = new HashMap<>();
   private final List<AgentTasks> touched = new ArrayList<>();
 
@@ -31,6 +32,10 @@ public final class FleetTasks implements FleetPart {
       agents.put(agentId, tasks);
     }
     return tasks;
+  }
+
+  public RunningSuspects suspects() {
+    return suspects;
   }
 
   public boolean isBusy(String agentId) {

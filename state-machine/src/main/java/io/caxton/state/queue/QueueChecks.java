@@ -120,6 +120,8 @@ public final class QueueChecks {
         .clearRateLevel()
         .clearRateTick()
         .clearIdleSinceTick()
+        .clearPausedTasks()
+        .clearVersions()
         .build();
   }
 

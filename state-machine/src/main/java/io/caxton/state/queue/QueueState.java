@@ -9,6 +9,7 @@ import io.caxton.state.order.QueuePolicy;
 import io.caxton.state.order.ReadyTasks;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TokenBucket;
+import io.caxton.state.order.VersionedCapability;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.time.Timer;
 import io.caxton.v1.Queue;
@@ -31,6 +32,7 @@ public final class QueueState extends Timer {
   private final QueueGate gate = new QueueGate(this);
 
   final QueueTotals totals;
+  final WorkerVersions versions;
   final ReadyTasks ready;
   final KeyLanes lanes;
   final FairTurns fair;
@@ -42,6 +44,7 @@ public final class QueueState extends Timer {
   long undoingTasks;
   long heldTasks;
   long delayedTasks;
+  long pausedTasks;
   // The last command that told that this queue is ready: once a command is enough.
   long readyToldPosition;
   // Kept by QueueStore, as stored: what idle_since_tick of a queue says.
@@ -56,6 +59,8 @@ public final class QueueState extends Timer {
     policy = new QueuePolicy(stored);
     bucket = TokenBucket.stored(stored);
     totals = new QueueTotals(stored);
+    versions = new WorkerVersions(stored);
+    pausedTasks = stored.getPausedTasks();
     idleSinceTick = stored.getIdleSinceTick();
     pendingTasks = stored.getPendingTasks();
     heldTasks = stored.getHeldTasks();
@@ -79,6 +84,15 @@ public final class QueueState extends Timer {
 
   public String name() {
     return name;
+  }
+
+  public WorkerVersions versions() {
+    return versions;
+  }
+
+  /** Whether the task is a durable run, even if it has recorded nothing yet. */
+  public boolean isRun(Task task) {
+    return !task.getRunId().isEmpty() || !task.getParentRunId().isEmpty() || !versions.isEmpty();
   }
 
   public QueuePolicy policy() {
@@ -110,7 +124,11 @@ public final class QueueState extends Timer {
 
   /** Nothing is in it, and nobody has said how it is to be. */
   boolean isIdle() {
-    return pendingTasks == 0 && runningTasks == 0 && ended.isEmpty() && policy.isBuiltIn();
+    return pendingTasks == 0
+        && runningTasks == 0
+        && ended.isEmpty()
+        && policy.isBuiltIn()
+        && !versions.hasWorkers();
   }
 
   /** Pending tasks that must complete. */
@@ -164,8 +182,10 @@ public final class QueueState extends Timer {
   }
 
   /** What an agent of these capabilities is granted next, or null. */
-  public Task firstReady(Set<String> capabilities) {
-    return ready.first(capabilities);
+  public Task firstReady(Set<String> capabilities, String version) {
+    return versions.startsRuns(version)
+        ? ready.first(capabilities)
+        : ready.firstPinned(capabilities);
   }
 
   /**
@@ -173,10 +193,14 @@ public final class QueueState extends Timer {
    * task.
    */
   public boolean mayGrantNext(Task task, Set<String> capabilities) {
-    Task first = ready.first(capabilities);
+    Task first =
+        task.getVersion().isEmpty()
+            ? ready.first(capabilities)
+            : firstReady(capabilities, task.getVersion());
     return first != null
         && first.getPriority() == task.getPriority()
-        && (task.getCapability().isEmpty() || capabilities.contains(task.getCapability()))
+        && (VersionedCapability.of(task).isEmpty()
+            || capabilities.contains(VersionedCapability.of(task)))
         && !lanes.isBlocked(task)
         && !fair.isAtLimit(task.getFairnessKey());
   }
@@ -275,6 +299,8 @@ public final class QueueState extends Timer {
         .setRunningTasks(runningTasks)
         .setRetainedTasks(retainedTasks())
         .setHeldTasks(heldTasks)
+        .setPausedTasks(pausedTasks)
+        .addAllVersions(versions.all())
         .setDeadTasks(ended.dead())
         .setReadyTasks(readyTasks())
         .setDelayedTasks(delayedTasks)

@@ -47,6 +47,10 @@ final class QueueTotals {
         }
       }
       case TASK_STATE_PENDING -> {
+        if (isDead(before)) {
+          submitted++;
+          redriven++;
+        }
         if (after.getAttemptsCharged() > before.getAttemptsCharged()) {
           retried++;
         }

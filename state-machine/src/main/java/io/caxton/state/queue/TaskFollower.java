@@ -27,6 +27,14 @@ public interface TaskFollower {
   /** This task was submitted in place of a dead letter. */
   default void redriven(Fleet fleet, Task task) {}
 
+  /** Whether a parent would learn of this task's failure. */
+  default boolean reportsToParent(Fleet fleet, Task task) {
+    return false;
+  }
+
+  /** The task starts again with a new input, and {@code next} needs a new run. */
+  default void continued(Fleet fleet, Task task, Task.Builder next, int seen) {}
+
   /** This epoch of the agent is over. */
   default void agentEnded(Fleet fleet, Agent agent) {}
 

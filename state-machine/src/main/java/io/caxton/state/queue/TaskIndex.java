@@ -6,6 +6,7 @@ import io.caxton.state.fleet.TaskContent;
 import io.caxton.state.order.TaskDeadline;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.order.VersionedCapability;
 import io.caxton.state.replica.Deadlines;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.replica.StoredTimers;
@@ -74,7 +75,7 @@ public final class TaskIndex {
       queues.setRetention(queue);
     }
     if (ready != null) {
-      queues.tell(queue, ready.getCapability());
+      queues.tell(queue, VersionedCapability.of(ready));
     }
     countRunningOfKey(queue, before, after);
     queues.settleGate(queue);
@@ -157,6 +158,7 @@ public final class TaskIndex {
 
   /** Returns whether the task has finished. */
   private boolean count(QueueState queue, Task task, int change) {
+    queue.versions.countRun(task, change);
     if (TaskPhase.isFinished(task)) {
       queue.ended.count(task, change);
       return true;
@@ -181,7 +183,8 @@ public final class TaskIndex {
       queue.heldTasks += change;
       return;
     }
-    queue.delayedTasks += task.getNotBeforeTick() != 0 ? change : 0;
+    queue.delayedTasks += TaskPhase.isDelayed(task) ? change : 0;
+    queue.pausedTasks += task.hasPause() ? change : 0;
     for (TaskDeadline kind : TaskDeadline.possibleFor(task)) {
       if (kind.of(task) != 0) {
         timers.get(kind).refresh(queue.fleet());
@@ -192,6 +195,7 @@ public final class TaskIndex {
   /** Also for loads. */
   void putGranted(QueueState queue, Task task) {
     queue.runningTasks++;
+    FleetTasks.of(queue.fleet()).suspects().count(task, 1);
     TaskTimer timer = new TaskTimer(queue.fleet(), task);
     FleetTasks.of(queue.fleet()).at(task.getAgentId()).add(timer, task.getCapability());
     grants.set(timer, task.getLeaseUntilTick(), task.getOrder());
@@ -199,6 +203,7 @@ public final class TaskIndex {
 
   private void takeGranted(QueueState queue, Task task) {
     queue.runningTasks--;
+    FleetTasks.of(queue.fleet()).suspects().count(task, -1);
     AgentTasks agent = FleetTasks.of(queue.fleet()).at(task.getAgentId());
     if (agent.isFull(task.getCapability())
         || agent.isAtPayloadLimit(replica.progress().featureLevel())) {

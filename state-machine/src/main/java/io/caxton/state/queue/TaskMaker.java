@@ -8,6 +8,7 @@ import io.caxton.state.replica.Progress;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskOrBuilder;
 import io.caxton.v1.TaskState;
 
 /** Makes the rows of new tasks. */
@@ -50,7 +51,13 @@ public final class TaskMaker {
     if (!task.getCapability().isEmpty()) {
       builder.setCapability(task.getCapability());
     }
-    builder.setLateResults(task.getLateResults()).setOutcomeTo(task.getOutcomeTo());
+    builder
+        .setLateResults(task.getLateResults())
+        .setOutcomeTo(task.getOutcomeTo())
+        .setPauseOnFailure(task.getPauseOnFailure());
+    if (task.getClearedOptionsCount() > 0) {
+      builder.addAllClearedOptions(task.getClearedOptionsList());
+    }
     if (task.getChargesCount() > 0) {
       builder.addAllCharges(task.getChargesList());
     }
@@ -87,6 +94,9 @@ public final class TaskMaker {
             .setFairnessKey(ended.getFairnessKey())
             .setCapability(ended.getCapability())
             .setLateResults(ended.getLateResults())
+            .setPauseOnFailure(ended.getPauseOnFailure())
+            .setHasDeclaredOptions(ended.getHasDeclaredOptions())
+            .addAllClearedOptions(ended.getClearedOptionsList())
             .addAllCharges(ended.getChargesList())
             .setTraceparent(ended.getTraceparent())
             .setTracestate(ended.getTracestate());
@@ -105,6 +115,38 @@ public final class TaskMaker {
       TimeOuts.dueAt(task, ended.getDueWallMillis(), now);
     }
     return task;
+  }
+
+  /** The failed task with new attempts and timeouts. */
+  public static Task.Builder resumed(Progress now, Fleet fleet, Task failed) {
+    return again(now, fleet, failed)
+        .setId(failed.getId())
+        .setRedrivenFrom(failed.getId())
+        .setContentHash(failed.getContentHash())
+        .setSubmittedPosition(failed.getSubmittedPosition())
+        .setSubmittedIndex(failed.getSubmittedIndex())
+        .setSubmittedWallMillis(failed.getSubmittedWallMillis())
+        .setOriginWallMillis(failed.getOriginWallMillis())
+        .setRunId(failed.getRunId())
+        .setVersion(failed.getVersion())
+        .setContinuations(failed.getContinuations())
+        .setOutcomeTo(failed.getOutcomeTo())
+        .setParentRunId(failed.getParentRunId())
+        .setParentKey(failed.getParentKey())
+        .setSagaId(failed.getSagaId())
+        .setSagaStep(failed.getSagaStep())
+        // A group has already counted the failure of a dead member.
+        .setGroupId(failed.hasPause() ? failed.getGroupId() : "")
+        // Only a task that has had an attempt is compensated.
+        .setAttempt(
+            failed.hasCompensation() || !failed.getSagaId().isEmpty() ? failed.getAttempt() : 0);
+  }
+
+  /** The origin that work derived from this task inherits. */
+  public static long origin(TaskOrBuilder task) {
+    return task.getOriginWallMillis() != 0
+        ? task.getOriginWallMillis()
+        : task.getSubmittedWallMillis();
   }
 
   /** What undoes the task of this id. */

@@ -46,6 +46,8 @@ public final class TaskReads {
         && (filter.getStatesCount() == 0 || filter.getStatesList().contains(task.getState()))
         && (filter.getAgentId().isEmpty() || filter.getAgentId().equals(task.getAgentId()))
         && (filter.getIdPrefix().isEmpty() || task.getId().startsWith(filter.getIdPrefix()))
+        && (!filter.getPausedOnly() || task.hasPause())
+        && (filter.getVersion().isEmpty() || filter.getVersion().equals(task.getVersion()))
         && Labels.match(task.getLabelsList(), filter.getLabelsList());
   }
 }

@@ -15,8 +15,11 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -30,6 +33,8 @@ public final class TaskScan {
   private final TableView<Task> tasks;
   private final Map<String, Queue> queues;
   private final TaskFilter filter;
+  private final List<SegmentView> segments;
+  private Optional<Predicate<Task>> condition = Optional.empty();
   // None that was submitted later matches.
   private final long submittedWallMillisMax;
   private final TaskGlance glance = new TaskGlance();
@@ -40,6 +45,7 @@ public final class TaskScan {
     tasks = state.tasks(fleet);
     queues = state.queues(fleet);
     this.filter = filter;
+    segments = filter.getTaskId().isEmpty() ? tasks.segments() : List.of();
     long age = filter.getAgeMinMillis();
     submittedWallMillisMax = age == 0 ? Long.MAX_VALUE : state.wallMillis() - age;
   }
@@ -48,6 +54,10 @@ public final class TaskScan {
    * Visits the matching tasks on the heap. {@link #glance} is at an encoded one during its visit.
    */
   private void inMemory(Consumer<Task> parsed, Consumer<RowBytes> encoded) {
+    if (!filter.getTaskId().isEmpty()) {
+      Optional.ofNullable(tasks.get(filter.getTaskId())).filter(this::matches).ifPresent(parsed);
+      return;
+    }
     tasks.forEachInMemory(
         task -> {
           if (matches(task)) {
@@ -64,13 +74,14 @@ public final class TaskScan {
   private boolean matches(Task task) {
     return task.getSubmittedWallMillis() <= submittedWallMillisMax
         && (!filter.getDeadLettersOnly() || TaskPhase.isDeadLetter(task))
-        && TaskReads.matches(task, filter);
+        && TaskReads.matches(task, filter)
+        && condition.map(test -> test.test(task)).orElse(true);
   }
 
   /** Gives all that match, in no order, but for those that cannot be among the first. */
   void into(FirstTasks first) {
     inMemory(task -> first.add(ListedTask.of(task)), row -> first.add(listed(() -> row)));
-    tasks.segments().forEach(rows -> into(first, rows));
+    segments.forEach(rows -> into(first, rows));
   }
 
   private void into(FirstTasks first, SegmentView rows) {
@@ -87,6 +98,12 @@ public final class TaskScan {
   /** The matching tasks as they are stored, in the order of submission. */
   public Stream<Keyed<Task>> list(ByteString after) {
     return StreamSupport.stream(new SubmittedTasks(this, position, after), false);
+  }
+
+  /** Adds a condition that no filter can express. */
+  public TaskScan where(Predicate<Task> test) {
+    condition = Optional.of(test);
+    return this;
   }
 
   /** The number of matching tasks. */
@@ -107,14 +124,18 @@ public final class TaskScan {
   private boolean glanceTells() {
     return filter.getAgentId().isEmpty()
         && filter.getIdPrefix().isEmpty()
-        && filter.getLabelsCount() == 0;
+        && filter.getLabelsCount() == 0
+        && filter.getTaskId().isEmpty()
+        && !filter.getPausedOnly()
+        && filter.getVersion().isEmpty()
+        && condition.isEmpty();
   }
 
   /** How many match, by the numbers of their states. */
   long[] count() {
     long[] counts = new long[TaskState.values().length];
     inMemory(task -> counts[task.getStateValue()]++, row -> counts[glance.stateNumber()]++);
-    tasks.segments().forEach(rows -> count(rows, counts));
+    segments.forEach(rows -> count(rows, counts));
     if (queuesCountPending()) {
       counts[TaskState.TASK_STATE_PENDING_VALUE] = pendingInQueues();
     }

@@ -14,6 +14,7 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The one way to change tasks: keeps table, indexes, counts and feed together. */
 public final class TaskStore {
@@ -48,6 +49,10 @@ public final class TaskStore {
     return compensations;
   }
 
+  public QueueStore queues() {
+    return queues;
+  }
+
   public TaskIndex index() {
     return index;
   }
@@ -64,7 +69,7 @@ public final class TaskStore {
     if (queue.fleet().tasks().contains(task.getId())) {
       return false;
     }
-    index.write(queue, null, task);
+    index.write(queue, null, DeclaredOptions.apply(replica.progress(), queue, task).orElse(task));
     countSubmitted(queue);
     tell(Task.getDefaultInstance(), task);
     return true;
@@ -88,6 +93,19 @@ public final class TaskStore {
     queues.settleGate(queue);
     countSubmitted(queue);
     return true;
+  }
+
+  /**
+   * For a task that was submitted before its function had a worker. Returns whether it has changed.
+   */
+  public boolean applyDeclaredOptions(QueueState queue, Task task) {
+    Optional<Task> declared = DeclaredOptions.apply(replica.progress(), queue, task);
+    if (declared.isPresent()) {
+      // A single write cannot change the ordering key.
+      index.write(queue, task, null);
+      index.write(queue, null, declared.get());
+    }
+    return declared.isPresent();
   }
 
   private void countSubmitted(QueueState queue) {
@@ -178,7 +196,9 @@ public final class TaskStore {
   }
 
   private static Task withoutProgress(Task task) {
-    return task.getProgress().isEmpty() ? task : task.toBuilder().clearProgress().build();
+    return task.getProgress().isEmpty() && !task.hasPause() && !task.hasSuspicion()
+        ? task
+        : task.toBuilder().clearProgress().clearPause().clearSuspicion().build();
   }
 
   /** As {@link #replace}, where neither state nor order change: nothing is counted. */

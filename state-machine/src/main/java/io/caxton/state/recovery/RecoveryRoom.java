@@ -74,7 +74,7 @@ public final class RecoveryRoom implements Room {
       AgentStore agents) {
     this.replica = replica;
     this.recoveries = recoveries;
-    moves = new AgentMoves(replica, agents, recoveries, mailRouting);
+    moves = new AgentMoves(replica, agents, recoveries, mailRouting, tasks);
     Compensations compensations = new Compensations(replica, tasks);
     TaskReturns returns = new TaskReturns(replica, tasks, compensations);
     newEpoch = new NewEpoch(replica, agents, uploads, recoveries, moves, returns);

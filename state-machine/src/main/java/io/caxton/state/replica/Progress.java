@@ -7,6 +7,7 @@ import io.caxton.v1.Criticality;
 import io.caxton.v1.Degradation;
 import io.caxton.v1.IncidentLog;
 import io.caxton.v1.Record;
+import io.caxton.v1.RestoreTerms;
 import io.caxton.v1.StateHeader;
 import io.caxton.v1.StateHeader.Discards;
 import io.caxton.v1.VersionVector;
@@ -42,6 +43,7 @@ public final class Progress {
   private String caller = "";
   private IncidentLog incidents = IncidentLog.getDefaultInstance();
   private Degradation degradation = Degradation.getDefaultInstance();
+  private RestoreTerms restoreTerms = RestoreTerms.getDefaultInstance();
   private Discards discards = Discards.getDefaultInstance();
   private VersionVector merged = VersionVector.getDefaultInstance();
 
@@ -63,6 +65,7 @@ public final class Progress {
     degradation = header.getDegradation();
     merged = header.getMerged();
     discards = header.getDiscards();
+    restoreTerms = header.getRestore();
     accessEnabled = header.getAccessEnabled();
   }
 
@@ -77,6 +80,9 @@ public final class Progress {
     }
     if (discards.getSerializedSize() > 0) {
       header.setDiscards(discards);
+    }
+    if (restoreTerms.getSerializedSize() > 0) {
+      header.setRestore(restoreTerms);
     }
     if (isDegraded()) {
       header.setDegradation(degradation);
@@ -225,7 +231,20 @@ public final class Progress {
 
   /** Whether a queue or an agent of this criticality has to wait now. */
   public boolean holdsBack(Criticality criticality) {
-    return criticality == Criticality.CRITICALITY_LOW && isDegraded();
+    return restoreTerms.getPaused() || (criticality == Criticality.CRITICALITY_LOW && isDegraded());
+  }
+
+  public RestoreTerms restoreTerms() {
+    return restoreTerms;
+  }
+
+  public void restoreTerms(RestoreTerms terms) {
+    restoreTerms = terms;
+  }
+
+  /** The value to store as an origin. It is 0 only at the feature levels that have none. */
+  public long origin(long originWallMillis) {
+    return hasSafeguards() ? Math.max(1, originWallMillis) : 0;
   }
 
   /** When the state was last restored or rescued; 0 if never. */

@@ -5,6 +5,7 @@ import io.caxton.state.epoch.AgentGuard;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.group.GroupStore;
 import io.caxton.state.hash.Hash64;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.Approvers;
 import io.caxton.state.question.QuestionStore;
@@ -22,6 +23,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Question;
+import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.RunItem;
@@ -44,6 +46,7 @@ final class AdvanceRuns {
   private final QuestionStore questions;
   private final GroupStore groups;
   private final RunStore runs;
+  private final RunGrants grants;
   private final WaitItems waitItems;
   private final AwaitItems awaitItems;
 
@@ -61,6 +64,7 @@ final class AdvanceRuns {
     this.questions = questions;
     this.groups = groups;
     this.runs = runs;
+    this.grants = grants;
     waitItems = new WaitItems(replica, waits, questions, runs);
     awaitItems = new AwaitItems(replica, waits, runs, grants);
     waits
@@ -204,7 +208,13 @@ final class AdvanceRuns {
           Refusals.of(ErrorReason.LEASE_LOST, "message " + subject + " is not this agent's now"));
     }
     if (message.getRunId().isEmpty()) {
-      String id = runs.begin(fleet, subject, Hash64.mix(replica.progress().wallMillis()), false);
+      String id =
+          runs.begin(
+              fleet,
+              subject,
+              Hash64.mix(replica.progress().wallMillis()),
+              replica.progress().wallMillis(),
+              false);
       waits.amend(fleet, subject, row -> row.setRunId(id));
     }
     return advance(fleet, fleet.inbox().get(subject).getRunId(), agent, item);
@@ -221,6 +231,32 @@ final class AdvanceRuns {
   }
 
   private RunResult.Builder act(Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
+    Task task = replica.progress().hasSafeguards() ? fleet.tasks().get(run.getSubject()) : null;
+    if (task == null || !TaskPhase.isGranted(task)) {
+      return dispatch(fleet, run, agent, item);
+    }
+    if (task.hasPause() && item.hasBegin() && !isRepeat(fleet, run, item)) {
+      waits.add(fleet, task.getId(), WaitKeys.OPERATOR, 0);
+      return RunResult.newBuilder().setWaitsFor(WaitKeys.OPERATOR);
+    }
+    int before = run.getEffects() + run.getOutcomes();
+    RunResult.Builder result = dispatch(fleet, run, agent, item);
+    if ((task.hasSuspicion() || task.getAttemptsCharged() > task.getAttemptsForgiven())
+        && !TaskPhase.isCompensating(task)
+        && run.getEffects() + run.getOutcomes() > before
+        && Entries.isProgress(runs.effects.find(fleet, run.getId(), item.getKey()))) {
+      grants.progressed(fleet, fleet.tasks().get(task.getId()));
+    }
+    return result.setPaused(task.hasPause());
+  }
+
+  private boolean isRepeat(Fleet fleet, StoredRun.Builder run, RunItem begin) {
+    RecordedEffect known = runs.effects.find(fleet, run.getId(), begin.getKey());
+    return known != null && known.getTries() >= begin.getBegin().getNumber();
+  }
+
+  private RunResult.Builder dispatch(
+      Fleet fleet, StoredRun.Builder run, Agent agent, RunItem item) {
     return switch (item.getActionCase()) {
       case BEGIN -> runs.effects.begin(fleet, run, agent, item);
       case END -> runs.effects.end(fleet, run, item);

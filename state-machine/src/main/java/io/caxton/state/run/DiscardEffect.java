@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * match later results, approvals and idempotency keys with different requests.
  */
 record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups, RunStore runs) {
-  private static final String DISCARDED = "discarded";
+  static final String DISCARDED = "discarded";
 
   Reply apply(DiscardEffectRequest request) {
     Fleet fleet = replica.fleets().get(request.getFleet());
@@ -52,7 +52,7 @@ record DiscardEffect(Replica replica, QuestionStore questions, GroupStore groups
 
   private static boolean mayChange(Task task, long fence) {
     return fence == 0
-        ? TaskPhase.isDeadLetter(task)
+        ? TaskPhase.hasFailed(task)
         : TaskPhase.isGranted(task) && task.getFence() == fence;
   }
 

@@ -6,6 +6,7 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.replica.IndexedRows;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.table.IndexKey;
@@ -79,10 +80,7 @@ final class EffectStore {
   }
 
   RecordedEffect find(Fleet fleet, String runId, String key) {
-    RecordedEffect entry = replica.work().read(rows.first(fleet, HistoryKeys.effect(runId, key)));
-    return (entry == null || entry.getFailures() == 0)
-        ? entry
-        : Entries.sinceRedrive(replica.work().read(fleet.table(FleetTable.RUNS).get(runId)), entry);
+    return replica.work().read(rows.first(fleet, HistoryKeys.effect(runId, key)));
   }
 
   boolean exists(Fleet fleet, String runId, String key) {
@@ -210,6 +208,20 @@ final class EffectStore {
     if (!mayBegin(effect, begin)) {
       return asItIs(effect);
     }
+    if (mayHaveBeenLost(run, effect)) {
+      return asItIs(
+          put(
+              fleet,
+              run,
+              unknown(effect)
+                  .setTries(begin.getNumber())
+                  .setBegunPosition(replica.progress().position())
+                  .clearEndedPosition()
+                  .clearEndedWallMillis()
+                  .clearKind()
+                  .clearFailure()
+                  .clearResult()));
+    }
     Optional<String> lacking = budgets.reserve(fleet, run.getSubject(), begin.getChargesList());
     if (lacking.isPresent()) {
       return RunResult.newBuilder().setWaitsFor(lacking.get());
@@ -233,6 +245,15 @@ final class EffectStore {
             .addAllReserved(begin.getChargesList())
             .build());
     return RunResult.newBuilder().setBegun(true);
+  }
+
+  /** Whether the effect's next try may already have happened between a backup and its restore. */
+  private boolean mayHaveBeenLost(StoredRun.Builder run, RecordedEffect effect) {
+    Progress now = replica.progress();
+    return now.restoreTerms().getUnknownEffects()
+        && run.getOriginWallMillis() < now.generation()
+        && effect.getState() != EffectState.EFFECT_STATE_UNKNOWN
+        && Math.max(effect.getBegunPosition(), effect.getEndedPosition()) <= now.restoredPosition();
   }
 
   private static boolean mayBegin(RecordedEffect effect, BeginEffect begin) {
@@ -305,7 +326,7 @@ final class EffectStore {
     }
   }
 
-  /** What a redrive does below the level that has {@link Entries#sinceRedrive}. */
+  /** What a redrive does below feature level 12. */
   void forgive(Fleet fleet, String runId) {
     rows.scan(fleet, HistoryKeys.unsuccessful(runId))
         .filter(effect -> effect.getFailures() > 0)

@@ -9,7 +9,6 @@ import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RecordedEffectOrBuilder;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.RunResult;
-import io.caxton.v1.StoredRun;
 import io.caxton.v1.TaskOutcome;
 import java.util.Locale;
 
@@ -36,12 +35,17 @@ final class Entries {
         || entry.getKind() == EntryKind.ENTRY_KIND_VALUE;
   }
 
-  /** A redrive gives each entry all its tries again, without rewriting the history. */
-  static RecordedEffect sinceRedrive(StoredRun run, RecordedEffect entry) {
-    long changed = Math.max(entry.getBegunPosition(), entry.getEndedPosition());
-    return (entry.getFailures() > 0 && changed < run.getRedrivenPosition())
-        ? entry.toBuilder().clearFailures().build()
-        : entry;
+  /** Whether the SDK made the entry for its own purposes, such as a backoff. */
+  static boolean isInternal(RecordedEffect entry) {
+    return entry.getKey().startsWith("caxton-") || entry.getKey().contains("/caxton-");
+  }
+
+  /** A handler that uses other keys in each attempt inserts entries, but gets no further. */
+  static boolean isProgress(RecordedEffect entry) {
+    return (entry.getState() == EffectState.EFFECT_STATE_DONE || isWaiting(entry))
+        && entry.getKind() != EntryKind.ENTRY_KIND_VALUE
+        && entry.getOrigin().getInsertedAt() == 0
+        && !isInternal(entry);
   }
 
   static boolean isJoin(RecordedEffect entry) {

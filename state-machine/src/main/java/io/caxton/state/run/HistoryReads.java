@@ -54,12 +54,13 @@ public final class HistoryReads {
             .setTask(shown)
             .setAttemptsMax(
                 new Backoff(
-                        task.getRetry(),
-                        fleet
-                            .rows(FleetTable.QUEUES)
-                            .getOrDefault(task.getQueue(), Queue.getDefaultInstance())
-                            .getRetry())
-                    .attemptsMax())
+                            task.getRetry(),
+                            fleet
+                                .rows(FleetTable.QUEUES)
+                                .getOrDefault(task.getQueue(), Queue.getDefaultInstance())
+                                .getRetry())
+                        .attemptsMax()
+                    + task.getAttemptsForgiven())
             .setParentTaskId(Waits.isMessage(subject) ? "" : subject)
             .build());
   }
@@ -69,7 +70,7 @@ public final class HistoryReads {
         .setRunId(run.getId())
         .addAllAwaited(run.getAwaitedList())
         .setOutcomes(run.getOutcomes())
-        .setParts(run.getParts())
+        .setParts(run.getParts() - run.getHiddenParts())
         .setEndedWallMillis(run.getEndedWallMillis())
         .setForkedFrom(run.getForkedFrom())
         .setForkedAtKey(run.getForkedAtKey());

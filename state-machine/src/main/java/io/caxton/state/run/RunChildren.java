@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 /** Starts and cancels the tasks and questions that belong to a run's entries. */
 record RunChildren(
     TaskStore tasks, SubmitTasks submits, QuestionStore questions, EffectStore effects) {
-  Optional<Refusal> start(Fleet fleet, RecordedEffect.Builder entry, StartChild child) {
+  Optional<Refusal> start(
+      Fleet fleet, RecordedEffect.Builder entry, StartChild child, long origin) {
     String id = entry.getRunId() + '/' + entry.getKey();
     NewTask task = child.getTask().toBuilder().setId(id).build();
     Optional<Refusal> refusal =
@@ -45,7 +46,10 @@ record RunChildren(
           fleet,
           task,
           entry.getIndex(),
-          row -> row.setParentRunId(entry.getRunId()).setParentKey(entry.getKey()));
+          row ->
+              row.setParentRunId(entry.getRunId())
+                  .setParentKey(entry.getKey())
+                  .setOriginWallMillis(origin));
       entry
           .setChildId(id)
           .setName(QueueDefaults.nameOf(task.getQueue()))

@@ -85,7 +85,7 @@ record RunHistory(
     return Keyed.numbered(
         IntStream.range(0, run.getEffects()),
         after,
-        index -> Entries.sinceRedrive(run, effects.get(EffectStore.id(run.getId(), index))));
+        index -> effects.get(EffectStore.id(run.getId(), index)));
   }
 
   private Stream<Keyed<RecordedEffect>> bufferedSignals(ByteString after) {
@@ -93,7 +93,7 @@ record RunHistory(
       return Stream.empty();
     }
     return signals
-        .scanAfter(HistoryKeys.buffered(run.getId()).build(), after)
+        .scanAfter(HistoryKeys.buffered(SignalStore.mailbox(run)).build(), after)
         .map(row -> row.map(this::entry));
   }
 

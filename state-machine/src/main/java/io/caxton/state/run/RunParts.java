@@ -15,6 +15,9 @@ import java.util.Optional;
 final class RunParts {
   private static final long BYTES_MAX = 64 << 20;
 
+  /** Every run of a task reads the output that it inherits. */
+  private static final long INHERITED_BYTES_MAX = 64 << 10;
+
   private final BodyStore bodies;
 
   RunParts(BodyStore bodies) {
@@ -36,7 +39,7 @@ final class RunParts {
                   + "; the text ends at "
                   + run.getTextBytes()));
     }
-    if (run.getPartsBytes() + part.getSerializedSize() > BYTES_MAX) {
+    if (run.getPartsBytes() - run.getHiddenPartsBytes() + part.getSerializedSize() > BYTES_MAX) {
       return Optional.of(Refusals.limit("bytes of a run's parts", BYTES_MAX));
     }
     append(
@@ -52,6 +55,45 @@ final class RunParts {
     if (run.getTextBytes() > 0 && !run.getKeepsOutput() && run.getPartFence() != ended.getFence()) {
       append(run, Part.newBuilder().setFence(ended.getFence()));
     }
+  }
+
+  /**
+   * Passes the stream to the task's next run. Long output starts again, but stays for readers that
+   * are behind.
+   */
+  void handOver(StoredRun.Builder from, StoredRun.Builder to) {
+    long unused = to.getOrder();
+    to.setOrder(from.getOrder())
+        .setParts(from.getParts())
+        .setPartsBytes(from.getPartsBytes())
+        .setPartsHash(from.getPartsHash())
+        .setTextBytes(from.getTextBytes())
+        .setHiddenParts(from.getHiddenParts())
+        .setHiddenPartsBytes(from.getHiddenPartsBytes())
+        .setDeletedParts(from.getDeletedParts())
+        .setKeepsOutput(true);
+    from.setOrder(unused)
+        .clearParts()
+        .clearPartsBytes()
+        .clearTextBytes()
+        .clearEarlierParts()
+        .clearHiddenParts()
+        .clearHiddenPartsBytes()
+        .clearDeletedParts();
+    long shown = to.getPartsBytes() - to.getHiddenPartsBytes();
+    if (shown > INHERITED_BYTES_MAX) {
+      bodies.release(
+          to.getOrder(),
+          to.getHiddenParts() + 1,
+          to.getHiddenParts() - to.getDeletedParts(),
+          to.getHiddenPartsBytes());
+      to.setDeletedParts(to.getHiddenParts())
+          .setHiddenParts(to.getParts())
+          .setPartsBytes(shown)
+          .setHiddenPartsBytes(shown);
+      append(to, Part.newBuilder());
+    }
+    to.setEarlierParts(to.getParts());
   }
 
   private void append(StoredRun.Builder run, Part.Builder part) {

@@ -81,8 +81,7 @@ public final class RunReads {
         .filter(row -> !onlyUnknown || row.item().getUnknowns() > 0);
   }
 
-  static RecordedEffect.Builder current(FleetView fleet, StoredRun run, RecordedEffect stored) {
-    RecordedEffect entry = Entries.sinceRedrive(run, stored);
+  static RecordedEffect.Builder current(FleetView fleet, StoredRun run, RecordedEffect entry) {
     return EffectStore.isBegun(entry) && !isHeld(fleet, run.getSubject(), entry)
         ? EffectStore.unknown(entry)
         : entry.toBuilder();

@@ -120,7 +120,11 @@ final class RunRetention {
 
     replica
         .bodies()
-        .release(run.getOrder(), run.getParts() + 1, run.getParts(), run.getPartsBytes());
+        .release(
+            run.getOrder(),
+            run.getParts() + 1,
+            run.getParts() - run.getDeletedParts(),
+            run.getPartsBytes());
     signals.deleteAll(fleet, run);
     rows.remove(fleet, run);
   }

@@ -12,6 +12,7 @@ import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskFollower;
+import io.caxton.state.queue.TaskMaker;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
@@ -115,7 +116,10 @@ public final class RunStore implements TaskFollower {
     return begin(
         fleet,
         task.getId(),
-        Hash64.mix(task.getSubmittedWallMillis()) + task.getSubmittedPosition(),
+        // The position of derived work differs after a restore.
+        Hash64.mix(TaskMaker.origin(task))
+            + (task.getOriginWallMillis() == 0 ? task.getSubmittedPosition() : 0),
+        TaskMaker.origin(task),
         replica.progress().recordsHistory() && TaskContent.PAYLOAD.bytes(fleet, task) == 0);
   }
 
@@ -124,7 +128,7 @@ public final class RunStore implements TaskFollower {
    *
    * @param birth tells the subject from others that had its name
    */
-  String begin(Fleet fleet, String subject, long birth, boolean emptyInput) {
+  String begin(Fleet fleet, String subject, long birth, long origin, boolean emptyInput) {
     String id = HexFormat.of().toHexDigits(Hash64.of(fleet.name() + ' ' + subject, birth));
     while (rows.get(fleet, id) != null) {
       id += "x";
@@ -136,6 +140,7 @@ public final class RunStore implements TaskFollower {
             .setId(id)
             .setSubject(subject)
             .setEmptyInput(emptyInput)
+            .setOriginWallMillis(now.origin(origin))
             .setOrder(now.nextOrder())
             .setDueWallMillis(now.wallMillis() + LOOK_MILLIS)
             .build());
@@ -156,6 +161,7 @@ public final class RunStore implements TaskFollower {
                   Task.newBuilder()
                       .setId(task.getId())
                       .setQueue(task.getQueue())
+                      .setOriginWallMillis(replica.progress().origin(TaskMaker.origin(task)))
                       .setFairnessKey(task.getFairnessKey())
                       .setTraceparent(task.getTraceparent())
                       .setTracestate(task.getTracestate()));
@@ -263,7 +269,7 @@ public final class RunStore implements TaskFollower {
   }
 
   /** Unless it has ended by then: the same sweep may have looked at it. */
-  private void afterwards(Fleet fleet, String runId, Consumer<StoredRun.Builder> change) {
+  void afterwards(Fleet fleet, String runId, Consumer<StoredRun.Builder> change) {
     if (!runId.isEmpty()) {
       replica.work().add(fleet.table(FleetTable.RUNS).rowBytes(runId));
       replica.afterwards(
@@ -275,7 +281,7 @@ public final class RunStore implements TaskFollower {
     }
   }
 
-  /** What was done stays done; what failed has all its tries again. */
+  /** Below feature level 12, a run moves to a new task, and every failure has its tries again. */
   @Override
   public void redriven(Fleet fleet, Task task) {
     if (!task.getRunId().isEmpty()) {
@@ -285,27 +291,12 @@ public final class RunStore implements TaskFollower {
               .setSubject(task.getId())
               .clearEndedWallMillis()
               .build());
-      forgive(fleet, task.getRunId());
+      effects.forgive(fleet, task.getRunId());
     }
     afterwards(fleet, task.getParentRunId(), parent -> children.redriven(fleet, parent, task));
   }
 
-  /** The same for a message that was put aside. */
-  public void redelivered(Fleet fleet, InboxMessage message) {
-    afterwards(fleet, message.getRunId(), run -> forgive(fleet, run.getId()));
-  }
-
-  private void forgive(Fleet fleet, String runId) {
-    Progress now = replica.progress();
-    if (now.hasSafeguards()) {
-      rows.put(
-          fleet, rows.get(fleet, runId).toBuilder().setRedrivenPosition(now.position()).build());
-    } else {
-      effects.forgive(fleet, runId);
-    }
-  }
-
-  private void end(Fleet fleet, StoredRun.Builder run) {
+  void end(Fleet fleet, StoredRun.Builder run) {
     if (Waits.isMessage(run.getSubject()) && !fleet.inbox().contains(run.getSubject())) {
       waits.forget(fleet, run.getSubject());
       waits.suspensions().remove(fleet, run.getSubject());

@@ -9,6 +9,7 @@ import io.caxton.state.index.HistoryKeys;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.table.IndexKey;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Refusal;
@@ -16,13 +17,18 @@ import io.caxton.v1.Signal;
 import io.caxton.v1.SignalResult;
 import io.caxton.v1.StoredDocumentValue;
 import io.caxton.v1.StoredRun;
+import io.caxton.v1.StoredRunOrBuilder;
 import io.caxton.v1.StoredSignal;
 import io.caxton.v1.StoredSignalOrBuilder;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Buffers a run's signals until its handler consumes them. */
 final class SignalStore {
   private static final int SIGNALS_MAX = 10_000;
+
+  /** How many signals a task that keeps continuing remembers, to detect duplicates. */
+  private static final int REMEMBERED_MAX = 2 * SIGNALS_MAX;
 
   private final Replica replica;
   private final IndexedRows<StoredSignal> rows;
@@ -34,6 +40,11 @@ final class SignalStore {
 
   private static String id(StoredSignalOrBuilder row) {
     return EffectStore.id(row.getRunId(), row.getIndex());
+  }
+
+  /** The id under which the signals are stored. A continuation keeps it. */
+  static String mailbox(StoredRunOrBuilder run) {
+    return run.getMailbox().isEmpty() ? run.getId() : run.getMailbox();
   }
 
   /** The result of a signal whose id the run has seen. */
@@ -52,23 +63,29 @@ final class SignalStore {
   }
 
   SignalResult add(Fleet fleet, StoredRun.Builder run, Signal signal) {
-    if (run.getSignals() >= SIGNALS_MAX) {
+    if (run.getSignals() - run.getEarlierSignals() >= SIGNALS_MAX) {
       return rejected(Refusals.limit("signals of a run", SIGNALS_MAX));
     }
     put(
         fleet,
         signal,
         StoredSignal.newBuilder()
-            .setRunId(run.getId())
+            .setRunId(mailbox(run))
             .setIndex(run.getSignals())
             .setWallMillis(replica.progress().wallMillis())
             .setPosition(replica.progress().position()));
+    if (run.getSignals() >= REMEMBERED_MAX) {
+      Optional.ofNullable(
+              rows.get(fleet, EffectStore.id(mailbox(run), run.getSignals() - REMEMBERED_MAX)))
+          .filter(StoredSignal::getConsumed)
+          .ifPresent(old -> rows.remove(fleet, old));
+    }
     run.setSignals(run.getSignals() + 1);
     return SignalResult.getDefaultInstance();
   }
 
   /** Returns the signal that an entry consumed to its place in the buffer. */
-  void restore(Fleet fleet, RecordedEffect entry) {
+  void restore(Fleet fleet, StoredRunOrBuilder run, RecordedEffect entry) {
     put(
         fleet,
         Signal.newBuilder()
@@ -77,7 +94,7 @@ final class SignalStore {
             .setPayload(entry.getResult())
             .build(),
         StoredSignal.newBuilder()
-            .setRunId(entry.getRunId())
+            .setRunId(mailbox(run))
             .setIndex(entry.getSignalIndex())
             .setWallMillis(entry.getEndedWallMillis())
             .setPosition(entry.getEndedPosition()));
@@ -109,24 +126,24 @@ final class SignalStore {
   /**
    * The signal that this entry would consume. One that arrived after its timeout stays buffered.
    */
-  Optional<StoredSignal> next(Fleet fleet, RecordedEffect entry) {
+  Optional<StoredSignal> next(Fleet fleet, StoredRunOrBuilder run, RecordedEffect entry) {
     if (entry.getKind() != EntryKind.ENTRY_KIND_SIGNAL) {
       return Optional.empty();
     }
     long due = entry.getDueWallMillis();
     return Optional.ofNullable(
-            rows.first(fleet, HistoryKeys.buffered(entry.getRunId()).text(entry.getName())))
+            rows.first(fleet, HistoryKeys.buffered(mailbox(run)).text(entry.getName())))
         .filter(signal -> due == 0 || signal.getWallMillis() <= due);
   }
 
   /** Returns its payload. */
-  ByteString consume(Fleet fleet, StoredSignal signal) {
+  ByteString consume(Fleet fleet, StoredRunOrBuilder run, StoredSignal signal) {
     ByteString payload = signal.getPayload();
     if (signal.getSeparateBytes() > 0) {
       payload = fleet.table(FleetTable.PAYLOADS).get(id(signal)).getValue();
       fleet.table(FleetTable.PAYLOADS).remove(id(signal));
     }
-    if (signal.getId().isEmpty()) {
+    if (signal.getId().isEmpty() || signal.getIndex() < run.getSignals() - REMEMBERED_MAX) {
       rows.remove(fleet, signal);
     } else {
       rows.put(
@@ -136,10 +153,33 @@ final class SignalStore {
   }
 
   void deleteAll(Fleet fleet, StoredRun run) {
-    for (int i = 0; i < run.getSignals(); i++) {
-      fleet.table(FleetTable.SIGNALS).remove(EffectStore.id(run.getId(), i));
-      fleet.table(FleetTable.PAYLOADS).remove(EffectStore.id(run.getId(), i));
-      replica.work().count(0);
-    }
+    int first = Math.max(0, run.getSignals() - REMEMBERED_MAX);
+    IntStream older = first == 0 ? IntStream.empty() : buffered(fleet, run).filter(i -> i < first);
+    IntStream.concat(older, IntStream.range(first, run.getSignals()))
+        .forEach(
+            i -> {
+              fleet.table(FleetTable.SIGNALS).remove(EffectStore.id(mailbox(run), i));
+              fleet.table(FleetTable.PAYLOADS).remove(EffectStore.id(mailbox(run), i));
+              replica.work().count(0);
+            });
+  }
+
+  /** Passes the buffer and the remembered ids to the task's next run, without copying them. */
+  void handOver(Fleet fleet, StoredRun.Builder from, StoredRun.Builder to) {
+    long buffered = buffered(fleet, from).count();
+    replica.work().add(buffered * WaitEvaluation.LOOKUP_BYTES);
+    to.setMailbox(mailbox(from))
+        .setSignals(from.getSignals())
+        .setEarlierSignals((int) (from.getSignals() - buffered));
+    from.clearSignals().clearEarlierSignals();
+  }
+
+  private static IntStream buffered(Fleet fleet, StoredRunOrBuilder run) {
+    byte[] prefix = HistoryKeys.buffered(mailbox(run)).build();
+    return fleet
+        .table(FleetTable.SIGNALS)
+        .freeze()
+        .keys(prefix, prefix, IndexKey.after(prefix), false)
+        .mapToInt(key -> (int) IndexKey.numberFromEnd(key, 0));
   }
 }

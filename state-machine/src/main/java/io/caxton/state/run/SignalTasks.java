@@ -30,7 +30,12 @@ record SignalTasks(Replica replica, TaskStore tasks, RunStore runs) {
               ? SignalStore.rejected(
                   Refusals.notFound("task", Fleets.nameOf(request.getFleet()), signal.getTaskId()))
               : runs.signals
-                  .repeated(fleet, task.getRunId(), signal)
+                  .repeated(
+                      fleet,
+                      task.getContinuations() == 0
+                          ? task.getRunId()
+                          : runs.rows.get(fleet, task.getRunId()).getMailbox(),
+                      signal)
                   .orElseGet(() -> deliver(fleet, task, signal)));
     }
 

@@ -198,7 +198,7 @@ final class WaitEvaluation {
                         && recorded(each.substring(join.length() + 1)).isEmpty())
         && fleet
                 .table(FleetTable.SIGNALS)
-                .range(HistoryKeys.buffered(run.getId()).build())
+                .range(HistoryKeys.buffered(SignalStore.mailbox(run)).build())
                 .firstKey()
             == null;
   }
@@ -208,9 +208,9 @@ final class WaitEvaluation {
         entry.toBuilder()
             .setState(EffectState.EFFECT_STATE_DONE)
             .setEndedWallMillis(ready.wallMillis());
-    Optional<StoredSignal> signal = signals.next(fleet, entry);
+    Optional<StoredSignal> signal = signals.next(fleet, run, entry);
     if (signal.isPresent()) {
-      ended.setResult(signals.consume(fleet, signal.get())).setChildId(signal.get().getId());
+      ended.setResult(signals.consume(fleet, run, signal.get())).setChildId(signal.get().getId());
       if (replica.progress().hasSafeguards()) {
         ended.setSignalIndex(signal.get().getIndex());
       }
@@ -227,7 +227,7 @@ final class WaitEvaluation {
     }
     Optional<Ready> signal =
         signals
-            .next(fleet, entry)
+            .next(fleet, run, entry)
             .map(next -> new Ready(entry.getKey(), next.getWallMillis(), next.getPosition()));
     long due = entry.getDueWallMillis();
     if (signal.isPresent() || due == 0) {

@@ -73,7 +73,7 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
         || entry.getOutcome() == 0) {
       return Entries.reply(entry);
     }
-    runs.signals.restore(fleet, entry);
+    runs.signals.restore(fleet, run, entry);
     return Entries.reply(
         runs.effects.put(
             fleet,
@@ -127,7 +127,8 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
       }
       case CLEANUP -> entry.setCleanup(item.getCleanup()).setName(item.getCleanup().getQueue());
       case CHILD -> {
-        return runs.children.start(fleet, entry, item.getChild());
+        return runs.children.start(
+            fleet, entry, item.getChild(), now.origin(run.getOriginWallMillis()));
       }
       case QUESTION -> {
         return ask(fleet, run, entry, item.getQuestion());

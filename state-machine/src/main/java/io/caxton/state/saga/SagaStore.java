@@ -136,7 +136,7 @@ public final class SagaStore implements TaskFollower {
 
   private void submitStep(Fleet fleet, Saga.Builder saga, int index) {
     SagaStep.Builder step = saga.getStepsBuilder(index);
-    String id = compensations.submitStep(fleet, saga.getId(), index + 1, step.getTask());
+    String id = compensations.submitStep(fleet, saga, index + 1, step.getTask());
     step.setTaskId(id).setState(SagaStepState.SAGA_STEP_STATE_RUNNING);
     step.getTaskBuilder().clearPayload();
     put(fleet, saga);
@@ -167,7 +167,7 @@ public final class SagaStore implements TaskFollower {
 
   private void undo(Fleet fleet, Saga.Builder saga, int index) {
     SagaStep.Builder step = saga.getStepsBuilder(index);
-    String id = compensations.submitUndo(fleet, saga.getId(), index + 1, step);
+    String id = compensations.submitUndo(fleet, saga, index + 1, step);
     step.setCompensationTaskId(id).setState(SagaStepState.SAGA_STEP_STATE_COMPENSATING);
     step.getCompensationBuilder().clearPayload();
     put(fleet, saga);

@@ -25,6 +25,10 @@ final class DeleteSchedule {
     if (schedule == null) {
       return Refusals.reply(ScheduleStore.notFound(request.getFleet(), id));
     }
+    Optional<Refusal> foreign = ScheduleOwners.check(replica, request.getFleet(), schedule);
+    if (foreign.isPresent()) {
+      return Refusals.reply(foreign.get());
+    }
     if (request.hasExpectedRevision()) {
       Optional<Refusal> refusal =
           Refusals.unlessRevision(

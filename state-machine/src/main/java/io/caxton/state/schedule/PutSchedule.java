@@ -36,7 +36,9 @@ final class PutSchedule {
     if (isLateRepeat(request, before)) {
       return reply(before);
     }
-    Optional<Refusal> refusal = check(request, fleet, before);
+    Optional<Refusal> refusal =
+        ScheduleOwners.check(replica, request.getFleet(), before)
+            .or(() -> check(request, fleet, before));
     if (refusal.isPresent()) {
       return Refusals.reply(refusal.get());
     }
@@ -45,6 +47,12 @@ final class PutSchedule {
       schedules.makeRoom(owner);
     }
     Schedule schedule = begun(wanted, before);
+    if (replica.progress().hasSafeguards()) {
+      schedule =
+          schedule.toBuilder()
+              .setOwner(before == null ? replica.progress().caller() : before.getOwner())
+              .build();
+    }
     schedules.put(owner, schedule);
     return reply(schedule);
   }

@@ -2,6 +2,7 @@ package io.caxton.state.schedule;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.task.SubmitTasks;
+import io.caxton.v1.NewTask;
 import io.caxton.v1.Reply;
 import io.caxton.v1.ScheduleOrBuilder;
 import io.caxton.v1.SubmitResult;
@@ -21,6 +22,12 @@ final class ScheduledTasks {
     return schedule.getId() + '/' + instant;
   }
 
+  /** The inverse of {@link #idAt}, or 0 for a triggered task. */
+  private static long instant(NewTask task) {
+    String last = task.getId().substring(task.getId().lastIndexOf('/') + 1);
+    return Character.isDigit(last.charAt(0)) ? Long.parseLong(last) : 0;
+  }
+
   static String idNow(ScheduleOrBuilder schedule, long position) {
     return schedule.getId() + "/now-" + position;
   }
@@ -31,7 +38,7 @@ final class ScheduledTasks {
     for (String id : taskIds) {
       request.addTasks(schedule.getTask().toBuilder().setId(id));
     }
-    Reply reply = submitTasks.applyWhole(request.build());
+    Reply reply = submitTasks.applyWhole(request.build(), ScheduledTasks::instant);
     if (!reply.hasSubmitTasks()) {
       throw new IllegalStateException("a fleet that is there is refused: " + reply.getRefusal());
     }

@@ -112,6 +112,11 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
     return Optional.ofNullable(inMemory(id)).map(MemoryRow::bytes).or(() -> onDisk(id));
   }
 
+  /** The size of a row, which is not parsed for this; 0 if there is none. */
+  public int rowBytes(String id) {
+    return bytes(id).map(RowBytes::length).orElse(0);
+  }
+
   private MemoryRow<V> inMemory(String id) {
     for (Memtable.View<V> memtable : memtables) {
       MemoryRow<V> row = memtable.rows().get(id);

@@ -8,6 +8,7 @@ import io.caxton.state.queue.AgentTasks;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.FleetTasks;
 import io.caxton.state.queue.QueueState;
+import io.caxton.state.queue.RunningSuspects;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
@@ -98,13 +99,20 @@ final class ClaimTasks {
         && !replica.work().isReached()
         && !running.isAtPayloadLimit(replica.progress().featureLevel())
         && queue.isOpen(replica.progress())) {
-      Task task = queue.firstReady(capabilities);
+      Task task = queue.firstReady(capabilities, agent.getVersion());
       if (task == null) {
         break;
+      }
+      if (tasks.applyDeclaredOptions(queue, task)) {
+        overdue++;
+        continue;
       }
       Optional<FailureCause> late = returns.late(task);
       if (late.isPresent()) {
         returns.endLate(queue, task, late.get());
+        overdue++;
+      } else if (!FleetTasks.of(queue.fleet()).suspects().admits(agent, task)) {
+        tasks.replace(queue, task, CrashIsolation.postponed(replica.progress(), task));
         overdue++;
       } else if (!reserve(queue, task) || grantToOwner(queue, task, agent)) {
         overdue++;
@@ -157,9 +165,15 @@ final class ClaimTasks {
     lease = lease != 0 ? lease : queue.policy().leaseMillis();
     int attempt = task.getAttemptsCharged() + 1;
     long until = Leases.until(now.tick(), lease, now.tick(), task);
+    Task.Builder next = task.toBuilder();
+    if (task.getVersion().isEmpty()) {
+      next.setVersion(agent.getVersion());
+    }
+    if (task.hasSuspicion()) {
+      next.getSuspicionBuilder().setProcess(RunningSuspects.process(agent));
+    }
     Task granted =
-        task.toBuilder()
-            .setState(
+        next.setState(
                 TaskPhase.isCompensating(task)
                     ? TaskState.TASK_STATE_COMPENSATING
                     : TaskState.TASK_STATE_RUNNING)

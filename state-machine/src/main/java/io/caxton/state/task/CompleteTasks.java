@@ -2,8 +2,11 @@ package io.caxton.state.task;
 
 import io.caxton.state.epoch.AgentGuard;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.TaskContent;
+import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskStore;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.v1.CompleteTasksRequest;
@@ -84,8 +87,41 @@ public final class CompleteTasks {
 
   /** Of one that was checked. */
   public ItemResult complete(Fleet fleet, Task task, Completion completion) {
+    if (completion.hasContinuation()) {
+      return continueAsNew(fleet, task, completion);
+    }
     Task completed = CompletedTask.of(task, completion.getResult(), replica.progress());
     tasks.replace(FleetQueues.of(fleet).get(task.getQueue()), task, completed);
     return ItemResults.of(TaskState.TASK_STATE_COMPLETED);
+  }
+
+  private ItemResult continueAsNew(Fleet fleet, Task task, Completion completion) {
+    Progress now = replica.progress();
+    TaskContent.PAYLOAD.delete(fleet, task.getId());
+    Task.Builder next =
+        task.toBuilder()
+            .setState(
+                TaskPhase.isCompensating(task) ? task.getState() : TaskState.TASK_STATE_PENDING)
+            .setPayload(completion.getResult())
+            .setContinuations(task.getContinuations() + 1)
+            .clearLeaseUntilTick()
+            .clearAttemptsCharged()
+            .clearAttemptsForgiven()
+            .clearFailures()
+            .clearSuspicion()
+            .clearVersion()
+            .clearWaitsFor()
+            .clearProgress()
+            .clearParked()
+            // Late results of the earlier run must not reach the new one.
+            .clearAgentId()
+            .clearAgentEpoch()
+            .setOrder(now.nextOrder())
+            .setRevision(now.position());
+    tasks
+        .followers()
+        .forEach(each -> each.continued(fleet, task, next, completion.getContinuation().getSeen()));
+    tasks.replace(FleetQueues.of(fleet).get(task.getQueue()), task, next.build());
+    return ItemResults.of(next.getState());
   }
 }

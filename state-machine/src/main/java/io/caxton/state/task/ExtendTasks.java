@@ -2,6 +2,7 @@ package io.caxton.state.task;
 
 import io.caxton.state.epoch.AgentGuard;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -64,7 +65,16 @@ final class ExtendTasks {
     if (!extension.getProgress().isEmpty()) {
       extended.setProgress(extension.getProgress());
     }
-    tasks.extend(fleet, extended.build());
+    if (CrashIsolation.hasOutlived(replica.progress(), task)) {
+      tasks.amend(
+          FleetQueues.of(fleet).get(task.getQueue()),
+          task,
+          CrashIsolation.cleared(extended.build())
+              .setRevision(replica.progress().position())
+              .build());
+    } else {
+      tasks.extend(fleet, extended.build());
+    }
     return (int) Math.max(0, until - tick);
   }
 }

@@ -33,6 +33,7 @@ final class LateResult {
   boolean isWelcome(Task task, String agentId, Completion completion) {
     return task.getLateResults() == LateResults.LATE_RESULTS_ACCEPT_IF_UNASSIGNED
         && task.getState() == TaskState.TASK_STATE_PENDING
+        && !completion.hasContinuation()
         && !replica.progress().isFenceBeforeRestore(completion.getFence())
         && isLastGrant(task, agentId, completion.getFence());
   }
@@ -41,6 +42,7 @@ final class LateResult {
   ItemResult refuseOrPark(
       Fleet fleet, Task task, String agentId, Completion completion, Refusal lost) {
     if (task == null
+        || completion.hasContinuation()
         || task.getLateResults() != LateResults.LATE_RESULTS_PARK
         || (TaskPhase.isFinished(task) && !TaskPhase.isDeadLetter(task))
         || replica.progress().isFenceBeforeRestore(completion.getFence())

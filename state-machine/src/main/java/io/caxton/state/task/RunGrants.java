@@ -16,11 +16,13 @@ import io.caxton.v1.Task;
 /** Takes the task of a waiting run from its agent, and gives it back without a claim. */
 public final class RunGrants {
   private final Replica replica;
+  private final TaskStore tasks;
   private final TaskReturns returns;
   private final ClaimTasks claims;
 
   public RunGrants(Replica replica, TaskStore tasks) {
     this.replica = replica;
+    this.tasks = tasks;
     returns = new TaskReturns(replica, tasks, new Compensations(replica, tasks));
     claims = new ClaimTasks(replica, tasks, returns);
   }
@@ -59,11 +61,22 @@ public final class RunGrants {
         && !now.holdsBack(agent.getCriticality())
         && !running.isAtPayloadLimit(now.featureLevel())
         && queue.isOpen(now)
+        && FleetTasks.of(fleet).suspects().admits(agent, task)
         && queue.mayGrantNext(task, running.freeCapabilities())
         && returns.late(task).isEmpty()
         && claims.reserve(queue, task)) {
       claims.grant(queue, task, agent, task.getGrantedLeaseMillis());
       queue.endTurn(task);
+    }
+  }
+
+  /** The granted run has recorded something new, so its earlier failures did not stop it. */
+  public void progressed(Fleet fleet, Task task) {
+    QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
+    Task cleared = CrashIsolation.progressed(queue, task);
+    if (task.hasSuspicion() || cleared.getAttemptsForgiven() != task.getAttemptsForgiven()) {
+      tasks.amend(
+          queue, task, cleared.toBuilder().setRevision(replica.progress().position()).build());
     }
   }
 }

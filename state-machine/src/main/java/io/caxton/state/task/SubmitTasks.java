@@ -25,6 +25,7 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /** Puts new tasks into their queues. */
@@ -47,15 +48,16 @@ public final class SubmitTasks {
   }
 
   public Reply apply(SubmitTasksRequest request) {
-    return submitWhile(request, replica.work()::admits);
+    return submitWhile(request, replica.work()::admits, task -> 0);
   }
 
   /** For a command that cannot be split, and that limits the size of its tasks itself. */
-  public Reply applyWhole(SubmitTasksRequest request) {
-    return submitWhile(request, index -> true);
+  public Reply applyWhole(SubmitTasksRequest request, ToLongFunction<NewTask> origin) {
+    return submitWhile(request, index -> true, origin);
   }
 
-  private Reply submitWhile(SubmitTasksRequest request, IntPredicate admitted) {
+  private Reply submitWhile(
+      SubmitTasksRequest request, IntPredicate admitted, ToLongFunction<NewTask> origin) {
     Fleet fleet = replica.fleets().get(request.getFleet());
     if (fleet == null) {
       Optional<Refusal> refusal = replica.checkFleets();
@@ -93,7 +95,8 @@ public final class SubmitTasks {
         }
         queue = queues.begin(fleet, name);
       }
-      SubmitResult result = submit(queue, task, i);
+      SubmitResult result =
+          submit(queue, task, i, replica.progress().hasSafeguards() ? origin.applyAsLong(task) : 0);
       if (!result.hasRefusal()) {
         allowance.add(task);
       }
@@ -163,7 +166,7 @@ public final class SubmitTasks {
     String name = QueueDefaults.nameOf(task.getQueue());
     QueueState queue = FleetQueues.of(fleet).get(name);
     // Whatever the bound: a completion of the same commit may have gone on with a saga.
-    return insert(queue == null ? queues.begin(fleet, name) : queue, task, index).getSubmitted();
+    return insert(queue == null ? queues.begin(fleet, name) : queue, task, index, 0).getSubmitted();
   }
 
   /** Submits a checked task whose id is free. {@code link} adds its group, parent or run. */
@@ -171,8 +174,7 @@ public final class SubmitTasks {
     String name = QueueDefaults.nameOf(task.getQueue());
     QueueState known = FleetQueues.of(fleet).get(name);
     QueueState queue = known == null ? queues.begin(fleet, name) : known;
-    tasks.insert(
-        queue, link.apply(toTask(queue, task, task.getId(), 0, index).toBuilder()).build());
+    tasks.insert(queue, link.apply(toTask(queue, task, task.getId(), 0, index)).build());
     if (isWithoutUndoQueue(fleet, task)) {
       queues.begin(fleet, task.getCompensation().getQueue());
     }
@@ -184,7 +186,7 @@ public final class SubmitTasks {
         : refused(alreadyExists(existing.getId(), existing.getState()));
   }
 
-  private SubmitResult submit(QueueState queue, NewTask task, int index) {
+  private SubmitResult submit(QueueState queue, NewTask task, int index, long origin) {
     Optional<Refusal> refusal = checkRoom(queue);
     if (refusal.isEmpty() && isWithoutUndoQueue(queue.fleet(), task)) {
       refusal = queues.check(queue.fleet());
@@ -192,7 +194,7 @@ public final class SubmitTasks {
     if (refusal.isPresent()) {
       return refused(refusal.get());
     }
-    return insert(queue, task, index);
+    return insert(queue, task, index, origin);
   }
 
   private static Optional<Refusal> checkAgents(Fleet fleet, NewTask task) {
@@ -213,11 +215,11 @@ public final class SubmitTasks {
         && !FleetQueues.of(fleet).contains(task.getCompensation().getQueue());
   }
 
-  private SubmitResult insert(QueueState queue, NewTask task, int index) {
+  private SubmitResult insert(QueueState queue, NewTask task, int index, long origin) {
     boolean ownId = !task.getId().isEmpty();
     long hash = ownId ? contentHash.of(task) : 0;
     String id = ownId ? task.getId() : "t-" + replica.progress().position() + "-" + index;
-    while (!insert(queue, task, id, hash, index)) {
+    while (!insert(queue, task, id, hash, index, origin)) {
       id += "x"; // A caller took the very id that was this one's turn.
     }
     if (isWithoutUndoQueue(queue.fleet(), task)) {
@@ -232,19 +234,24 @@ public final class SubmitTasks {
             .build();
   }
 
-  private boolean insert(QueueState queue, NewTask task, String id, long hash, int index) {
-    boolean bare = tasks.isFarBack(queue) && BareTask.is(task);
+  private boolean insert(
+      QueueState queue, NewTask task, String id, long hash, int index, long origin) {
+    boolean bare =
+        tasks.isFarBack(queue)
+            && BareTask.is(task)
+            && origin == 0
+            && queue.versions().functions().isEmpty();
     return bare
         ? tasks.insert(queue, new BareTask(replica.progress(), queue.name(), task, id, hash, index))
-        : tasks.insert(queue, toTask(queue, task, id, hash, index));
+        : tasks.insert(
+            queue, toTask(queue, task, id, hash, index).setOriginWallMillis(origin).build());
   }
 
-  private Task toTask(QueueState queue, NewTask task, String id, long hash, int index) {
+  private Task.Builder toTask(QueueState queue, NewTask task, String id, long hash, int index) {
     return TaskMaker.of(replica.progress(), queue.name(), task)
         .setId(id)
         .setSubmittedIndex(index)
-        .setContentHash(hash)
-        .build();
+        .setContentHash(hash);
   }
 
   /** Empty if the queue takes one task more. */

@@ -9,6 +9,7 @@ import io.caxton.state.check.PageChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.check.ResultLimits;
 import io.caxton.state.check.WallTimes;
+import io.caxton.state.queue.DeclaredOptions;
 import io.caxton.state.queue.QueueChecks;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.ChangeTasksRequest;
@@ -18,6 +19,7 @@ import io.caxton.v1.CompleteTasksRequest;
 import io.caxton.v1.Completion;
 import io.caxton.v1.ExtendTasksRequest;
 import io.caxton.v1.FailTasksRequest;
+import io.caxton.v1.FailedEntry;
 import io.caxton.v1.Label;
 import io.caxton.v1.LateResults;
 import io.caxton.v1.NewTask;
@@ -47,6 +49,8 @@ public final class TaskChecks {
   private static final int ORDERING_KEY_CHARACTERS_MAX = 128;
   private static final int FAIRNESS_KEY_CHARACTERS_MAX = 128;
   private static final int QUEUES_MAX = 16;
+  private static final int KEYS_MAX = 100;
+  private static final int KEY_CHARACTERS_MAX = 128;
   private static final int WAIT_MILLIS_MAX = 60_000;
   private static final int CREDIT_MAX = 10_000;
 
@@ -89,6 +93,17 @@ public final class TaskChecks {
     }
     checks.range(item, "start_timeout_millis", task.getStartTimeoutMillis(), 0, DELAY_MILLIS_MAX);
     checks.range(item, "total_timeout_millis", task.getTotalTimeoutMillis(), 0, DELAY_MILLIS_MAX);
+    checks.countMax(
+        item, "cleared_options", task.getClearedOptionsCount(), DeclaredOptions.CLEARABLE.size());
+    for (String name : task.getClearedOptionsList()) {
+      if (!DeclaredOptions.CLEARABLE.contains(name)) {
+        checks.fail(
+            item,
+            "cleared_options",
+            Checks.shown(name),
+            "it must be one of " + DeclaredOptions.CLEARABLE);
+      }
+    }
     CommonChecks.traceparent(checks, item, task.getTraceparent());
     CommonChecks.tracestate(checks, item, task.getTraceparent(), task.getTracestate());
     CommonChecks.agentOrEmpty(checks, item, "outcome_to", task.getOutcomeTo());
@@ -181,6 +196,8 @@ public final class TaskChecks {
 
   public static void completion(Checks checks, Path item, Completion completion) {
     CommonChecks.taskId(checks, item, completion.getTaskId());
+    checks.range(
+        item, "continuation.seen", completion.getContinuation().getSeen(), 0, Integer.MAX_VALUE);
     checks.bytesMax(item, "result", completion.getResult().size(), ResultLimits.BYTES_MAX);
   }
 
@@ -192,6 +209,11 @@ public final class TaskChecks {
       CommonChecks.taskId(checks, item, request.getFailures(i).getTaskId());
       checks.textMax(item, "message", request.getFailures(i).getMessage(), MESSAGE_BYTES_MAX);
       checks.textMax(item, "traceback", request.getFailures(i).getTraceback(), TRACEBACK_BYTES_MAX);
+      keys(
+          checks,
+          item,
+          "entries",
+          request.getFailures(i).getEntriesList().stream().map(FailedEntry::getKey).toList());
       long delay = request.getFailures(i).getDelayMillis();
       checks.range(item, "delay_millis", delay, 0, DELAY_MILLIS_MAX);
       if (delay != 0 && request.getFailures(i).getFinal()) {
@@ -221,10 +243,26 @@ public final class TaskChecks {
     int change = request.getChangeValue();
     if (change < 1 || request.getChange() == TaskChange.UNRECOGNIZED) {
       checks.fail(
-          Path.ROOT, "change", Integer.toString(change), "it must be a TaskChange value (1 to 4)");
+          Path.ROOT, "change", Integer.toString(change), "it must be a TaskChange value (1 to 7)");
     }
     boolean prioritises = request.getChange() == TaskChange.TASK_CHANGE_PRIORITY;
     checks.range(Path.ROOT, "priority", request.getPriority(), 0, prioritises ? PRIORITY_MAX : 0);
+    CommonChecks.workerVersion(checks, Path.ROOT, request.getVersion());
+    if (request.getVersion().isEmpty() == (request.getChange() == TaskChange.TASK_CHANGE_MOVE)) {
+      checks.fail(
+          Path.ROOT,
+          "version",
+          Checks.shown(request.getVersion()),
+          "TASK_CHANGE_MOVE needs it, and no other change accepts it");
+    }
+    if (request.getRetryKeysCount() > 0 && request.getChange() != TaskChange.TASK_CHANGE_RESUME) {
+      checks.fail(Path.ROOT, "retry_keys", "given", "only TASK_CHANGE_RESUME accepts it");
+    }
+    keys(
+        checks,
+        Path.ROOT,
+        "retry_keys",
+        request.getRetryKeysList().stream().map(key -> key.replaceFirst("[*]$", "")).toList());
     PageChecks.page(checks, request.getPage());
   }
 
@@ -272,5 +310,10 @@ public final class TaskChecks {
     CommonChecks.lease(checks, path, compensation.getLeaseMillis());
     checks.range(
         path, "hold_after_millis", compensation.getHoldAfterMillis(), 0, HOLD_AFTER_MILLIS_MAX);
+  }
+
+  private static void keys(Checks checks, Path path, String field, List<String> keys) {
+    checks.countMax(path, field, keys.size(), KEYS_MAX);
+    keys.forEach(key -> checks.nameOrEmpty(path, field, key, Characters.ID, KEY_CHARACTERS_MAX));
   }
 }

@@ -14,10 +14,12 @@ import io.caxton.v1.Failure;
 import io.caxton.v1.HeldGrant;
 import io.caxton.v1.PlannedTask;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskPause;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** How a task leaves the agent that runs it without having been completed. */
 public final class TaskReturns {
@@ -36,7 +38,8 @@ public final class TaskReturns {
   /** All tasks that run at the agent go back, each charged an attempt if the agent knew of it. */
   public List<PlannedTask> returnAll(Fleet fleet, Agent agent, FailureCause cause) {
     List<PlannedTask> returned = new ArrayList<>();
-    for (String taskId : FleetTasks.of(fleet).at(agent.getId()).runningIds()) {
+    List<String> running = FleetTasks.of(fleet).at(agent.getId()).runningIds();
+    for (String taskId : running) {
       Task task = fleet.tasks().get(taskId);
       QueueState queue = FleetQueues.of(fleet).get(task.getQueue());
       boolean unseen =
@@ -44,7 +47,7 @@ public final class TaskReturns {
       TaskState after =
           unseen
               ? release(queue, interrupt(fleet, task), 0)
-              : charge(queue, task, cause, "", false);
+              : chargeLoss(queue, task, cause, running.size());
       returned.add(
           PlannedTask.newBuilder()
               .setTaskId(task.getId())
@@ -56,6 +59,24 @@ public final class TaskReturns {
     }
     tasks.followers().forEach(follower -> follower.agentEnded(fleet, agent));
     return returned;
+  }
+
+  private TaskState chargeLoss(QueueState queue, Task task, FailureCause cause, int lost) {
+    if (!replica.progress().hasSafeguards() || !queue.isRun(task)) {
+      return charge(queue, task, cause, "", false);
+    }
+    String message =
+        CrashIsolation.ranAlone(task)
+            ? cause.stored()
+                + ": this run probably crashes its worker, which was lost again while no other"
+                + " suspected run was executing there"
+            : "";
+    return charge(
+        queue,
+        task,
+        cause,
+        Failure.newBuilder().setMessage(message).build(),
+        each -> CrashIsolation.lost(replica.progress(), queue, each, lost));
   }
 
   private static PlannedTask.Fate fate(Fleet fleet, Task task, TaskState after) {
@@ -110,7 +131,10 @@ public final class TaskReturns {
   /** Takes back the charge of an attempt that did not fail by itself, unless the task has ended. */
   public void refund(Fleet fleet, HeldGrant grant, String agentId, FailureCause cause) {
     Task task = fleet.tasks().get(grant.getTaskId());
-    if (task == null || TaskPhase.isFinished(task) || TaskPhase.isHeld(task)) {
+    if (task == null
+        || TaskPhase.isFinished(task)
+        || TaskPhase.isHeld(task)
+        || TaskPhase.hasFailed(task)) {
       return;
     }
     for (int i = 0; i < task.getFailuresCount(); i++) {
@@ -139,6 +163,15 @@ public final class TaskReturns {
 
   /** A delay other than 0 replaces the backoff. */
   TaskState charge(QueueState queue, Task granted, FailureCause cause, Failure failure) {
+    return charge(queue, granted, cause, failure, CrashIsolation::cleared);
+  }
+
+  private TaskState charge(
+      QueueState queue,
+      Task granted,
+      FailureCause cause,
+      Failure failure,
+      Function<Task, Task.Builder> blame) {
     String message = failure.getMessage();
     boolean isFinal = failure.getFinal();
     long delayMillis = failure.getDelayMillis();
@@ -146,16 +179,21 @@ public final class TaskReturns {
     Backoff backoff =
         Backoff.atLevel(replica.progress().featureLevel(), task.getRetry(), queue.policy().retry());
     int charged = task.getAttemptsCharged() + 1;
+    Task.Builder failed = TaskPhase.isCompensating(task) ? task.toBuilder() : blame.apply(task);
+    int counted = Math.max(1, charged - failed.getAttemptsForgiven());
     long notBeforeTick =
         replica.progress().tick()
-            + (delayMillis != 0 ? delayMillis : backoff.millis(task.getId(), charged));
+            + (delayMillis != 0 ? delayMillis : backoff.millis(task.getId(), counted));
     if (TaskPhase.isCompensating(task)) {
       return compensations.charge(
           queue, task, withFailure(task, cause, message).build(), isFinal, notBeforeTick);
     }
-    Task.Builder failed = withFailure(task, cause, message);
-    if (isFinal || charged >= backoff.attemptsMax()) {
-      failed.getFailuresBuilder(failed.getFailuresCount() - 1).setTraceback(failure.getTraceback());
+    addFailure(failed, task, cause, message);
+    if (isFinal || counted >= backoff.attemptsMax()) {
+      failed
+          .getFailuresBuilder(failed.getFailuresCount() - 1)
+          .setTraceback(failure.getTraceback())
+          .addAllEntries(failure.getEntriesList());
       return die(queue, task, failed, charged);
     }
     Optional<FailureCause> late = late(task);
@@ -182,6 +220,9 @@ public final class TaskReturns {
 
   /** Which deadline of its own has passed, if one has. */
   Optional<FailureCause> late(Task task) {
+    if (task.hasPause()) {
+      return Optional.empty();
+    }
     long deadline = task.getDeadlineWallMillis();
     if (deadline != 0 && deadline <= replica.progress().wallMillis()) {
       return Optional.of(FailureCause.DEADLINE);
@@ -195,6 +236,20 @@ public final class TaskReturns {
   }
 
   private TaskState die(QueueState queue, Task before, Task.Builder after, int charged) {
+    if (before.getPauseOnFailure()) {
+      return put(
+          queue,
+          before,
+          after
+              .setState(TaskState.TASK_STATE_PENDING)
+              .setLeaseUntilTick(0)
+              .setNotBeforeTick(0)
+              .setAttemptsCharged(charged)
+              .setPause(
+                  TaskPause.newBuilder().setAfterFailure(true).setTick(replica.progress().tick())));
+    }
+    after.setReportedToParent(
+        tasks.followers().stream().anyMatch(each -> each.reportsToParent(queue.fleet(), before)));
     return put(
         queue,
         before,

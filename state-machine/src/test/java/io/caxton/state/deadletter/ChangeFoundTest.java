@@ -3,7 +3,6 @@ package io.caxton.state.deadletter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.caxton.state.table.Keyed;
-import io.caxton.state.task.read.ChangeableTasks;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.Agent;
 import io.caxton.v1.ChangeFoundTasks;

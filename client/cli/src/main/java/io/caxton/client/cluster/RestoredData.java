@@ -2,6 +2,7 @@ package io.caxton.client.cluster;
 
 import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
+import io.caxton.v1.RestoreTerms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,12 +61,14 @@ public record RestoredData(Path dataDir) {
   }
 
   /** Has the server's program check the state, and begin a new generation; gives its position. */
-  public long seed(long digest) throws IOException, InterruptedException {
+  public long seed(long digest, RestoreTerms terms) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
                 JavaProgram.server(
                     List.of(
                         "seed",
+                        "--paused=" + terms.getPaused(),
+                        "--unknown-effects=" + terms.getUnknownEffects(),
                         aside().toAbsolutePath().toString(),
                         HexFormat.of().toHexDigits(digest))))
             .redirectErrorStream(true)

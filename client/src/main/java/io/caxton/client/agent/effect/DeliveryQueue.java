@@ -65,7 +65,7 @@ final class DeliveryQueue {
   private boolean replaying;
   private boolean hasThreads;
   private boolean reacting = true;
-  private int position;
+  int position;
 
   private long sinceMillis = Threads.millis();
 

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Releases the run of a draining worker before a call that its grace period might cut off. */
+/**
+ * Releases the run of a draining worker before a call that its grace period might cut off. A paused
+ * run is released before any call.
+ */
 final class DrainGate {
   private static final long CHECK_MILLIS = 100;
 
@@ -26,11 +29,12 @@ final class DrainGate {
 
   /** Returns if the operation may start a try. */
   void pass(Operation operation, EffectPolicy policy) {
-    OptionalLong left = live.host.graceLeftMillis();
+    boolean paused = live.journal.paused;
+    OptionalLong left = paused ? OptionalLong.of(Integer.MAX_VALUE) : live.host.graceLeftMillis();
     if (left.isEmpty()
         || !operation.scope.isRoot()
         || operation.mayBeNested
-        || (policy.hold().isEmpty() && left.getAsLong() >= longestCallMillis * 3 / 2)) {
+        || (!paused && policy.hold().isEmpty() && left.getAsLong() >= longestCallMillis * 3 / 2)) {
       return;
     }
     // Running tries finish first, because the release would unwind the pool threads that they use.
@@ -46,7 +50,8 @@ final class DrainGate {
         return;
       }
     }
-    throw RetryAfter.release(Duration.ofMillis(1), "the agent is stopping");
+    throw RetryAfter.release(
+        Duration.ofMillis(1), paused ? "the run is paused" : "the agent is stopping");
   }
 
   /** Such a try may be waiting for the very operation that is held back. */

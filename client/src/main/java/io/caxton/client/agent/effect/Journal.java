@@ -17,6 +17,7 @@ final class Journal {
 
   final RunLog log;
   volatile RunItem subject;
+  volatile boolean paused;
 
   /**
    * Incomplete from the moment that a cached suspension is sent until the run has a grant again.
@@ -50,6 +51,7 @@ final class Journal {
   }
 
   private RunResult noted(RunResult result) {
+    paused = result.getPaused();
     if (!result.getRunId().isEmpty()) {
       history.runId = result.getRunId();
     }

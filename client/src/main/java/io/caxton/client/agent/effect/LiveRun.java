@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 /** The byte-level run, and the entry to the engine for agents and for the typed API. */
 public final class LiveRun implements Run {
   private final Invocation live;
+  private final RunEnding ending;
 
   /**
    * @param subject names the task or message
@@ -34,6 +35,7 @@ public final class LiveRun implements Run {
    */
   public LiveRun(RunLog log, RunItem.Builder subject, String runId, Host host, Thread handler) {
     live = new Invocation(log, subject, runId, host, handler);
+    ending = new RunEnding(live);
   }
 
   /**
@@ -125,6 +127,10 @@ public final class LiveRun implements Run {
                 RunItem.newBuilder()
                     .setSpending(Spending.newBuilder().addAllSpent(List.of(used)))));
     live.spent = List.of(used);
+  }
+
+  public RunEnding ending() {
+    return ending;
   }
 
   public LocalCalls calls() {

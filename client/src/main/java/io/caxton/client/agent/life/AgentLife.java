@@ -84,9 +84,7 @@ public final class AgentLife implements Life {
   public static AgentLife start(AgentConfig config, TaskWork work, Optional<AgentLife> before) {
     before.map(earlier -> earlier.line.get()).ifPresent(RunLine::awaitReports);
     long sentNanos = config.clock().nanoTime();
-    Agent registered =
-        CaxtonException.join(
-            config.client().fleet(config.fleet()).agents().register(config.registration()));
+    Agent registered = CaxtonException.join(config.register());
     AgentLife agent = begin(config, work, registered, sentNanos, before);
     agent.open();
     return agent;

@@ -1,7 +1,9 @@
 package io.caxton.client.agent.life;
 
 import com.google.protobuf.ByteString;
+import io.caxton.v1.FailedEntry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** How a handler ended. */
@@ -12,10 +14,15 @@ public sealed interface HandlerOutcome {
   record Completed(ByteString result) implements Told {}
 
   /** Without a delay, the task's retry policy decides when the next attempt starts. */
-  record Failed(String message, boolean last, Optional<Duration> delay, String traceback)
+  record Failed(
+      String message,
+      boolean last,
+      Optional<Duration> delay,
+      String traceback,
+      List<FailedEntry> entries)
       implements Told {
     Failed(String message, boolean last) {
-      this(message, last, Optional.empty(), "");
+      this(message, last, Optional.empty(), "", List.of());
     }
   }
 

@@ -167,7 +167,7 @@ public final class RunningTask implements TaskContext {
           : new HandlerOutcome.GivenBack(waits.getMessage());
     } catch (Throwable thrown) {
       // Handlers wrap an interrupt in all kinds of exceptions, including FinalFailure.
-      HandlerOutcome outcome = cancelled() ? stopped() : TaskReport.outcomeOf(thrown);
+      HandlerOutcome outcome = cancelled() ? stopped() : TaskReport.outcomeOf(thrown, live());
       return outcome instanceof HandlerOutcome.GivenBack back
               && back.delay().isZero()
               && live().filter(LiveRun::wasBlocked).isPresent()
@@ -370,7 +370,7 @@ public final class RunningTask implements TaskContext {
     return stop == Stop.EXPIRED;
   }
 
-  private Optional<LiveRun> live() {
+  Optional<LiveRun> live() {
     return host.map(own -> own.run);
   }
 

@@ -7,12 +7,15 @@ import io.caxton.client.GrantedTasks;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.effect.RetryRequests;
+import io.caxton.v1.Continuation;
 import io.caxton.v1.Failure;
 import io.caxton.v1.Grant;
 import io.caxton.v1.TaskState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,13 +75,16 @@ public final class TaskReport {
                 .map(delay -> Math.max(1, delay.plusNanos(999_999).toMillis()))
                 .orElse(0L))
         .setTraceback(agent.intake().reportsChanges() ? failed.traceback() : "")
+        .addAllEntries(agent.intake().reportsChanges() ? failed.entries() : List.of())
         .build();
   }
 
   private CompletableFuture<TaskState> complete(ByteString result) {
-    return run.document()
-        .map(document -> agent.granted().complete(run.grant(), result, document))
-        .orElseGet(() -> agent.granted().complete(run.grant(), result));
+    return agent.granted().complete(run.grant(), result, run.document(), continuation());
+  }
+
+  private Optional<Continuation> continuation() {
+    return run.live().flatMap(live -> live.ending().continuation());
   }
 
   private void sendInstead(HandlerOutcome.Told other) {
@@ -136,7 +142,7 @@ public final class TaskReport {
   }
 
   private void completed(TaskState state) {
-    if (state == TaskState.TASK_STATE_COMPLETED) {
+    if (state == TaskState.TASK_STATE_COMPLETED || (state != null && continuation().isPresent())) {
       AttemptEnds.completed(agent, run);
     } else {
       lost();
@@ -183,6 +189,10 @@ public final class TaskReport {
   private void sendWithoutDelay() {
     String problem = "the cluster accepts a retry delay only after all its nodes are upgraded, so ";
     switch (outcome) {
+      case HandlerOutcome.Completed c when continuation().isPresent() ->
+          sendInstead(
+              new HandlerOutcome.Failed(
+                  "continueAsNew needs a cluster at feature level 12", false));
       case HandlerOutcome.Completed c when run.document().isPresent() ->
           sendInstead(
               new HandlerOutcome.Failed(
@@ -235,7 +245,7 @@ public final class TaskReport {
   }
 
   /** Returns what the cluster is told about a handler's exception. */
-  static HandlerOutcome.Told outcomeOf(Throwable thrown) {
+  static HandlerOutcome.Told outcomeOf(Throwable thrown, Optional<LiveRun> live) {
     String message = message(thrown);
     Optional<RetryAfter> retry = RetryRequests.in(thrown);
     return retry.isPresent() && !retry.get().charged()
@@ -244,7 +254,8 @@ public final class TaskReport {
             message,
             thrown instanceof FinalFailure,
             retry.map(RetryAfter::delay),
-            cut(traceback(thrown), TRACEBACK_BYTES_MAX));
+            cut(traceback(thrown), TRACEBACK_BYTES_MAX),
+            live.map(run -> run.ending().failedEntries(thrown)).orElse(List.of()));
   }
 
   private static String traceback(Throwable thrown) {

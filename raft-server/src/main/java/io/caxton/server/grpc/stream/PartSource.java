@@ -7,6 +7,7 @@ import io.caxton.state.order.TaskPhase;
 import io.caxton.state.view.State;
 import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Part;
+import io.caxton.v1.PartSpan;
 import io.caxton.v1.ReadInfo;
 import io.caxton.v1.ReadPartsRequest;
 import io.caxton.v1.ReadPartsResponse;
@@ -16,7 +17,14 @@ import java.util.Optional;
 
 /** Where the parts of a task come from. */
 public final class PartSource implements SequencePump.Source<ReadPartsResponse> {
+  /**
+   * No scope has this name, so the handler appends to that text instead of comparing its own with
+   * it.
+   */
+  private static final String EARLIER_RUN = "earlier run";
+
   private final ReadPartsRequest request;
+  private volatile StoredRun latest = StoredRun.getDefaultInstance();
   // The last one for good; -1 until the task was seen to have ended.
   private volatile long endSeq = -1;
 
@@ -43,7 +51,13 @@ public final class PartSource implements SequencePump.Source<ReadPartsResponse> 
     if (TaskPhase.isFinished(task)) {
       endSeq = run.getParts();
     }
-    return new SequencePump.Range(run.getOrder(), 1, run.getParts());
+    latest = run;
+    return new SequencePump.Range(run.getOrder(), run.getDeletedParts() + 1, run.getParts());
+  }
+
+  @Override
+  public long start(SequencePump.Range range, long from) {
+    return from <= 1 ? latest.getHiddenParts() + 1 : from;
   }
 
   @Override
@@ -62,7 +76,17 @@ public final class PartSource implements SequencePump.Source<ReadPartsResponse> 
     return new SequencePump.Page<>() {
       @Override
       public void add(byte[] array, int offset, int length) throws InvalidProtocolBufferException {
-        response.addParts(Part.parser().parseFrom(array, offset, length));
+        Part part = Part.parser().parseFrom(array, offset, length);
+        response.addParts(
+            part.getSeq() > latest.getEarlierParts()
+                ? part
+                : part.toBuilder()
+                    .clearSpans()
+                    .addSpans(
+                        PartSpan.newBuilder()
+                            .setSpeaker(EARLIER_RUN)
+                            .setBytes(part.getBody().size()))
+                    .build());
       }
 
       @Override

@@ -28,6 +28,11 @@ final class SequencePump<R> extends ReadyPump<R> implements WatchHub.Pumped {
     /** As of this state; refuses if there is no such thing (any more). */
     Range range(State state);
 
+    /** Where a reader starts that asks for this sequence number. */
+    default long start(Range range, long from) {
+      return from == 0 ? range.firstSeq() : from;
+    }
+
     /** What one of its bodies is called. */
     String item();
 
@@ -87,7 +92,7 @@ final class SequencePump<R> extends ReadyPump<R> implements WatchHub.Pumped {
    */
   void start(State state, ReadInfo asOf, long from, long to) {
     Range range = source.range(state);
-    cursor = from == 0 ? range.firstSeq() : from;
+    cursor = source.start(range, from);
     toSeq = to == 0 ? range.lastSeq() : Math.min(to, range.lastSeq());
     info = Optional.of(asOf);
     sentNanos = System.nanoTime();

@@ -3,6 +3,7 @@ package io.caxton.server.grpc.wait;
 import io.caxton.server.access.Principal;
 import io.caxton.server.grpc.call.Writes;
 import io.caxton.state.fleet.Fleets;
+import io.caxton.state.order.VersionedCapability;
 import io.caxton.state.result.Result;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.AdvanceRunsResponse;
@@ -31,6 +32,11 @@ public final class WaitingClaims {
   /** The name of no queue: agents wait there while they are held back. */
   private static final String HELD_BACK = " ";
 
+  /**
+   * The name of no capability: agents wait there while a newer version starts the runs of a queue.
+   */
+  private static final String SUPERSEDED = " ";
+
   /** What is ready, and for whom. */
   public interface Ready {
     /** Whether a task that asks for this capability, "" for none, would be granted now. */
@@ -40,6 +46,11 @@ public final class WaitingClaims {
 
     /** Without that of which the agent runs as many tasks as it takes at once. */
     Set<String> freeCapabilities(String fleet, String agentId);
+
+    /** Whether the agent gets the tasks that are not pinned to a version. */
+    default boolean startsRuns(String fleet, String queue, String agentId) {
+      return true;
+    }
 
     /** Whether a degradation or the size of its running tasks keeps the agent from claiming. */
     default boolean holdsBack(String fleet, String agentId) {
@@ -60,6 +71,9 @@ public final class WaitingClaims {
   private boolean hasReady(WaitingLines.Key place) {
     if (place.name().equals(HELD_BACK)) {
       return !ready.holdsBack(place.fleet(), place.agentId());
+    }
+    if (place.capability().equals(SUPERSEDED)) {
+      return ready.startsRuns(place.fleet(), place.name(), place.agentId());
     }
     return !place.name().isEmpty()
         && ready.has(place.fleet(), place.name(), place.capability())
@@ -139,7 +153,8 @@ public final class WaitingClaims {
 
   /** How many callers may be granted such a task. */
   public int waitingFor(String fleet, Task task) {
-    return lines.waitingAt(key(Fleets.nameOf(fleet), task.getQueue(), task.getCapability()));
+    return lines.waitingAt(
+        key(Fleets.nameOf(fleet), task.getQueue(), VersionedCapability.of(task)));
   }
 
   /** Something became ready that asks for this capability, or for none. */
@@ -179,8 +194,13 @@ public final class WaitingClaims {
     Set<String> free = all.isEmpty() ? all : ready.freeCapabilities(fleet, agentId);
     List<WaitingLines.Key> places = new ArrayList<>();
     for (String queue : queues(request)) {
-      places.add(key(fleet, queue, ""));
+      boolean starts = ready.startsRuns(fleet, queue, agentId);
+      places.add(
+          starts ? key(fleet, queue, "") : new WaitingLines.Key(fleet, queue, SUPERSEDED, agentId));
       for (String capability : all) {
+        if (!starts && !VersionedCapability.isPinned(capability)) {
+          continue;
+        }
         String own = free.contains(capability) ? "" : agentId;
         places.add(new WaitingLines.Key(fleet, queue, capability, own));
       }

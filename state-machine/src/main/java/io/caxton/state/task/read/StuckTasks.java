@@ -76,12 +76,18 @@ public final class StuckTasks {
     NEVER_FITS_BUDGET,
     /** Its run waits for space within its fleet's quota. No fault of the cluster. */
     STORAGE_QUOTA,
+    /** It, or the restored cluster, is paused until an operator resumes it. */
+    PAUSED,
+    /** It is pinned to a version that has no running worker. */
+    VERSION_WITHOUT_WORKER,
     /** The queue counts more or fewer unfinished tasks than there are. */
     MISCOUNTED;
 
     boolean isFault() {
       return this != QUEUE_PAUSED
           && this != HELD
+          && this != PAUSED
+          && this != VERSION_WITHOUT_WORKER
           && this != NEVER_FITS_BUDGET
           && this != STORAGE_QUOTA;
     }
@@ -140,6 +146,13 @@ public final class StuckTasks {
     for (Queue queue : queues.values()) {
       unfinished += queue.getPendingTasks() + queue.getRunningTasks();
       add(Cause.HELD, queue.getHeldTasks());
+      add(
+          Cause.PAUSED,
+          queue.getPausedTasks()
+              + (state.header().getRestore().getPaused() ? queue.getReadyTasks() : 0));
+      queue.getVersionsList().stream()
+          .filter(version -> version.getWorkers() == 0)
+          .forEach(version -> add(Cause.VERSION_WITHOUT_WORKER, version.getUnfinishedRuns()));
       add(
           Cause.QUEUE_PAUSED,
           queue.getPaused() ? queue.getReadyTasks() + queue.getBlockedTasks() : 0);

@@ -2,6 +2,7 @@ package io.caxton.state.task.read;
 
 import io.caxton.state.feed.Feed;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.order.VersionedCapability;
 import io.caxton.state.queue.AgentTasks;
 import io.caxton.state.route.Capabilities;
 import io.caxton.state.task.Backoff;
@@ -52,7 +53,7 @@ public final class TaskExplanation {
     ExplainTaskResponse.Builder answer =
         ExplainTaskResponse.newBuilder().setTask(Feed.strip(task)).setQueue(queue);
     boolean ended = TaskPhase.isFinished(task);
-    List<String> capable = ended ? List.of() : able(state, fleet, task.getCapability());
+    List<String> capable = ended ? List.of() : able(state, fleet, VersionedCapability.of(task));
     List<String> able =
         capable.stream().filter(id -> !elsewhere.test(state.agents(fleet).get(id))).toList();
     int attemptsLeft = ended ? 0 : attemptsLeft(task, queue);
@@ -67,7 +68,7 @@ public final class TaskExplanation {
             || able.stream().map(state.agents(fleet)::get).allMatch(full);
     answer.addAllRemarks(
         remarks.all(capable.size(), able.size(), allFull, attemptsLeft, waitingClaims));
-    if (!ended) {
+    if (!ended && !task.hasPause()) {
       next(answer, state, task);
       answer.setNextWallMillis(
           sooner(
@@ -81,7 +82,9 @@ public final class TaskExplanation {
     List<String> able = new ArrayList<>();
     for (Agent agent : state.agents(fleet).values()) {
       if (agent.getState() == AgentState.AGENT_STATE_RUNNING
-          && (capability.isEmpty() || Capabilities.all(agent).contains(capability))) {
+          && (capability.isEmpty()
+              || VersionedCapability.offered(agent, Capabilities.all(agent))
+                  .contains(capability))) {
         able.add(agent.getId());
       }
     }
@@ -108,7 +111,7 @@ public final class TaskExplanation {
             ? Compensations.attemptsMax(task)
             : new Backoff(task.getRetry(), queue.getRetry()).attemptsMax();
     int running = TaskPhase.isGranted(task) ? 1 : 0;
-    return Math.max(0, max - task.getAttemptsCharged() - running);
+    return Math.max(0, max + task.getAttemptsForgiven() - task.getAttemptsCharged() - running);
   }
 
   private static void next(ExplainTaskResponse.Builder answer, State state, Task task) {

@@ -46,6 +46,25 @@ final class TaskRemarks {
       lastFailure();
       return remarks;
     }
+    if (state.header().getRestore().getPaused()) {
+      say(
+          Kind.KIND_CLUSTER_PAUSED,
+          "The cluster has been paused since its restore. Resume it with 'caxton cluster resume'.");
+    }
+    if (task.hasPause()) {
+      say(
+          Kind.KIND_PAUSED,
+          "%s. Resume it with 'caxton run resume %s'.",
+          task.getPause().getAfterFailure()
+              ? "The task has paused instead of failing"
+              : "An operator has paused the task",
+          task.getId());
+      if (TaskPhase.isGranted(task)) {
+        running();
+      }
+      lastFailure();
+      return remarks;
+    }
     if (TaskPhase.isHeld(task)) {
       held();
     } else if (TaskPhase.isGranted(task)) {
@@ -64,6 +83,12 @@ final class TaskRemarks {
     } else {
       deadline();
       attempts(attemptsLeft);
+    }
+    if (task.hasSuspicion()) {
+      say(
+          Kind.KIND_SUSPECTED,
+          "The run has made no progress since it lost its worker. Such runs are retried apart, to"
+              + " find one that crashes workers.");
     }
     if (!task.getProgress().isEmpty()) {
       say(Kind.KIND_PROGRESS, "Last reported progress: %s", task.getProgress());
@@ -251,7 +276,13 @@ final class TaskRemarks {
 
   private void takers(
       int capableAgents, int ableAgents, boolean allFull, OptionalInt waitingClaims) {
-    if (capableAgents == 0) {
+    if (ableAgents == 0 && !task.getVersion().isEmpty()) {
+      say(
+          Kind.KIND_NO_AGENT,
+          "The run is pinned to version \"%s\", which has no worker. Start one, or use 'caxton run"
+              + " move'.",
+          task.getVersion());
+    } else if (capableAgents == 0) {
       say(
           Kind.KIND_NO_AGENT,
           task.getCapability().isEmpty()

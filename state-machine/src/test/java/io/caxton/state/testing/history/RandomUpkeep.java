@@ -1,8 +1,8 @@
 package io.caxton.state.testing.history;
 
+import io.caxton.state.deadletter.ChangeableTasks;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.table.Keyed;
-import io.caxton.state.task.read.ChangeableTasks;
 import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.CloseConversationRequest;

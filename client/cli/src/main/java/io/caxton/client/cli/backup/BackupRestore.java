@@ -10,6 +10,7 @@ import io.caxton.client.console.CommandFailure;
 import io.caxton.client.console.ExitCode;
 import io.caxton.client.console.Range;
 import io.caxton.v1.Backup;
+import io.caxton.v1.RestoreTerms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,6 +93,20 @@ final class BackupRestore extends StoredBackupsCommand {
       description = "Restore without checking the large objects that the backup refers to.")
   private boolean skipObjects;
 
+  @Option(
+      names = "--paused",
+      description =
+          "Hand out no tasks or messages until 'caxton cluster resume', so that you can first"
+              + " cancel or pause runs.")
+  private boolean paused;
+
+  @Option(
+      names = "--unknown-effects",
+      description =
+          "Assume that the restored runs may have made further external calls after the backup."
+              + " Each such effect then uses its look-up or asks its person before it acts.")
+  private boolean unknownEffects;
+
   @Override
   int run(Backups backups, List<String> ids) throws IOException, InterruptedException {
     check();
@@ -99,10 +114,14 @@ final class BackupRestore extends StoredBackupsCommand {
     Backup backup = backups.get(id);
     Map<String, Object> object = describe(id, backup);
     object.put("objects_unchecked", !checkObjects(backup));
+    RestoreTerms terms =
+        RestoreTerms.newBuilder().setPaused(paused).setUnknownEffects(unknownEffects).build();
+    object.put("paused", paused);
     String next;
     if (dataDir == null) {
       LocalCluster cluster = cluster();
-      object.put("new_position", Restoring.restore(backups, backup, Restoring.data(cluster)));
+      object.put(
+          "new_position", Restoring.restore(backups, backup, Restoring.data(cluster), terms));
       cluster.startAll();
       try (CaxtonClient client =
           CaxtonClient.builder().environment(Map.of()).addresses(cluster.addresses()).build()) {
@@ -112,7 +131,8 @@ final class BackupRestore extends StoredBackupsCommand {
       next = "The new cluster serves at " + String.join(",", cluster.addresses());
     } else {
       object.put(
-          "new_position", Restoring.restore(backups, backup, List.of(new RestoredData(dataDir))));
+          "new_position",
+          Restoring.restore(backups, backup, List.of(new RestoredData(dataDir)), terms));
       next =
           "Next: give each node a copy of " + dataDir + ", then start every node with --bootstrap.";
     }
@@ -125,6 +145,7 @@ final class BackupRestore extends StoredBackupsCommand {
                     object.get("digest"),
                     Instant.ofEpochMilli(backup.getWallMillis()),
                     next)
+            + (paused ? "\nIt is paused. To let runs continue, use 'caxton cluster resume'." : "")
             + objects(store).unchecked(backup).map(why -> "\nWarning: " + why + ".").orElse(""));
     return ExitCode.OK;
   }

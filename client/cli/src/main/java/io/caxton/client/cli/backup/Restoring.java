@@ -8,6 +8,7 @@ import io.caxton.client.console.Progress;
 import io.caxton.v1.Backup;
 import io.caxton.v1.BackupFile;
 import io.caxton.v1.BackupPiece;
+import io.caxton.v1.RestoreTerms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +24,15 @@ public final class Restoring {
   }
 
   /** Gives the position at which that cluster begins. */
-  public static long restore(Backups backups, Backup backup, List<RestoredData> all)
+  public static long restore(
+      Backups backups, Backup backup, List<RestoredData> all, RestoreTerms terms)
       throws IOException, InterruptedException {
     for (RestoredData data : all) {
       data.begin();
     }
     try {
       fetch(backups, backup, all.getFirst().aside());
-      long position = all.getFirst().seed(backup.getDigest());
+      long position = all.getFirst().seed(backup.getDigest(), terms);
       for (RestoredData other : all.subList(1, all.size())) {
         other.copy(all.getFirst());
       }

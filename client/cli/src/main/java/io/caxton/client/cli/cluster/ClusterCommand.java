@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
       ClusterReplace.class,
       ClusterRecoveries.class,
       ClusterRescue.class,
+      ClusterResume.class,
       ClusterRaiseLevel.class,
       ClusterTransfer.class,
       ClusterSnapshot.class,

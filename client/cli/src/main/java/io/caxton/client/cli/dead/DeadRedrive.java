@@ -11,7 +11,9 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "redrive",
-    description = "Resubmits dead-lettered tasks, each with a new id and a fresh set of attempts.",
+    description =
+        "Resubmits dead-lettered tasks, each with a fresh set of attempts. A durable run keeps its"
+            + " id, as with 'caxton run resume'. Any other task gets a new id.",
     footer = {
       "",
       "Exits with code 1 if any task could not be resubmitted.",

@@ -16,6 +16,7 @@ import io.caxton.v1.Incident;
 import io.caxton.v1.IncidentKind;
 import io.caxton.v1.NoteDrillRequest;
 import io.caxton.v1.ReadOptions;
+import io.caxton.v1.RestoreTerms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +133,11 @@ final class RestoreDrill extends Drill {
           () -> {
             Backup backup = backups.get(id);
             new BackupObjects(connection.storePlace(), place.endpoint()).requireIntact(backup);
-            Restoring.restore(backups, backup, Restoring.data(trial.cluster()));
+            Restoring.restore(
+                backups,
+                backup,
+                Restoring.data(trial.cluster()),
+                RestoreTerms.getDefaultInstance());
             return id;
           };
       aside.invokeAny(List.of(restore), within.toMillis(), TimeUnit.MILLISECONDS);

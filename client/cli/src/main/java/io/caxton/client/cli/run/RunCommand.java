@@ -1,14 +1,24 @@
 package io.caxton.client.cli.run;
 
+import io.caxton.client.cli.task.RunChanges;
 import picocli.CommandLine.Command;
 
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
     description = {
-      "Inspects, signals and forks durable runs.",
+      "Inspects, signals, pauses, resumes and forks durable runs.",
       "A run is the execution of one task across all its attempts. Its history records each step,"
           + " external call and wait under a key. To find runs, use 'caxton task list'."
     },
-    subcommands = {RunShow.class, RunExport.class, RunSignal.class, RunFork.class})
+    subcommands = {
+      RunShow.class,
+      RunExport.class,
+      RunSignal.class,
+      RunChanges.Pause.class,
+      RunChanges.Resume.class,
+      RunVersions.class,
+      RunChanges.Move.class,
+      RunFork.class
+    })
 public final class RunCommand {}

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
 final class TaskBulk {
   private static final int EXAMPLES = 10;
 
-  /** What the four have in common. */
+  /** What these commands and {@link RunChanges} have in common. */
   @Destructive
   abstract static class Change extends ClientCommand {
     @Mixin private TaskCommand.TaskFilterOptions filter;
@@ -55,8 +55,7 @@ final class TaskBulk {
 
     @Option(
         names = "--yes",
-        description =
-            "Apply the change. Without --yes, the command only previews the matching tasks.")
+        description = "Apply the change. Without --yes, a filter only previews the matching tasks.")
     private boolean yes;
 
     private final TaskChange change;
@@ -70,25 +69,27 @@ final class TaskBulk {
       this.done = done;
     }
 
-    int priority() {
-      return 0;
+    /** Adds the subcommand's own options. */
+    void complete(CaxtonClient client, ChangeTasksRequest.Builder request) {}
+
+    boolean applies(boolean confirmed) {
+      return confirmed;
     }
 
     @Override
     public final int run(CaxtonClient client) {
-      TaskFilter chosen = filter.filter(Names.labels(labels));
-      if (chosen.equals(TaskFilter.getDefaultInstance())) {
+      ChangeTasksRequest.Builder chosen =
+          ChangeTasksRequest.newBuilder()
+              .setFilter(filter.filter(Names.labels(labels)))
+              .setChange(change);
+      complete(client, chosen);
+      if (chosen.getFilter().equals(TaskFilter.getDefaultInstance())) {
         throw new CommandFailure(
             ExitCode.USAGE,
             "a bulk change requires at least one filter option",
             "Select tasks with --queue, --state, --prefix, --label, --agent or --older-than.");
       }
-      ChangeTasksRequest request =
-          ChangeTasksRequest.newBuilder()
-              .setFilter(chosen)
-              .setChange(change)
-              .setPriority(priority())
-              .build();
+      ChangeTasksRequest request = chosen.build();
       ChangeTasksResponse preview =
           join(
               client
@@ -98,7 +99,7 @@ final class TaskBulk {
                           .setPreview(true)
                           .setPage(Page.newBuilder().setSize(EXAMPLES))
                           .build()));
-      return yes ? change(client, request, preview.getMatching()) : show(preview);
+      return applies(yes) ? change(client, request, preview) : show(preview);
     }
 
     private int show(ChangeTasksResponse preview) {
@@ -116,14 +117,17 @@ final class TaskBulk {
                   ? "no tasks"
                   : TaskText.table(preview.getTasksList())
                       + (preview.getMatching() > preview.getTasksCount() ? "…\n" : "")
+                      + TaskText.repairs(preview.getTasksList())
                       + Text.plural(preview.getMatching(), "task")
                       + " would be "
                       + done
-                      + ". Add --yes to confirm.");
+                      + (applies(true) ? ". Add --yes to confirm." : "."));
       return ExitCode.OK;
     }
 
-    private int change(CaxtonClient client, ChangeTasksRequest request, long matching) {
+    private int change(
+        CaxtonClient client, ChangeTasksRequest request, ChangeTasksResponse preview) {
+      long matching = preview.getMatching();
       BulkResult result;
       try (Progress progress = matching > 10_000 ? Progress.of(done, matching) : Progress.none()) {
         result =
@@ -145,7 +149,11 @@ final class TaskBulk {
                   result.refused(),
                   "refused_tasks",
                   result.examples().stream().map(ProtoJson::of).toList()),
-          () -> text(result));
+          () ->
+              (matching == 1 && result.refused() == 0
+                      ? TaskText.repairs(preview.getTasksList())
+                      : "")
+                  + text(result));
       return result.refused() == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
@@ -197,7 +205,8 @@ final class TaskBulk {
       aliases = "retry",
       description = {
         "Resubmits the dead-lettered tasks that match the filter options.",
-        "Each task gets a new id and a fresh set of attempts."
+        "Each task gets a fresh set of attempts. A durable run keeps its id, as with 'caxton run"
+            + " resume'. Any other task gets a new id."
       },
       footer = {"", "Example:", "  caxton task bulk redrive --label customer=17 --yes"})
   static final class Redrive extends Change {
@@ -222,8 +231,8 @@ final class TaskBulk {
     }
 
     @Override
-    int priority() {
-      return priority;
+    void complete(CaxtonClient client, ChangeTasksRequest.Builder request) {
+      request.setPriority(priority);
     }
   }
 }

@@ -212,12 +212,23 @@ public final class TaskCommand {
             "Include only tasks that were submitted at least this long ago, such as 12h or 2d.")
     private Duration olderThan = Duration.ZERO;
 
+    @Option(names = "--paused", description = "Include only paused tasks.")
+    private boolean paused;
+
+    @Option(
+        names = "--on-version",
+        paramLabel = "VERSION",
+        description = "Include only runs that are pinned to this version of their workers.")
+    private String version = "";
+
     io.caxton.v1.TaskFilter filter(List<io.caxton.v1.Label> labels) {
       return io.caxton.v1.TaskFilter.newBuilder()
           .setQueue(queue)
           .addAllStates(Names.taskStates(states))
           .setIdPrefix(prefix)
           .setAgentId(agent)
+          .setPausedOnly(paused)
+          .setVersion(version)
           .setAgeMinMillis(olderThan.toMillis())
           .addAllLabels(labels)
           .build();

@@ -3,9 +3,11 @@ package io.caxton.client.cli.task;
 import io.caxton.client.cli.text.Names;
 import io.caxton.client.cli.text.Sheet;
 import io.caxton.client.console.Table;
+import io.caxton.client.console.Text;
 import io.caxton.text.Traceparent;
 import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.ParkedResult;
+import io.caxton.v1.RepairedEntry;
 import io.caxton.v1.Task;
 import java.util.List;
 
@@ -19,7 +21,7 @@ public final class TaskText {
       table.row(
           task.getId(),
           task.getQueue(),
-          Names.of(task.getState()),
+          state(task),
           task.getAttempt(),
           task.getFence(),
           task.getAgentId(),
@@ -33,9 +35,11 @@ public final class TaskText {
         new Sheet()
             .line("id", task.getId())
             .line("queue", task.getQueue())
-            .line("state", Names.of(task.getState()))
+            .line("state", state(task))
             .line("attempt", task.getAttempt())
-            .line("attempts used", task.getAttemptsCharged())
+            .line(
+                "attempts used",
+                Math.max(0, task.getAttemptsCharged() - task.getAttemptsForgiven()))
             .line("agent", task.getAgentId())
             .line("epoch", task.getAgentEpoch())
             .line("fence", task.getFence())
@@ -51,6 +55,10 @@ public final class TaskText {
             .line("progress", task.getProgress())
             .line("ordering key", task.getOrderingKey())
             .line("fairness key", task.getFairnessKey())
+            .line("version", task.getVersion())
+            .line(
+                "continued",
+                task.getContinuations() == 0 ? "" : Text.plural(task.getContinuations(), "time"))
             .line("capability", task.getCapability())
             .line("redriven from", task.getRedrivenFrom())
             .line("redriven to", task.getRedrivenTo())
@@ -75,5 +83,36 @@ public final class TaskText {
           "by " + parked.getAgentId() + ": " + Names.bytes(parked.getResult()));
     }
     return sheet.traceback(task);
+  }
+
+  public static String state(Task task) {
+    return Names.of(task.getState()) + (task.hasPause() ? " (paused)" : "");
+  }
+
+  /** What a resume does with the failures of these previewed tasks; empty if they have none. */
+  static String repairs(List<Task> tasks) {
+    Table table = new Table("RUN", "KEY", "KIND", "RUNS AGAIN", "WHY");
+    List<RepairedEntry> entries =
+        tasks.stream()
+            .flatMap(task -> task.getRepair().getEntriesList().stream())
+            .distinct()
+            .toList();
+    entries.forEach(
+        entry ->
+            table.row(
+                entry.getTaskId(),
+                entry.getKey(),
+                entry.getKind(),
+                entry.getRunsAgain() ? "yes" : "no",
+                entry.getReason()));
+    StringBuilder text = new StringBuilder(entries.isEmpty() ? "" : "\n" + table + "\n");
+    for (Task task : tasks) {
+      if (task.getRepair().getTruncated()) {
+        text.append(task.getId()).append("  Further entries are not shown.\n");
+      } else if (!task.getRepair().getRejection().isEmpty()) {
+        text.append(task.getId()).append("  ").append(task.getRepair().getRejection()).append('\n');
+      }
+    }
+    return text.toString();
   }
 }

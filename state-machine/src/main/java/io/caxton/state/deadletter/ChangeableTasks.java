@@ -1,8 +1,10 @@
-package io.caxton.state.task.read;
+package io.caxton.state.deadletter;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.order.TaskPhase;
 import io.caxton.state.queue.TaskReads;
 import io.caxton.state.queue.TaskScan;
+import io.caxton.state.run.RepairPreviews;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.view.State;
 import io.caxton.v1.ChangeTasksRequest;
@@ -28,7 +30,12 @@ public final class ChangeableTasks {
 
   private static List<TaskState> statesOf(TaskChange change) {
     return switch (change) {
-      case TASK_CHANGE_CANCEL, TASK_CHANGE_PRIORITY ->
+      case TASK_CHANGE_RESUME, TASK_CHANGE_MOVE ->
+          List.of(
+              TaskState.TASK_STATE_PENDING,
+              TaskState.TASK_STATE_RUNNING,
+              TaskState.TASK_STATE_DEAD);
+      case TASK_CHANGE_CANCEL, TASK_CHANGE_PRIORITY, TASK_CHANGE_PAUSE ->
           List.of(TaskState.TASK_STATE_PENDING, TaskState.TASK_STATE_RUNNING);
       case TASK_CHANGE_PURGE ->
           List.of(
@@ -61,6 +68,19 @@ public final class ChangeableTasks {
     if (request.getChange() == TaskChange.TASK_CHANGE_REDRIVE) {
       filter.setDeadLettersOnly(true);
     }
-    return Optional.of(TaskReads.scan(state, request.getFleet(), filter.build()));
+    TaskScan scan = TaskReads.scan(state, request.getFleet(), filter.build());
+    return Optional.of(
+        switch (request.getChange()) {
+          case TASK_CHANGE_PAUSE -> scan.where(task -> !task.hasPause());
+          case TASK_CHANGE_MOVE -> scan.where(task -> canMove(task, request.getVersion()));
+          case TASK_CHANGE_RESUME ->
+              scan.where(new RepairPreviews(state.fleet(request.getFleet()), List.of())::canResume);
+          default -> scan;
+        });
+  }
+
+  static boolean canMove(Task task, String version) {
+    return !task.getVersion().equals(version)
+        && (!TaskPhase.isFinished(task) || TaskPhase.isDeadLetter(task));
   }
 }

@@ -1,0 +1,294 @@
+"""Resuming, pausing, declared options, versions and continuations."""
+
+import asyncio
+import time
+
+import pytest
+
+from caxton import App, CaxtonError, Charge, ChildFailed, EffectFailed, Run, RunFailed
+
+
+class Provider:
+    def __init__(self, *down):
+        self.down, self.calls = set(down), []
+
+    async def __call__(self, run, key):
+        async def call(_) -> None:
+            if key in self.down:
+                raise ValueError(f"{key} is down")
+            self.calls.append(key)
+
+        await run.effect(key, call)
+
+
+def until(condition):
+    deadline = time.monotonic() + 30
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def failed(handle):
+    with pytest.raises(RunFailed):
+        handle.result_sync(30)
+    return handle
+
+
+def plan(handle):
+    return {entry.key: entry.runs_again for entry in handle.preview_resume_sync()}
+
+
+def test_a_redrive_keeps_the_id_and_a_handled_failure(app, caxton_server):
+    provider = Provider("card", "mail")
+
+    @app.task
+    async def order(run: Run) -> str:
+        try:
+            await provider(run, "card")
+        except EffectFailed:
+            await provider(run, "bank")
+        await provider(run, "mail")
+        return run.id + await run.signal("shipped")
+
+    with app.worker():
+        handle = failed(order.submit_sync(id="o1"))
+        assert plan(handle) == {"card": False, "mail": True}
+        provider.down.clear()
+        caxton_server.http("tasks/redrive", selection={"task_ids": ["o1"]})
+        order.submit_sync(id="o1").signal_sync("shipped", "!")
+        assert handle.result_sync(30) == "o1!"
+    assert provider.calls == ["bank", "mail"]
+
+
+def test_a_failure_that_was_undone_is_retried_only_on_request(app):
+    provider = Provider("ship")
+
+    @app.task
+    async def order(run: Run):
+        try:
+            await provider(run, "ship")
+        except EffectFailed:
+            await provider(run, "refund")
+            raise
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        assert handle.resume_sync()
+        assert failed(handle).resume_sync(retry=["ship"])
+        handle.result_sync(30)
+    assert provider.calls == ["refund", "ship"]
+
+
+@pytest.mark.parametrize("queues", [["order"], ["pay", "order"], ["order", "pay"]])
+def test_children_are_resumed_in_any_order(app, queues):
+    provider, reports = Provider("a", "b"), []
+
+    @app.task
+    async def pay(run: Run, key: str):
+        await provider(run, key)
+
+    @app.task
+    async def order(run: Run) -> int:
+        status = "failed"
+        try:
+            await run.all("all", *[await run.start(key, pay, key) for key in "abc"])
+            status = "paid"
+        except ChildFailed:
+            await run.step("alert", reports.append, "alert")
+            raise
+        finally:
+            await run.step("report", reports.append, status)
+        return await run.version("new", 1)
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        for queue in queues:
+            assert not app.client.runs.resume_sync(queue=queue).rejected
+        assert handle.result_sync(30) == 1
+    assert sorted(provider.calls) == ["a", "b", "c"]
+    assert reports == ["alert", "failed", "paid"]
+
+
+def test_a_child_whose_failure_was_handled_stays_dead(app):
+    provider = Provider("pay")
+
+    @app.task
+    async def pay(run: Run):
+        await provider(run, "pay")
+
+    @app.task
+    async def order(run: Run):
+        with pytest.raises(ChildFailed):
+            await run.call("p", pay)
+
+    with app.worker():
+        (handle := order.submit_sync()).result_sync(30)
+        with pytest.raises(CaxtonError, match="has ended without it"):
+            pay.handle(handle.history_sync()[0].child_id).resume_sync()
+
+
+@pytest.mark.parametrize("collect", [False, True])
+def test_a_limited_batch_retries_its_failed_items(app, collect):
+    provider = Provider("pay-1", "pay-5")
+
+    @app.task
+    async def batch(run: Run):
+        limit = asyncio.Semaphore(3)
+
+        async def pay(number):
+            async with limit:
+                await provider(run, f"pay-{number}")
+
+        for error in await asyncio.gather(*map(pay, range(10)), return_exceptions=collect):
+            if error:
+                raise error
+
+    with app.worker():
+        handle = failed(batch.submit_sync())
+        provider.down.clear()
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert sorted(provider.calls) == [f"pay-{number}" for number in range(10)]
+
+
+def test_a_child_that_pauses_takes_signals_and_keeps_its_parent_waiting(app):
+    provider = Provider("pay")
+
+    @app.task(pause_on_failure=True)
+    async def pay(run: Run) -> str:
+        await provider(run, "pay")
+        return await run.signal("receipt")
+
+    @app.task
+    async def order(run: Run) -> str:
+        return await run.call("p", app.remote("pay"))
+
+    with app.worker():
+        handle = order.submit_sync()
+        until(lambda: plan(handle) == {"p": True, "pay": True})
+        pay.handle(handle.history_sync()[0].child_id).signal_sync("receipt", "r1")
+        provider.down.clear()
+        assert handle.resume_sync()
+        assert handle.result_sync(30) == "r1"
+
+
+@pytest.mark.parametrize("kind", ["step", "effect"])
+def test_a_pause_finishes_the_call_in_progress_and_starts_no_other(app, caxton_server, kind):
+    calls = []
+
+    @app.task(attempts=1)
+    async def job(run: Run):
+        await run.step("first", lambda: calls.append(job.handle(run.id).pause_sync()))
+        await getattr(run, kind)("second", lambda *_: calls.append("second"))
+
+    with app.worker():
+        handle = job.submit_sync()
+        until(
+            lambda: (
+                caxton_server.http("tasks/get-queue", name="job")["queue"]["paused_tasks"] != "0"
+            )
+        )
+        assert calls == [True]
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert calls == [True, "second"]
+
+
+@pytest.mark.parametrize("options", [{}, {"attempts": 5}])
+def test_progress_forgives_failures_unless_the_attempts_are_explicit(app, options):
+    @app.task(backoff=0.001, **options)
+    async def job(run: Run) -> int:
+        for turn in range(1, 9):
+            await run.step(f"turn-{turn}", str)
+            if run.attempt == turn:
+                raise OSError("unrelated")
+        return run.attempt
+
+    with app.worker():
+        assert failed(job.submit_sync()) if options else job.call_sync(timeout=30) == 9
+
+
+def test_new_keys_in_each_attempt_are_no_progress(app):
+    calls = []
+
+    @app.task(backoff=0.001)
+    async def job(run: Run):
+        await run.step(f"try-{run.attempt}", calls.append, 1)
+        raise OSError("always")
+
+    with app.worker():
+        failed(job.submit_sync())
+    assert len(calls) == 5
+
+
+def test_declared_options_apply_to_other_callers(app):
+    served, attempts = App(app.client, declare_options=True), []
+    app.client.budgets.put_sync("team", "runs", 100)
+
+    @served.task(attempts=1, ordering_key="one", charges=[Charge("team", "runs", 10)])
+    async def job(run: Run):
+        attempts.append((run.attempt, run.ordering_key))
+        raise OSError("always")
+
+    early = app.remote("job").submit_sync()
+    with served.worker():
+        failed(early)
+        failed(
+            job.options(
+                attempts=2, ordering_key="", charges=[Charge("team", "runs", 1)]
+            ).submit_sync()
+        )
+    assert attempts == [(1, "one"), (1, ""), (2, "")]
+    assert app.client.budgets.get_sync("team", "runs").spent == 30
+
+
+def test_runs_stay_on_their_version_until_they_are_moved(app):
+    def worker(version):
+        served = App(app.client)
+
+        @served.task
+        async def job(run: Run) -> str:
+            first = await run.step("first", lambda: version)
+            await run.signal("go")
+            return first + version
+
+        return served.worker(version=version)
+
+    def start():
+        handle = app.remote("job").submit_sync()
+        until(lambda: len(handle.history_sync()) == 2)
+        return handle
+
+    def finish(handle):
+        handle.signal_sync("go")
+        return handle.result_sync(30)
+
+    with worker("a"):
+        stays, moves = start(), start()
+        with worker("b"):
+            assert app.client.runs.move_sync("c", id=moves.id).rejected
+            assert app.client.runs.move_sync("b", id=moves.id).changed == 1
+            assert list(map(finish, [stays, moves, start(), start()])) == ["aa", "ab", "bb", "bb"]
+        assert finish(start()) == "aa"
+
+
+def test_a_continuation_keeps_signals_and_output(app):
+    keys = set()
+
+    @app.task
+    async def agent(run: Run, seen: list[int]) -> list[int]:
+        number = await run.signal("next")
+        await run.effect("act", lambda call: keys.add(call.idempotency_key))
+        run.say("." * 30_000 if number < 6 else "!")
+        return seen if number == 8 else run.continue_as_new([*seen, number])
+
+    handle = agent.submit_sync([])
+    for number in range(9):
+        handle.signal_sync("next", number, id=str(number))
+    with app.worker():
+        assert handle.result_sync(30) == list(range(8))
+    assert not handle.signal_sync("next", 0, id="0")
+    assert (len(keys), len(handle.history_sync())) == (9, 2)
+    assert "".join(map(str, handle.follow_sync())) == "!!!"

@@ -1,0 +1,234 @@
+package io.caxton.state.run;
+
+import io.caxton.state.run.HistoryOutline.Item;
+import io.caxton.v1.EffectState;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.FailedAttempt;
+import io.caxton.v1.RecordedEffect;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which recorded failures a resume retries. The failure that ended the run is retried
+ * unless the handler has acted on it, as by undoing earlier work. Any other failure is retried only
+ * if nothing followed it.
+ */
+final class RepairPlan {
+  /** Finds the key in a failure's text, for workers that do not report it separately. */
+  private static final Pattern NAMED_KEY =
+      Pattern.compile("'([^' ]+)' failed|child run [0-9a-fx]+/([^ ]+) failed");
+
+  /** What an entry's key is followed by in the report of a call that a replay left out. */
+  private static final String OMISSION = "/:o";
+
+  enum Verdict {
+    RETRY,
+    REPEAT_STEP,
+    UNKNOWN,
+    KEEP_HANDLED,
+    KEEP_ACTED_ON,
+    KEEP_DELETED
+  }
+
+  /** {@code because} is the key of the later entry for which a failure is kept. */
+  record Decision(RecordedEffect entry, Verdict verdict, String because) {}
+
+  final Map<String, Decision> decisions = new LinkedHashMap<>();
+
+  /** The entries that a replay may no longer reach, and must not wait for. */
+  final List<RecordedEffect> followers = new ArrayList<>();
+
+  private final HistoryOutline outline;
+  private final List<String> forced;
+  private final Predicate<String> hasChild;
+
+  RepairPlan(
+      HistoryOutline outline, FailedAttempt last, List<String> forced, Predicate<String> hasChild) {
+    this.outline = outline;
+    this.forced = forced;
+    this.hasChild = hasChild;
+    Map<String, Long> fatal =
+        last.getEntriesCount() == 0 ? namedIn(last.getMessage()) : new HashMap<>();
+    last.getEntriesList()
+        .forEach(
+            entry ->
+                fatal.put(entry.getKey(), entry.getSeen() > 0 ? entry.getSeen() : Long.MIN_VALUE));
+    plan("", fatal);
+  }
+
+  static boolean matches(List<String> patterns, String key) {
+    return patterns.stream()
+        .anyMatch(
+            pattern ->
+                pattern.endsWith("*")
+                    ? key.startsWith(pattern.substring(0, pattern.length() - 1))
+                    : key.equals(pattern));
+  }
+
+  boolean retries(String key) {
+    return decisions.containsKey(key) && decisions.get(key).verdict() == Verdict.RETRY;
+  }
+
+  private static Map<String, Long> namedIn(String failure) {
+    Matcher named = NAMED_KEY.matcher(failure);
+    return named.find()
+        ? Map.of(Objects.requireNonNullElse(named.group(1), named.group(2)), Long.MIN_VALUE)
+        : Map.of();
+  }
+
+  private void plan(String scope, Map<String, Long> fatal) {
+    List<Item> items = outline.in(scope);
+    Set<String> batches = new HashSet<>();
+    long from = Long.MAX_VALUE;
+    for (Item item : items) {
+      if (!isFailure(item.entry())) {
+        continue;
+      }
+      long read = Math.max(item.rank(), fatal.getOrDefault(item.key(), Long.MIN_VALUE));
+      if (wasNeverObserved(item.entry())) {
+        decide(item, Verdict.RETRY, "");
+      } else if (item.entry().getKind() == EntryKind.ENTRY_KIND_CHILD
+          && !hasChild.test(item.entry().getChildId())) {
+        decide(item, Verdict.KEEP_DELETED, "");
+      } else if (matches(forced, item.key())) {
+        decide(item, Verdict.RETRY, "");
+        from = Math.min(from, read);
+      } else if (fatal.containsKey(item.key()) && planFatal(item, read, items, batches)) {
+        from = Math.min(from, read);
+      }
+    }
+    from = Math.min(from, planOthers(items, batches));
+    for (Item item : items) {
+      if (item.seen() >= from
+          && item.entry().getOrigin().getTurn() > 0
+          && !item.key().endsWith(OMISSION)) {
+        followers.add(item.entry());
+      }
+      boolean unknown = Entries.isCall(item.entry()) && !Entries.isSettled(item.entry());
+      if (unknown) {
+        decide(item, Verdict.UNKNOWN, "");
+      }
+      if (unknown || retries(item.key())) {
+        plan(item.key() + '/', namedIn(item.entry().getFailure()));
+      }
+    }
+  }
+
+  /** Returns whether the failure is retried. The handler read it after the outcome {@code read}. */
+  private boolean planFatal(Item failure, long read, List<Item> items, Set<String> batches) {
+    boolean concurrent =
+        items.stream()
+            .anyMatch(
+                other ->
+                    !other.key().equals(failure.key())
+                        && other.seen() < failure.rank()
+                        && failure.seen() < other.rank()
+                        && (Entries.isCall(other.entry())
+                            || other.entry().getKind() == EntryKind.ENTRY_KIND_CHILD));
+    Set<String> earlier =
+        items.stream()
+            .filter(other -> other.seen() < read)
+            .map(Item::shape)
+            .collect(Collectors.toSet());
+    List<Item> later = items.stream().filter(other -> other.seen() >= read).toList();
+    List<String> numbers = failure.numbers();
+    // A failure frees a permit or a thread, with which a concurrent batch takes its next item.
+    Predicate<Item> nextItem =
+        other ->
+            concurrent
+                && !numbers.isEmpty()
+                && other.entry().getTruncated()
+                && earlier.contains(other.shape())
+                && !other.numbers().equals(numbers);
+    Optional<Item> reaction =
+        later.stream().filter(outline::hasActed).filter(nextItem.negate()).findFirst();
+    if (reaction.isPresent()) {
+      decide(failure, Verdict.KEEP_ACTED_ON, reaction.get().key());
+      return false;
+    }
+    decide(failure, Verdict.RETRY, "");
+    if (concurrent && numbers.size() == 1) {
+      batches.add(failure.shape());
+    }
+    if (later.stream().noneMatch(outline::hasActed)) {
+      later.stream()
+          .filter(
+              other ->
+                  other.entry().getKind() == EntryKind.ENTRY_KIND_STEP
+                      && other.entry().getState() == EffectState.EFFECT_STATE_DONE
+                      && !earlier.contains(other.shape()))
+          .forEachOrdered(step -> decide(step, Verdict.REPEAT_STEP, failure.key()));
+    }
+    return true;
+  }
+
+  /** Returns the rank of the first failure that is retried. */
+  private long planOthers(List<Item> items, Set<String> batches) {
+    Map<String, Item> lastOfShape = new LinkedHashMap<>();
+    items.stream()
+        .filter(this::mayBeReaction)
+        .sorted(Comparator.comparingLong(Item::seen).reversed())
+        .forEachOrdered(item -> lastOfShape.putIfAbsent(item.shape(), item));
+    long first = Long.MAX_VALUE;
+    for (Item failure : items) {
+      if (isFailure(failure.entry()) && !decisions.containsKey(failure.key())) {
+        Optional<Item> later =
+            lastOfShape.values().stream()
+                .filter(
+                    other ->
+                        !(other.shape().equals(failure.shape()) && batches.contains(other.shape())))
+                .findFirst()
+                .filter(other -> other.seen() >= failure.rank());
+        decide(
+            failure,
+            later.isPresent() ? Verdict.KEEP_HANDLED : Verdict.RETRY,
+            later.map(Item::key).orElse(""));
+        first = later.isPresent() ? first : Math.min(first, failure.rank());
+      }
+    }
+    return first;
+  }
+
+  private boolean mayBeReaction(Item item) {
+    RecordedEffect entry = item.entry();
+    boolean discarded =
+        entry.getKind() == EntryKind.ENTRY_KIND_STEP
+            && entry.getState() == EffectState.EFFECT_STATE_FAILED
+            && entry.getFailure().isEmpty();
+    boolean repeated =
+        decisions.containsKey(item.key())
+            && decisions.get(item.key()).verdict() == Verdict.REPEAT_STEP;
+    return !Entries.isJoin(entry) && !discarded && !repeated;
+  }
+
+  private static boolean isFailure(RecordedEffect entry) {
+    return entry.getState() == EffectState.EFFECT_STATE_FAILED
+        && !entry.getCancelled()
+        && !entry.getFailure().isEmpty()
+        && !entry.getFailure().equals("cancelled by the handler")
+        && (Entries.isCall(entry) || entry.getKind() == EntryKind.ENTRY_KIND_CHILD);
+  }
+
+  /** The SDKs end the attempt instead of passing these failures to the handler. */
+  private static boolean wasNeverObserved(RecordedEffect entry) {
+    return entry.getKind() == EntryKind.ENTRY_KIND_STEP
+        && (entry.getKey().endsWith(OMISSION)
+            || entry.getFailure().startsWith("the call was made, but its result is unusable"));
+  }
+
+  private void decide(Item item, Verdict verdict, String because) {
+    decisions.put(item.key(), new Decision(item.entry(), verdict, because));
+  }
+}
