@@ -1,6 +1,6 @@
 from caxton import App, SyncRun
 
-app = App()
+app = App(declare_options=True)
 
 
 @app.task

@@ -36,7 +36,7 @@ TOOLS = [
     ]
 ]
 
-app = App()
+app = App(declare_options=True)
 
 
 @app.task

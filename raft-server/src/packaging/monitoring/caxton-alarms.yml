@@ -281,7 +281,7 @@ groups:
           manual: docs/how-to/retries-and-timeouts.md
 
       - alert: CaxtonTasksForgotten
-        expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused|never_fits_budget|storage_quota"}) > 0
+        expr: max by (job, cause) (caxton_stuck_tasks{cause!~"held|queue_paused|never_fits_budget|storage_quota|paused|version_without_worker"}) > 0
         for: 2m
         labels: {severity: page}
         annotations:
@@ -300,6 +300,16 @@ groups:
           action: >-
             Run 'caxton task explain ID' to find the budget, and raise it with 'caxton budget put'.
           manual: docs/how-to/budgets.md
+
+      - alert: CaxtonRunsWaitForOperator
+        expr: max by (job, cause) (caxton_stuck_tasks{cause=~"paused|version_without_worker"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} runs in {{ $labels.job }} wait for an operator ({{ $labels.cause }})"
+          action: >-
+            Run 'caxton task list --paused' and 'caxton run versions', and then resume or move the runs.
+          manual: docs/recovery/runs.md
 
       - alert: CaxtonCompensationHeld
         expr: max by (job) (caxton_compensations_stuck) > 0

@@ -68,7 +68,7 @@ def serve_graph(
             )
         run._live.framework_keys = NodeKeys()
         fenced = saver._fenced(run.client, run)
-        # These are recorded, because a redriven task has a new id.
+        # These are recorded, because a fork has a new id.
         ids: dict[str, str] = await run.step("thread", _new_ids, run)
         config: RunnableConfig = {
             "configurable": {"thread_id": ids["thread"], "checkpoint_ns": ""},

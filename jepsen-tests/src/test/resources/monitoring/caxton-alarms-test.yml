@@ -67,6 +67,7 @@ tests:
       - {series: 'caxton_incidents_missed_total{job="caxton-28", kind="leader_lost"}', values: 0x60 1x70}
       - {series: 'caxton_degraded{job="caxton-29"}', values: 0x60 1x70}
       - {series: 'caxton_stuck_tasks{job="caxton-30", cause="never_fits_budget"}', values: 0x60 1x70}
+      - {series: 'caxton_stuck_tasks{job="caxton-paused", cause="paused"}', values: 0x60 1x70}
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing"}[1h])
         eval_time: 60m
@@ -111,6 +112,7 @@ tests:
           - {labels: '{alertname="CaxtonIncidentMissedObjective", job="caxton-28"}', value: 30}
           - {labels: '{alertname="CaxtonDegraded", job="caxton-29"}', value: 20}
           - {labels: '{alertname="CaxtonChargeNeverFits", job="caxton-30"}', value: 25}
+          - {labels: '{alertname="CaxtonRunsWaitForOperator", job="caxton-paused"}', value: 25}
       - expr: ALERTS{alertname="CaxtonAgentLost"}
         eval_time: 125m
         exp_samples: []

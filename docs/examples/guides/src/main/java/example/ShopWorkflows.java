@@ -93,6 +93,7 @@ public final class ShopWorkflows {
 
   static Worker start(CaxtonClient client) {
     return Worker.builder(client)
+        .declareOptions()
         .handle(CHECKOUT, ShopWorkflows::checkout)
         .handle(RETURN, ShopWorkflows::awaitReturn)
         .handle(QUOTE, (run, item) -> 450)

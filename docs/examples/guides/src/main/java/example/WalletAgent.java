@@ -19,6 +19,7 @@ public final class WalletAgent {
 
   static Worker start(CaxtonClient client) {
     return Worker.builder(client)
+        .declareOptions()
         .handle(
             DEPOSIT,
             (run, state, amount) -> state.update(old -> new Wallet(old.cents() + amount.cents())))

@@ -77,6 +77,7 @@ final class NodeFaults {
                     fault(this::replaySlowly, "CaxtonRecoveriesSlow", "CaxtonAgentMissedObjective"),
                     fault(() -> ask.submit("waits", "nobody"), "CaxtonQueueStuck"),
                     fault(this::lowerABudgetBelowACharge, "CaxtonChargeNeverFits"),
+                    fault(this::pauseATask, "CaxtonRunsWaitForOperator"),
                     fault(this::fillAQuota, "CaxtonQuotaNearlyFull"),
                     fault(this::failInANewQueue, "CaxtonDeadLetters"),
                     fault(this::failACompensation, "CaxtonCompensationHeld"),
@@ -148,6 +149,11 @@ final class NodeFaults {
   private void fillAQuota() {
     cli("quota", "set", "--fleet=full", "--waiting-tasks=1");
     cli("task", "submit", "x", "--fleet=full", "--delay=30d");
+  }
+
+  private void pauseATask() {
+    cli("task", "submit", "x", "--queue=held", "--id=held");
+    cli("run", "pause", "held");
   }
 
   private void lowerABudgetBelowACharge() {

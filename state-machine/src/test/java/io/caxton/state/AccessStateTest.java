@@ -174,6 +174,6 @@ class AccessStateTest {
     replica.apply(delete("alice"));
     assertThat(replica.machine.freeze().fleet(Fleets.CLUSTER).rows(FleetTable.AUDIT).values())
         .extracting(AuditEntry::getSequence)
-        .containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L);
+        .containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 1_700_000_000_000_005L, 1_700_000_000_000_006L);
   }
 }

@@ -62,6 +62,7 @@ final class GoldenLogWriter {
     toBeRefused.remove(Command.RequestCase.DEGRADE);
     toBeRefused.remove(Command.RequestCase.RECORD_AUDIT);
     toBeRefused.remove(Command.RequestCase.NOTE_DRILL);
+    toBeRefused.remove(Command.RequestCase.RESUME_CLUSTER);
     toBeRefused.remove(Command.RequestCase.MERGE_APART);
     // An unknown session is closed already.
     toBeRefused.remove(Command.RequestCase.CLOSE_SESSION);

@@ -124,7 +124,7 @@ class EffectsTest extends RunTestBase {
         .change(ChangeTasksRequest.newBuilder().setChange(TaskChange.TASK_CHANGE_REDRIVE).build())
         .join();
 
-    assertThat(result(ended(id).getRedrivenTo())).isEqualTo("through");
+    assertThat(result(id)).isEqualTo("through");
     assertThat(calls).containsExactly("paid", "try 1", "try 2", "try 3");
   }
 

@@ -38,7 +38,7 @@ class LangChain4jRecoveryTest extends RunTestBase {
         .tasks()
         .change(ChangeTasksRequest.newBuilder().setChange(TaskChange.TASK_CHANGE_REDRIVE).build())
         .join();
-    return ended(id).getRedrivenTo();
+    return id;
   }
 
   private List<String> discard(String subject, String key, long fence) {

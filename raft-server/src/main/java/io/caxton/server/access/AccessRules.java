@@ -54,8 +54,8 @@ public final class AccessRules {
         case DiscardEffectRequest discard when discard.getFence() == 0 -> Permission.ADMINISTER;
         case ListAuditEntriesRequest list when list.getAllFleets() -> Permission.OPERATE;
         case PutQueueRequest put when setsWorkerDefaults(put, state) -> Permission.WORK;
-        case PutScheduleRequest put when checksOwners(state) -> Permission.WORK;
-        case DeleteScheduleRequest delete when checksOwners(state) -> Permission.WORK;
+        case PutScheduleRequest put when !checksOwners(state) -> Permission.ADMINISTER;
+        case DeleteScheduleRequest delete when !checksOwners(state) -> Permission.ADMINISTER;
         default -> permission;
       };
     }

@@ -51,6 +51,9 @@ public final class Wording {
               "take its events ({}) and updates ({})",
               "apply the step's events ({1}) and updates ({2})"),
           // Errors.
+          phrase(
+              "only a named approver can reuse the answer to {}",
+              "only an admin who is also a named approver can reuse the answer to {1}"),
           phrase("{} is empty; it must not be", "{1} is empty; this field is required"),
           phrase(
               "agent \"{}\" lives, it is {}",

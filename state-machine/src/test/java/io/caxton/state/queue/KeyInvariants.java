@@ -37,7 +37,8 @@ final class KeyInvariants {
           }
           tasks.sort(
               Comparator.comparingLong(Task::getSubmittedPosition)
-                  .thenComparingInt(Task::getSubmittedIndex));
+                  .thenComparingInt(Task::getSubmittedIndex)
+                  .thenComparing(Task::getId));
           long running = tasks.stream().filter(KeyInvariants::runs).count();
           assertThat(running).as("running of %s", key).isLessThanOrEqualTo(1);
           for (int i = 0; i < tasks.size(); i++) {

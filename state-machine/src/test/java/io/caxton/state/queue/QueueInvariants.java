@@ -102,7 +102,7 @@ public final class QueueInvariants {
 
           assertThat(task.getDeadlineWallMillis()).isZero();
         }
-        if (task.getNotBeforeTick() == 0) {
+        if (task.getNotBeforeTick() == 0 && !task.hasPause()) {
           ready.merge(task.getQueue(), 1, Integer::sum);
         } else {
           delayed.merge(task.getQueue(), 1, Integer::sum);
@@ -157,7 +157,7 @@ public final class QueueInvariants {
     for (TaskDeadline kind : TaskDeadline.ALL) {
       List<Task> due =
           waiting.stream()
-              .filter(task -> kind.of(task) != 0)
+              .filter(task -> kind.of(task) != 0 && !task.hasPause())
               .sorted(Comparator.comparingLong(kind::of).thenComparingLong(Task::getOrder))
               .toList();
       assertThat(fleet.tasks().scan(IndexKey.of(kind.tag()).build()).toList())

@@ -6,6 +6,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TurnKeys;
+import io.caxton.state.order.VersionedCapability;
 import io.caxton.v1.StoredTurn;
 import io.caxton.v1.Task;
 import java.util.Comparator;
@@ -52,14 +53,16 @@ final class TurnInvariants {
             assertThat(turns.get(id).getFirstOrder()).as(id).isEqualTo(head.getOrder());
             assertThat(turns.get(id).getAtLimit()).as(id).isEqualTo(isAtLimit(queue, head));
           }
-          String capability = head.getCapability();
+          String capability = VersionedCapability.of(head);
           assertThat(queue.hasReady(capability))
               .isEqualTo(
-                  grantable.stream().anyMatch(task -> task.getCapability().equals(capability)));
-          assertThat(queue.firstReady(capability.isEmpty() ? Set.of() : Set.of(capability)))
+                  grantable.stream()
+                      .anyMatch(task -> VersionedCapability.of(task).equals(capability)));
+          assertThat(queue.ready.first(capability.isEmpty() ? Set.of() : Set.of(capability)))
               .isEqualTo(
                   grantable.stream()
-                      .filter(task -> List.of("", capability).contains(task.getCapability()))
+                      .filter(
+                          task -> List.of("", capability).contains(VersionedCapability.of(task)))
                       .findFirst()
                       .orElse(null));
         });

@@ -100,12 +100,12 @@ class QuotaTest extends RunFixture {
     assertThat(submissions("new")).allMatch(this::rejects);
     assertThat(submissions("old")).noneMatch(this::rejects);
     redrive("t");
-    assertThat(replica.task("t").getRedrivenTo()).isEmpty();
+    assertThat(replica.task("t").getRedrivenFrom()).isEmpty();
     limit(0, BYTES);
     assertThat(submissions("new")).allMatch(command -> rejects(command.setStoredBytes(BYTES)));
     assertThat(submissions("old")).noneMatch(command -> rejects(command.setStoredBytes(BYTES)));
     redrive("t");
-    assertThat(replica.task("t").getRedrivenTo()).isNotEmpty();
+    assertThat(replica.task("t").getRedrivenFrom()).isNotEmpty();
   }
 
   @Test

@@ -19,11 +19,13 @@ import io.caxton.state.view.State;
 import io.caxton.v1.Budget;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EntryKind;
+import io.caxton.v1.Queue;
 import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.Reply;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
+import io.caxton.v1.WorkerVersion;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
@@ -114,6 +116,15 @@ public class RunInvariantsTest {
             .filter(task -> !TaskPhase.isFinished(task))
             .toList();
     reservationsAddUp(fleet, tasks);
+    for (Queue queue : fleet.rows(FleetTable.QUEUES).values()) {
+      List<Task> own =
+          tasks.stream().filter(task -> task.getQueue().equals(queue.getName())).toList();
+      assertThat(queue.getPausedTasks())
+          .isEqualTo(
+              own.stream().filter(task -> task.hasPause() && !TaskPhase.isGranted(task)).count());
+      assertThat(queue.getVersionsList().stream().mapToLong(WorkerVersion::getUnfinishedRuns).sum())
+          .isEqualTo(own.stream().filter(task -> !task.getVersion().isEmpty()).count());
+    }
     if (fleet.rows(FleetTable.JOBS).isEmpty()) {
       new SuspensionInvariants(fleet).check(tasks);
     }
@@ -148,7 +159,11 @@ public class RunInvariantsTest {
               entry.getDueWallMillis() == 0 || run.getDueWallMillis() <= entry.getDueWallMillis())
           .isTrue();
     }
-    if (Entries.isWaiting(entry) && entry.getKind() == EntryKind.ENTRY_KIND_CHILD) {
+    // A parent that has not been resumed yet may wait for a dead child.
+    Task parent = fleet.rows(FleetTable.TASKS).get(run.getSubject());
+    boolean active =
+        run.getEndedWallMillis() == 0 && (parent == null || !TaskPhase.hasFailed(parent));
+    if (Entries.isWaiting(entry) && entry.getKind() == EntryKind.ENTRY_KIND_CHILD && active) {
       assertThat(fleet.rows(FleetTable.TASKS).get(entry.getChildId()))
           .matches(child -> !TaskPhase.isFinished(child));
     }

@@ -17,6 +17,7 @@ import io.caxton.v1.ErrorReason;
 import io.caxton.v1.Grant;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.Origin;
 import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.ReceiveSignal;
 import io.caxton.v1.Record;
@@ -234,7 +235,7 @@ class RunWaitsTest extends RunFixture {
     for (int i = 0; i < 5; i++) {
       RunItem.Builder failed = step("s" + i, "x".repeat(1 << 20));
       failed.getStepBuilder().setFailure("broken");
-      send(failed);
+      send(failed.setOrigin(Origin.newBuilder().setTurn(1)));
     }
     kill(grant);
     redrive("t");

@@ -114,6 +114,7 @@ record SuspensionInvariants(FleetView fleet) {
         task,
         "can be woken",
         run.getAwaitedCount() > 0
+            || (task.hasPause() && waits.contains(WaitKeys.OPERATOR))
             || terms.getDueWallMillis() != 0
             || waits.stream().anyMatch(what -> what.matches("(budget|question|group) .*")));
     require(
@@ -141,7 +142,10 @@ record SuspensionInvariants(FleetView fleet) {
           assertThat(
                   fleet
                       .table(FleetTable.SIGNALS)
-                      .scan(HistoryKeys.buffered(run.getId()).text(entry.getName()).build())
+                      .scan(
+                          HistoryKeys.buffered(SignalStore.mailbox(run))
+                              .text(entry.getName())
+                              .build())
                       .limit(1))
               .allMatch(signal -> due != 0 && signal.getWallMillis() > due);
       case ENTRY_KIND_ANY -> entry.getMembersList().forEach(member -> cannotEnd(run, member));

@@ -25,7 +25,7 @@ class ReplicatedTextTest {
   private static final Pattern EXEMPT =
       Pattern.compile(
           "(snapshot|request|wording|task/read)/.*|.*/(?!Question)\\w+Checks|.*Exception"
-              + "|.*(Reads|RecoveryRemarks|RouteWords|AgentTroubles|WallTimes)");
+              + "|.*(Reads|Previews|RecoveryRemarks|RouteWords|AgentTroubles|WallTimes)");
 
   /** Pinned everywhere: a new use could bring validation text into a command's result. */
   private static final String VALIDATION = "new Checks()";

@@ -130,7 +130,14 @@ final class LargestRequests {
                   .contains(field.getName())) {
                 shape.append(field.getName()).append(first);
               } else if (field.getRealContainingOneof() != null
-                  || Set.of("filter", "completions", "acks", "tasks", "awaits", "suspend")
+                  || Set.of(
+                          "filter",
+                          "completions",
+                          "acks",
+                          "tasks",
+                          "awaits",
+                          "suspend",
+                          "continuation")
                       .contains(field.getName())) {
                 shape.append(field.getName());
               }

@@ -16,8 +16,10 @@ import io.caxton.server.engine.StateMemory;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.storage.FreeSpace;
 import io.caxton.state.Commands;
+import io.caxton.state.StateMachine;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.frame.Audit;
+import io.caxton.state.limit.Limits;
 import io.caxton.v1.CallPolicy;
 import io.caxton.v1.Command;
 import io.caxton.v1.Policies;
@@ -107,7 +109,8 @@ class CallPolicyTableTest {
     var schema = ((ProtoMethodDescriptorSupplier) call.getSchemaDescriptor()).getMethodDescriptor();
     AccessRules.Rule rule = AccessRules.of(schema).orElseThrow();
     Message request = filled((Message) call.parseRequest(InputStream.nullInputStream()), "");
-    String fleet = rule.of(request, rule.toOpen(), () -> null).fleet();
+    String fleet =
+        rule.of(request, rule.toOpen(), () -> new StateMachine(Limits.BUILT_IN).freeze()).fleet();
     return " "
         + rule.permission()
         + when(!fleet.isEmpty(), "in=" + fleet)

@@ -131,6 +131,16 @@ public final class RandomHistory {
     if (runs && state.header().getFeatureLevel() >= FeatureLevel.TENANTS) {
       RandomQuotas.vary(command, random, this);
     }
+    RandomRepairs repairs = new RandomRepairs(random, state);
+    if (runs && repairs.areSupported() && random.nextBoolean()) {
+      if (random.nextInt(20) == 0) {
+        return TestReplica.command(repairs.next());
+      }
+      repairs.vary(
+          command.getFieldBuilder(
+              Command.getDescriptor().findFieldByNumber(command.getRequestCase().getNumber())),
+          queueName());
+    }
     Command made = command.build();
     if (io.caxton.state.Commands.call(made).getSessionId() != 0) {
       made = made.toBuilder().setFingerprint(Fingerprint.of(made)).build();

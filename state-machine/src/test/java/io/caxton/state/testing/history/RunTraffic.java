@@ -67,6 +67,13 @@ public record RunTraffic(Random random, State state) {
 
   /** Returns the requests of the next record, without their {@code call}. */
   public List<Message.Builder> next() {
+    RandomRepairs repairs = new RandomRepairs(random, state);
+    return repairs.areSupported() && random.nextInt(10) == 0
+        ? List.of(repairs.next())
+        : ordinary().stream().map(request -> repairs.vary(request, QUEUE)).toList();
+  }
+
+  private List<Message.Builder> ordinary() {
     if (state.agent("", WORKER).isEmpty()) {
       return List.of(
           RegisterAgentRequest.newBuilder().setAgentId(WORKER).setLeaseMillis(3_600_000),

@@ -1,0 +1,106 @@
+package io.caxton.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.caxton.client.agent.EffectFailed;
+import io.caxton.client.agent.FinalFailure;
+import io.caxton.client.durable.ChildFailed;
+import io.caxton.client.durable.DurableRun;
+import io.caxton.client.durable.RunFailed;
+import io.caxton.client.durable.RunHandle;
+import io.caxton.client.durable.Worker;
+import io.caxton.v1.RepairedEntry;
+import io.caxton.v1.Task;
+import org.junit.jupiter.api.Test;
+
+class ResumeRunsTest extends WorkflowTestBase {
+  private volatile boolean down = true;
+
+  private String call(DurableRun run, String key, boolean reliable) {
+    return run.effect(
+        key,
+        String.class,
+        call -> {
+          if (down && !reliable) {
+            throw new FinalFailure("down");
+          }
+          return note(key);
+        });
+  }
+
+  @Test
+  void shouldResumeThroughAChildAndKeepAHandledFailure() throws Exception {
+    serve(CHILD, (run, input) -> call(run, "mail", false));
+    RunHandle<String> handle =
+        start(
+            (run, input) -> {
+              try {
+                call(run, "card", false);
+              } catch (EffectFailed declined) {
+                call(run, "bank", true);
+              }
+              try {
+                run.call("child", CHILD, input);
+              } catch (ChildFailed failed) {
+                run.step("alert", String.class, () -> note("alert"));
+                throw new FinalFailure("gave up", failed);
+              }
+              return run.id();
+            });
+    assertThatThrownBy(() -> handle.result(PATIENCE)).isInstanceOf(RunFailed.class);
+    assertThat(handle.previewResume().getEntriesList())
+        .filteredOn(RepairedEntry::getRunsAgain)
+        .extracting(RepairedEntry::getKey)
+        .containsExactly("child", "alert", "mail");
+    down = false;
+    assertThat(handle.resume()).isTrue();
+    assertThat(handle.result(PATIENCE)).isEqualTo(handle.id());
+    assertThat(calls).containsExactly("bank", "alert", "mail");
+  }
+
+  @Test
+  void shouldPauseBetweenStepsAndInsteadOfFailing() throws Exception {
+    serve(
+        FLOW.pauseOnFailure(),
+        (run, input) -> {
+          run.step("pause", Boolean.class, () -> FLOW.handle(client, run.id()).pause());
+          run.step("next", String.class, () -> note("next"));
+          return call(run, "pay", false);
+        });
+    RunHandle<String> handle = FLOW.submit(client, "");
+    soon()
+        .until(
+            () -> client.tasks().get(handle.id()).join(),
+            task -> task.hasPause() && task.getLeaseUntilTick() == 0);
+    assertThat(calls).isEmpty();
+    handle.resume();
+    soon().until(handle::isPaused);
+    down = false;
+    handle.resume();
+    assertThat(handle.result(PATIENCE)).isEqualTo("pay");
+    assertThat(calls).containsExactly("next", "pay");
+  }
+
+  @Test
+  void shouldContinueWithDeclaredOptionsAndAVersion() throws Exception {
+    closing(
+        Worker.builder(client)
+            .version("v1")
+            .declareOptions()
+            .handle(
+                FLOW.priority(7),
+                (run, input) -> {
+                  run.untyped().say(".");
+                  String next = run.step("add", String.class, () -> input + "x");
+                  return next.length() < 3 ? run.continueAsNew(next) : next;
+                })
+            .start());
+    RunHandle<String> handle = FLOW.submit(client, "");
+    assertThat(handle.result(PATIENCE)).isEqualTo("xxx");
+    assertThat(ended(handle.id()))
+        .extracting(Task::getPriority, Task::getVersion, Task::getContinuations)
+        .containsExactly(7, "v1", 2L);
+    assertThat(ended(FLOW.without("priority").submit(client, "xx").id()).getPriority()).isZero();
+  }
+}
