@@ -238,7 +238,7 @@ def test_a_redrive_repeats_only_the_failed_tool(app, caxton_server):
 
 
 def test_a_redrive_replays_a_failure_that_the_model_has_seen(app, caxton_server):
-    log = []
+    log, repaired = [], []
 
     class TellModel(AbstractCapability):
         async def on_tool_execute_error(self, context, **_):
@@ -254,12 +254,13 @@ def test_a_redrive_replays_a_failure_that_the_model_has_seen(app, caxton_server)
     @app.task(attempts=1)
     async def ask(run) -> str:
         output = (await agent.run("go")).output
-        assert run.id != "t"
+        assert repaired
         return output
 
     with app.worker():
         with pytest.raises(RunFailed):
             ask.call_sync(id="t")
+        repaired.append(True)
         (redriven,) = caxton_server.http("tasks/redrive", selection={"task_ids": ["t"]})["results"]
         assert ask.handle(redriven["new_task_id"]).result_sync() == "failed"
     assert log == ["model", "pay", "model"]

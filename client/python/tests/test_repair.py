@@ -180,7 +180,11 @@ def test_a_pause_finishes_the_call_in_progress_and_starts_no_other(app, caxton_s
 
     @app.task(attempts=1)
     async def job(run: Run):
-        await run.step("first", lambda: calls.append(job.handle(run.id).pause_sync()))
+        async def first():
+            paused = await job.handle(run.id).pause()
+            await run.effect("nested", lambda _: calls.append(paused))
+
+        await run.step("first", first)
         await getattr(run, kind)("second", lambda *_: calls.append("second"))
 
     with app.worker():
@@ -227,7 +231,12 @@ def test_declared_options_apply_to_other_callers(app):
     served, attempts = App(app.client, declare_options=True), []
     app.client.budgets.put_sync("team", "runs", 100)
 
-    @served.task(attempts=1, ordering_key="one", charges=[Charge("team", "runs", 10)])
+    @served.task(
+        attempts=1,
+        ordering_key="one",
+        labels={"method": "card"},
+        charges=[Charge("team", "runs", 10)],
+    )
     async def job(run: Run):
         attempts.append((run.attempt, run.ordering_key))
         raise OSError("always")
@@ -292,3 +301,67 @@ def test_a_continuation_keeps_signals_and_output(app):
     assert not handle.signal_sync("next", 0, id="0")
     assert (len(keys), len(handle.history_sync())) == (9, 2)
     assert "".join(map(str, handle.follow_sync())) == "!!!"
+
+
+def test_a_fallback_is_not_taken_for_the_next_item_of_a_batch(app):
+    provider = Provider("pay-11", "pay-21")
+
+    @app.task
+    async def order(run: Run):
+        async def invoice():
+            try:
+                await provider(run, "pay-11")
+            except EffectFailed:
+                await provider(run, "pay-12")
+
+        raise_later = await run.start_effect("pay-21", lambda _: 1 / (not provider.down))
+        await invoice()
+        await raise_later
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert provider.calls == ["pay-12"]
+
+
+def test_a_child_is_resumed_when_its_waiting_parent_raises_the_failure(app):
+    provider = Provider("pay")
+
+    @app.task
+    async def pay(run: Run):
+        await provider(run, "pay")
+
+    @app.task
+    async def order(run: Run):
+        await run.all("both", await run.start("p", pay), await run.start_signal("go"))
+
+    with app.worker():
+        handle = order.submit_sync()
+        until(lambda: app.client.runs.resume_sync(queue="pay").rejected)
+        provider.down.clear()
+        handle.signal_sync("go")
+        handle.result_sync(30)
+    assert provider.calls == ["pay"]
+
+
+def test_a_wait_that_the_failure_cancelled_waits_again(app):
+    provider = Provider("pay")
+
+    @app.task
+    async def order(run: Run) -> str:
+        receipt = await run.start_signal("receipt")
+        try:
+            await provider(run, "pay")
+        except EffectFailed:
+            await receipt.cancel()
+            raise
+        return await receipt
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        handle.resume_sync()
+        handle.signal_sync("receipt", "r1")
+        assert handle.result_sync(30) == "r1"

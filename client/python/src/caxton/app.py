@@ -51,7 +51,7 @@ class App:
             raise TypeError("use App() or App(Client(addresses, fleet=...))")
         self.client = client or Client()
         self._declares_options = declare_options
-        self._declared: dict[str, list[Message]] = {}
+        self._declared: dict[str, Message] = {}
         self._queues: dict[str, Served] = {}
         # Each starts with a worker, and returns the function that stops it.
         self._services: list[Callable[[Worker], Awaitable[Callable[[], Awaitable[None]]]]] = []
@@ -184,13 +184,14 @@ class App:
                 log.warning("the worker is waiting for the cluster: %s", error)
                 time.sleep(2)
 
-    def _declare(self, function: Function[Any, Any]) -> None:
+    def _declare(self, function: Function[Any, Any], keyed: bool = False) -> None:
         options = function._template
         if not self._declares_options:
-            method = [label for label in options.labels if label.key == "method"]
+            method = [label for label in options.labels if keyed and label.key == "method"]
             options = pb.NewTask(pause_on_failure=options.pause_on_failure, labels=method)
         if self._declares_options or options.pause_on_failure:
-            self._declared.setdefault(function.name, []).append(options)
+            declared = self._declared.setdefault(function.name, pb.WorkerDeclaration(keyed=keyed))
+            declared.functions.append(options)
 
     def _serve(
         self,

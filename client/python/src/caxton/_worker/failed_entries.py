@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 
 from caxton._protocol import Message, pb
-from caxton.errors import OperationFailed
+from caxton.errors import FinalFailure, OperationFailed
 
 _EXCEPTIONS_MAX = 100
 # A program can raise these exceptions itself, with any key.
@@ -23,4 +23,6 @@ def failed_entries(error: BaseException, read: Mapping[str, int]) -> list[Messag
             errors += (member for member in members if isinstance(member, BaseException))
         elif each.__cause__:
             errors.append(each.__cause__)
+        elif isinstance(each, FinalFailure) and each.__context__:
+            errors.append(each.__context__)
     return entries

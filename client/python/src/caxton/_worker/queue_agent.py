@@ -51,13 +51,13 @@ class QueueAgent:
             lease_millis=millis(worker.lease),
             instance=f"{socket.gethostname()} pid {os.getpid()}",
         )
-        functions = worker._app._declared.get(self._queue, [])
+        if declared := worker._app._declared.get(self._queue):
+            request.worker.CopyFrom(declared)
         request.worker.queue, request.worker.version = self._queue, worker.version
-        request.worker.functions.extend(functions)
         try:
             epoch = (await self._transport.call("RegisterAgent", request)).agent.epoch
         except CaxtonError as error:
-            if error.reason != "UNSUPPORTED" or functions or worker.version:
+            if error.reason != "UNSUPPORTED" or declared or worker.version:
                 raise
             request.ClearField("worker")
             epoch = (await self._transport.call("RegisterAgent", request)).agent.epoch

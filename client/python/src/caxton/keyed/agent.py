@@ -85,7 +85,7 @@ class KeyedAgent(Generic[S]):
                     self.name, self._handle, blocking=self._blocks, concurrency=self._concurrency
                 )
             self._methods[method.name] = handler, method
-            self._app._declare(method._function)
+            self._app._declare(method._function, keyed=True)
             return method
 
         return define if f is None else define(f)

@@ -23,6 +23,7 @@ public final class Generations {
     // The backup may itself have been taken while the effects of an earlier restore were in doubt.
     progress.restoreTerms(
         terms.toBuilder()
+            .setBackupWallMillis(terms.getPaused() ? progress.wallMillis() : 0)
             .setUnknownEffects(
                 terms.getUnknownEffects() || progress.restoreTerms().getUnknownEffects())
             .build());

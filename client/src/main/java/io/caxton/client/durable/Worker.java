@@ -268,6 +268,7 @@ public final class Worker implements AutoCloseable {
           WorkerDeclaration.newBuilder()
               .setQueue(queue)
               .setVersion(version)
+              .setKeyed(served.handler() instanceof KeyedDispatcher)
               .addAllFunctions(
                   workflows.stream()
                       .filter(each -> each.name().equals(queue))

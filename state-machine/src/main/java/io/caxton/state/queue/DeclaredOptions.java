@@ -47,7 +47,7 @@ public final class DeclaredOptions {
       return Optional.empty();
     }
     return queue.versions.functions().stream()
-        .filter(function -> isFor(function, task))
+        .filter(function -> !queue.versions.isKeyed() || isFor(function, task))
         .findFirst()
         .map(function -> merge(now, function, task));
   }

@@ -126,6 +126,12 @@ public final class QueueStore {
     gates.clear(queue.gate());
     FleetQueues.of(fleet).remove(queue.name());
     fleet.queues().remove(queue.name());
+    if (queue.versions.isInUse()) {
+      // Workers declare only once, and their functions must not become free of charge.
+      QueueState empty = begin(fleet, queue.name());
+      empty.versions.copyFrom(queue.versions);
+      settle(empty);
+    }
   }
 
   /** Sets the queue's defaults; what it may grant now is told. */

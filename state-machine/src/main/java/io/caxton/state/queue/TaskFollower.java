@@ -2,6 +2,7 @@ package io.caxton.state.queue;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.v1.Agent;
+import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.Task;
 import java.util.Optional;
 
@@ -26,6 +27,14 @@ public interface TaskFollower {
 
   /** This task was submitted in place of a dead letter. */
   default void redriven(Fleet fleet, Task task) {}
+
+  /**
+   * Whether the task must pause instead of dying of this failure, because this follower then
+   * resumes it.
+   */
+  default boolean resumesAfter(Fleet fleet, Task task, FailedAttempt failure) {
+    return false;
+  }
 
   /** Whether a parent would learn of this task's failure. */
   default boolean reportsToParent(Fleet fleet, Task task) {

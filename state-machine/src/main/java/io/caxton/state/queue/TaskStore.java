@@ -103,9 +103,31 @@ public final class TaskStore {
     if (declared.isPresent()) {
       // A single write cannot change the ordering key.
       index.write(queue, task, null);
-      index.write(queue, null, declared.get());
+      index.write(
+          queue,
+          null,
+          task.getOrderingKey().equals(declared.get().getOrderingKey())
+              ? declared.get()
+              : behindHolder(queue, declared.get()));
     }
     return declared.isPresent();
+  }
+
+  /**
+   * A later task may already have started under the key. The run's id must not depend on the new
+   * place in line.
+   */
+  private Task behindHolder(QueueState queue, Task task) {
+    Task holder = queue.fleet().tasks().first(TaskKeys.lane(task).build());
+    Task.Builder placed = task.toBuilder().setOriginWallMillis(TaskMaker.origin(task));
+    if (holder != null
+        && holder.getAttempt() > 0
+        && holder.getSubmittedPosition() >= task.getSubmittedPosition()) {
+      placed
+          .setSubmittedPosition(holder.getSubmittedPosition())
+          .setSubmittedIndex(Math.max(task.getSubmittedIndex(), holder.getSubmittedIndex() + 1));
+    }
+    return placed.build();
   }
 
   private void countSubmitted(QueueState queue) {

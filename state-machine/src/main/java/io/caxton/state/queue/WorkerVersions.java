@@ -55,6 +55,20 @@ public final class WorkerVersions {
     return get(current).getFunctionsList();
   }
 
+  boolean isKeyed() {
+    return get(current).getKeyed();
+  }
+
+  /** Whether running workers rely on a version or on options. */
+  boolean isInUse() {
+    return hasWorkers() && !(current.isEmpty() && functions().isEmpty());
+  }
+
+  void copyFrom(WorkerVersions other) {
+    byName.putAll(other.byName);
+    current = other.current;
+  }
+
   void declare(WorkerDeclaration worker) {
     if (byName.size() > REMEMBERED_MAX) {
       all().stream()
@@ -67,7 +81,10 @@ public final class WorkerVersions {
     }
     change(
         worker.getVersion(),
-        row -> row.clearFunctions().addAllFunctions(worker.getFunctionsList()));
+        row ->
+            row.clearFunctions()
+                .addAllFunctions(worker.getFunctionsList())
+                .setKeyed(worker.getKeyed()));
   }
 
   /** Returns whether other workers than before may start runs. */

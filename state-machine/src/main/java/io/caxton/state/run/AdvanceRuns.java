@@ -120,6 +120,8 @@ final class AdvanceRuns {
         task != null
             && !TaskPhase.isFinished(task)
             && task.getFence() == item.getFence()
+            // The result may be based on entries that a restore has lost.
+            && !replica.progress().isFenceBeforeRestore(item.getFence())
             && task.getAgentId().equals(agent.getId())
             && task.getAgentEpoch() == agent.getEpoch();
     if (!unclaimed) {
@@ -235,7 +237,10 @@ final class AdvanceRuns {
     if (task == null || !TaskPhase.isGranted(task)) {
       return dispatch(fleet, run, agent, item);
     }
-    if (task.hasPause() && item.hasBegin() && !isRepeat(fleet, run, item)) {
+    // A nested effect is part of a call in progress.
+    boolean nested =
+        item.hasOrigin() ? item.getOrigin().getScopeLength() > 0 : item.getKey().contains("/");
+    if (task.hasPause() && item.hasBegin() && !nested && !isRepeat(fleet, run, item)) {
       waits.add(fleet, task.getId(), WaitKeys.OPERATOR, 0);
       return RunResult.newBuilder().setWaitsFor(WaitKeys.OPERATOR);
     }

@@ -7,7 +7,6 @@ import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which recorded failures a resume retries. The failure that ended the run is retried
@@ -36,6 +36,7 @@ final class RepairPlan {
   enum Verdict {
     RETRY,
     REPEAT_STEP,
+    WAIT_AGAIN,
     UNKNOWN,
     KEEP_HANDLED,
     KEEP_ACTED_ON,
@@ -59,13 +60,21 @@ final class RepairPlan {
     this.outline = outline;
     this.forced = forced;
     this.hasChild = hasChild;
+    plan("", fatal(last));
+  }
+
+  /**
+   * The keys of the failures that ended the handler, each with the outcome after which it read
+   * them.
+   */
+  static Map<String, Long> fatal(FailedAttempt last) {
     Map<String, Long> fatal =
-        last.getEntriesCount() == 0 ? namedIn(last.getMessage()) : new HashMap<>();
+        last.getEntriesCount() == 0 ? namedIn(last.getMessage()) : new LinkedHashMap<>();
     last.getEntriesList()
         .forEach(
             entry ->
                 fatal.put(entry.getKey(), entry.getSeen() > 0 ? entry.getSeen() : Long.MIN_VALUE));
-    plan("", fatal);
+    return fatal;
   }
 
   static boolean matches(List<String> patterns, String key) {
@@ -152,14 +161,27 @@ final class RepairPlan {
                 && other.entry().getTruncated()
                 && earlier.contains(other.shape())
                 && !other.numbers().equals(numbers);
+    List<Item> cancelled =
+        items.stream()
+            .filter(
+                other ->
+                    other.entry().getCancelled()
+                        && other.rank() > read
+                        && other.seen() < read
+                        && other.entry().getKind() != EntryKind.ENTRY_KIND_CLEANUP)
+            .toList();
     Optional<Item> reaction =
-        later.stream().filter(outline::hasActed).filter(nextItem.negate()).findFirst();
+        Stream.concat(
+                later.stream().filter(outline::hasActed).filter(nextItem.negate()),
+                cancelled.stream().filter(other -> !other.entry().getChildId().isEmpty()))
+            .findFirst();
     if (reaction.isPresent()) {
       decide(failure, Verdict.KEEP_ACTED_ON, reaction.get().key());
       return false;
     }
     decide(failure, Verdict.RETRY, "");
-    if (concurrent && numbers.size() == 1) {
+    cancelled.forEach(wait -> decide(wait, Verdict.WAIT_AGAIN, failure.key()));
+    if (concurrent && !numbers.isEmpty()) {
       batches.add(failure.shape());
     }
     if (later.stream().noneMatch(outline::hasActed)) {
@@ -176,20 +198,24 @@ final class RepairPlan {
 
   /** Returns the rank of the first failure that is retried. */
   private long planOthers(List<Item> items, Set<String> batches) {
-    Map<String, Item> lastOfShape = new LinkedHashMap<>();
-    items.stream()
-        .filter(this::mayBeReaction)
-        .sorted(Comparator.comparingLong(Item::seen).reversed())
-        .forEachOrdered(item -> lastOfShape.putIfAbsent(item.shape(), item));
+    // A later call that has succeeded may be a fallback, even if its key looks like the next
+    // item's.
+    Optional<Item> last =
+        items.stream().filter(this::mayBeReaction).max(Comparator.comparingLong(Item::seen));
+    Optional<Item> lastBeyondBatch =
+        items.stream()
+            .filter(this::mayBeReaction)
+            .filter(
+                item ->
+                    !(batches.contains(item.shape())
+                        && isFailure(item.entry())
+                        && !outline.hasActed(item)))
+            .max(Comparator.comparingLong(Item::seen));
     long first = Long.MAX_VALUE;
     for (Item failure : items) {
       if (isFailure(failure.entry()) && !decisions.containsKey(failure.key())) {
         Optional<Item> later =
-            lastOfShape.values().stream()
-                .filter(
-                    other ->
-                        !(other.shape().equals(failure.shape()) && batches.contains(other.shape())))
-                .findFirst()
+            (batches.contains(failure.shape()) ? lastBeyondBatch : last)
                 .filter(other -> other.seen() >= failure.rank());
         decide(
             failure,

@@ -97,6 +97,12 @@ public final class RepairPreviews {
         RepairedEntry.newBuilder().setKey(entry.getKey()).setKind(Entries.kindName(entry));
     return switch (decision.verdict()) {
       case RETRY -> line.setRunsAgain(true).setReason("it gets new tries");
+      case WAIT_AGAIN ->
+          line.setRunsAgain(true)
+              .setReason(
+                  "it was cancelled after the failure of '"
+                      + decision.because()
+                      + "', and waits again");
       case UNKNOWN ->
           line.setRunsAgain(true)
               .setReason("its outcome is unknown, so its policy decides whether it is repeated");
@@ -108,7 +114,9 @@ public final class RepairPreviews {
                       + "', and runs again if the handler reaches it");
       case KEEP_HANDLED ->
           line.setReason(
-              "the handler continued after this failure, as far as '" + decision.because() + "'");
+              "the handler continued after this failure, as far as '"
+                  + decision.because()
+                  + "'; it is retried only if it turns out to end the run");
       case KEEP_ACTED_ON ->
           line.setReason(
               "it ended the run and will do so again, because '"

@@ -8,13 +8,18 @@ import io.caxton.state.table.IndexKey;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,17 +30,17 @@ final class RunFamily {
 
   /**
    * The failed ancestors that must wait for a resumed child again, or why the child must not run.
+   * An {@code undecided} run has yet to handle or raise the failure.
    */
-  record Ancestors(List<Task> reopened, String objection) {}
+  record Ancestors(List<Task> reopened, String objection, Optional<StoredRun> undecided) {}
 
   private final FleetRows fleet;
   private final Function<String, RunHistory> histories;
   private final LongConsumer onRead;
   private final List<String> forced;
 
-  // The children of one parent usually follow each other.
-  private String plannedId = "";
-  private RepairPlan planned;
+  /** By task id, because a parent can have thousands of children. */
+  private final Map<String, Set<String>> retried = new HashMap<>();
 
   RunFamily(
       FleetRows fleet,
@@ -108,52 +113,69 @@ final class RunFamily {
     List<Task> reopened = new ArrayList<>();
     Task child = failed;
     for (int i = 0;
-        i < GENERATIONS_MAX && TaskPhase.isDeadLetter(child) && !child.getParentRunId().isEmpty();
+        i < GENERATIONS_MAX && TaskPhase.hasFailed(child) && !child.getParentRunId().isEmpty();
         i++) {
       RunHistory history = histories.apply(child.getParentRunId());
       String key = child.getParentKey();
       RecordedEffect entry = history.find(key).orElse(RecordedEffect.getDefaultInstance());
       Task parent = task(history.run().getSubject());
-      String objection = "";
-      if (parent == null
-          || !parent.getRunId().equals(child.getParentRunId())
-          || (TaskPhase.isFinished(parent) && !TaskPhase.isDeadLetter(parent))) {
-        if (!child.getReportedToParent()
-            && entry.getEndedWallMillis() >= history.run().getEndedWallMillis()) {
-          break;
-        }
-        objection = "has ended without it";
-      } else if (!Entries.isWaiting(entry)) {
-        if (!TaskPhase.hasFailed(parent)) {
-          objection = "is still unfinished and may handle the failure";
-        } else if (retries(parent, key)) {
+      boolean ended =
+          parent == null
+              || !parent.getRunId().equals(child.getParentRunId())
+              || (TaskPhase.isFinished(parent) && !TaskPhase.isDeadLetter(parent));
+      if (!ended
+          && (Entries.isWaiting(entry) || (TaskPhase.hasFailed(parent) && retries(parent, key)))) {
+        if (!Entries.isWaiting(entry)) {
           reopened.add(parent);
-        } else {
-          objection = "has acted on the failure";
         }
+        child = parent;
+        continue;
       }
-      if (!objection.isEmpty()) {
-        return new Ancestors(
-            reopened,
-            entry.getDetached() || RepairPlan.matches(forced, key)
-                ? ""
-                : "is not resumed, because the run that started '"
-                    + key
-                    + "' "
-                    + objection
-                    + "; to run it anyway, resume it with --retry "
-                    + key);
+      boolean reported =
+          child.getReportedToParent()
+              || (Entries.isSettled(entry)
+                  && entry.getEndedWallMillis() < history.run().getEndedWallMillis());
+      if (entry.getDetached() || RepairPlan.matches(forced, key) || (ended && !reported)) {
+        break;
       }
-      child = parent;
+      if (ended || TaskPhase.hasFailed(parent)) {
+        return rejection(history.run().getSubject(), key, ended ? "has ended without it" : "has acted on the failure", Optional.empty());
+      }
+      return rejection(parent.getId(), key, "may still handle the failure, and will resume it if it does not",
+          Optional.of(history.run()));
     }
-    return new Ancestors(reopened, "");
+    // Only the members of a run's group have both.
+    if (TaskPhase.isDeadLetter(child)
+        && !child.getGroupId().isEmpty()
+        && child.getOriginWallMillis() != 0) {
+      String key = child.getGroupId().substring(child.getGroupId().indexOf('/') + 1);
+      if (!RepairPlan.matches(forced, key)) {
+        return rejection("", key, "has counted the failure in that group", Optional.empty());
+      }
+    }
+    return new Ancestors(reopened, "", Optional.empty());
+  }
+
+  private static Ancestors rejection(String parentId, String key, String why, Optional<StoredRun> undecided) {
+    return new Ancestors(
+        List.of(),
+        "is not resumed, because the run " + (parentId.isEmpty() ? "" : parentId + ' ') + "that started '" + key + "' "
+            + why
+            + "; to run it anyway, resume it with --retry "
+            + key,
+        undecided);
   }
 
   private boolean retries(Task parent, String key) {
-    if (!plannedId.equals(parent.getId())) {
-      plannedId = parent.getId();
-      planned = plan(parent);
-    }
-    return planned.retries(key);
+    return retried
+        .computeIfAbsent(
+            parent.getId(),
+            unused -> {
+              RepairPlan plan = plan(parent);
+              return plan.decisions.keySet().stream()
+                  .filter(plan::retries)
+                  .collect(Collectors.toSet());
+            })
+        .contains(key);
   }
 }

@@ -81,6 +81,13 @@ public final class RunRepairs implements TaskFollower {
     if (TaskPhase.hasFailed(task)) {
       RunFamily.Ancestors ancestors = selected.ancestors(task);
       if (!ancestors.objection().isEmpty()) {
+        ancestors
+            .undecided()
+            .ifPresent(
+                run ->
+                    runs.rows.put(
+                        fleet,
+                        run.toBuilder().setResumedPosition(replica.progress().position()).build()));
         return Optional.of(Refusals.inUse("task", task.getId(), ancestors.objection()));
       }
       // A parent that stays dead still records the child's result, for its own resume.
@@ -88,6 +95,7 @@ public final class RunRepairs implements TaskFollower {
           .reopened()
           .forEach(parent -> reopen(fleet, parent.getRunId(), selected.plan(parent), selected));
       revive(fleet, task, index, selected, false);
+      noteResume(fleet, task);
     } else if (task.hasPause()) {
       unpause(fleet, task);
     }
@@ -126,6 +134,52 @@ public final class RunRepairs implements TaskFollower {
     return parent != null
         && parent.getEndedOrder() == 0
         && !runs.effects.find(fleet, parent.getId(), task.getParentKey()).getDetached();
+  }
+
+  private void noteResume(Fleet fleet, Task task) {
+    if (!task.getRunId().isEmpty()) {
+      runs.rows.put(
+          fleet,
+          runs.rows.get(fleet, task.getRunId()).toBuilder()
+              .setResumedPosition(replica.progress().position())
+              .build());
+    }
+  }
+
+  /**
+   * A handler may raise the failures that it has collected one by one, or long after the operator's
+   * resume.
+   */
+  @Override
+  public boolean resumesAfter(Fleet fleet, Task task, FailedAttempt failure) {
+    StoredRun run =
+        task.getRunId().isEmpty() || task.hasPause() ? null : runs.rows.get(fleet, task.getRunId());
+    if (run == null || run.getResumedPosition() == 0) {
+      return false;
+    }
+    List<String> old =
+        RepairPlan.fatal(failure).keySet().stream()
+            .filter(
+                key -> {
+                  RecordedEffect entry = runs.effects.find(fleet, run.getId(), key);
+                  return entry != null
+                      && entry.getEndedPosition() < run.getResumedPosition()
+                      && (entry.getFailures() > 0 || !Entries.isCall(entry));
+                })
+            .toList();
+    RunFamily family = family(fleet, List.of());
+    if (old.isEmpty() || old.stream().noneMatch(family.plan(run.getId(), failure)::retries)) {
+      return false;
+    }
+    replica.afterwards(
+        () -> {
+          Task paused = fleet.tasks().get(task.getId());
+          if (paused != null && paused.hasPause()) {
+            revive(fleet, paused, 0, family, task.getResumedWithParent());
+            resumeChildrenAfterwards(fleet, run.getId(), List.of());
+          }
+        });
+    return true;
   }
 
   private RunFamily family(Fleet fleet, List<String> forced) {
@@ -189,6 +243,8 @@ public final class RunRepairs implements TaskFollower {
                 row.setState(EffectState.EFFECT_STATE_FAILED)
                     .clearResult()
                     .setSettled(DiscardEffect.DISCARDED));
+      } else if (decision.verdict() == RepairPlan.Verdict.WAIT_AGAIN) {
+        rewrite(fleet, entry, RunRepairs::waiting);
       } else if (decision.verdict() == RepairPlan.Verdict.RETRY) {
         rewrite(
             fleet,
@@ -196,12 +252,8 @@ public final class RunRepairs implements TaskFollower {
             row ->
                 Entries.isCall(entry)
                     ? row.clearFailures()
-                    : row.setState(EffectState.EFFECT_STATE_WAITING)
-                        .setChildId(family.child(runId, entry.getChildId()).orElseThrow().getId())
-                        .clearFailure()
-                        .clearOutcome()
-                        .clearEndedPosition()
-                        .clearEndedWallMillis());
+                    : waiting(row)
+                        .setChildId(family.child(runId, entry.getChildId()).orElseThrow().getId()));
       }
     }
     plan.followers.forEach(
@@ -215,6 +267,16 @@ public final class RunRepairs implements TaskFollower {
                             .clearTurn()
                             .clearInsertedAt()
                             .setRepaired(true))));
+  }
+
+  private static RecordedEffect.Builder waiting(RecordedEffect.Builder entry) {
+    return entry
+        .setState(EffectState.EFFECT_STATE_WAITING)
+        .clearCancelled()
+        .clearFailure()
+        .clearOutcome()
+        .clearEndedPosition()
+        .clearEndedWallMillis();
   }
 
   private void rewrite(
@@ -254,6 +316,7 @@ public final class RunRepairs implements TaskFollower {
               .orElse(Task.newBuilder().setState(TaskState.TASK_STATE_CANCELLED).build());
       if (TaskPhase.hasFailed(child)) {
         revive(fleet, child, entry.getIndex(), family, true);
+        noteResume(fleet, child);
         resumeChildrenAfterwards(fleet, child.getRunId(), forced);
       } else if (TaskPhase.isFinished(child)) {
         TaskOutcome outcome =

@@ -41,6 +41,8 @@ public final class RunStore implements TaskFollower {
   /** Dead letters and messages may go without a word: so often a run looks for its subject. */
   static final long LOOK_MILLIS = 86_400_000;
 
+  private static final long PAUSED_LOOK_MILLIS = 10_000;
+
   private final Replica replica;
   private final Waits waits;
   private final TaskStore tasks;
@@ -329,6 +331,13 @@ public final class RunStore implements TaskFollower {
       retention.forget(fleet, run);
     } else if (run.hasCancelledTask()) {
       continueCancellation(fleet, run.toBuilder());
+    } else if (replica.progress().restoreTerms().getPaused() && run.getAwaitedCount() > 0) {
+      // The signal that once came before this timer may be about to be sent again.
+      rows.put(
+          fleet,
+          run.toBuilder()
+              .setDueWallMillis(replica.progress().wallMillis() + PAUSED_LOOK_MILLIS)
+              .build());
     } else if (isNeeded(fleet, run)) {
       rows.put(
           fleet,

@@ -72,7 +72,10 @@ final class SignalStore {
         StoredSignal.newBuilder()
             .setRunId(mailbox(run))
             .setIndex(run.getSignals())
-            .setWallMillis(replica.progress().wallMillis())
+            .setWallMillis(
+                replica.progress().restoreTerms().getPaused()
+                    ? replica.progress().restoreTerms().getBackupWallMillis()
+                    : replica.progress().wallMillis())
             .setPosition(replica.progress().position()));
     if (run.getSignals() >= REMEMBERED_MAX) {
       Optional.ofNullable(
@@ -85,7 +88,8 @@ final class SignalStore {
   }
 
   /** Returns the signal that an entry consumed to its place in the buffer. */
-  void restore(Fleet fleet, StoredRunOrBuilder run, RecordedEffect entry) {
+  void restore(Fleet fleet, StoredRun.Builder run, RecordedEffect entry) {
+    countConsumed(run, -1);
     put(
         fleet,
         Signal.newBuilder()
@@ -137,7 +141,8 @@ final class SignalStore {
   }
 
   /** Returns its payload. */
-  ByteString consume(Fleet fleet, StoredRunOrBuilder run, StoredSignal signal) {
+  ByteString consume(Fleet fleet, StoredRun.Builder run, StoredSignal signal) {
+    countConsumed(run, 1);
     ByteString payload = signal.getPayload();
     if (signal.getSeparateBytes() > 0) {
       payload = fleet.table(FleetTable.PAYLOADS).get(id(signal)).getValue();
@@ -166,11 +171,12 @@ final class SignalStore {
 
   /** Passes the buffer and the remembered ids to the task's next run, without copying them. */
   void handOver(Fleet fleet, StoredRun.Builder from, StoredRun.Builder to) {
-    long buffered = buffered(fleet, from).count();
-    replica.work().add(buffered * WaitEvaluation.LOOKUP_BYTES);
-    to.setMailbox(mailbox(from))
-        .setSignals(from.getSignals())
-        .setEarlierSignals((int) (from.getSignals() - buffered));
+    int consumed = from.getEarlierSignals() + from.getConsumedSignals();
+    if (from.getMailbox().isEmpty()) {
+      consumed = from.getSignals() - (int) buffered(fleet, from).count();
+      replica.work().add((long) from.getSignals() * WaitEvaluation.LOOKUP_BYTES);
+    }
+    to.setMailbox(mailbox(from)).setSignals(from.getSignals()).setEarlierSignals(consumed);
     from.clearSignals().clearEarlierSignals();
   }
 
@@ -181,5 +187,11 @@ final class SignalStore {
         .freeze()
         .keys(prefix, prefix, IndexKey.after(prefix), false)
         .mapToInt(key -> (int) IndexKey.numberFromEnd(key, 0));
+  }
+
+  private static void countConsumed(StoredRun.Builder run, int more) {
+    if (!run.getMailbox().isEmpty()) {
+      run.setConsumedSignals(run.getConsumedSignals() + more);
+    }
   }
 }

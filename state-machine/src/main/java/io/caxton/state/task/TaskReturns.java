@@ -61,6 +61,25 @@ public final class TaskReturns {
     return returned;
   }
 
+  /**
+   * A grant can end before the lease of its crashed agent does. A live agent renews after a third
+   * of its lease.
+   */
+  void grantExpired(QueueState queue, Task task) {
+    Agent agent = queue.fleet().agents().get(task.getAgentId());
+    FailureCause cause = Leases.cause(task);
+    boolean silent =
+        agent != null
+            && agent.getLeaseUntilTick() - replica.progress().tick()
+                < agent.getLeaseMillis() * 3L / 5;
+    if (cause == FailureCause.LEASE_ENDED || (cause == FailureCause.ATTEMPT_TIMEOUT && silent)) {
+      chargeLoss(
+          queue, task, cause, FleetTasks.of(queue.fleet()).at(task.getAgentId()).runningTasks());
+    } else {
+      charge(queue, task, cause, "", false);
+    }
+  }
+
   private TaskState chargeLoss(QueueState queue, Task task, FailureCause cause, int lost) {
     if (!replica.progress().hasSafeguards() || !queue.isRun(task)) {
       return charge(queue, task, cause, "", false);
@@ -236,7 +255,11 @@ public final class TaskReturns {
   }
 
   private TaskState die(QueueState queue, Task before, Task.Builder after, int charged) {
-    if (before.getPauseOnFailure()) {
+    after.setReportedToParent(
+        tasks.followers().stream().anyMatch(each -> each.reportsToParent(queue.fleet(), before)));
+    FailedAttempt last = after.getFailures(after.getFailuresCount() - 1);
+    if (tasks.followers().stream().anyMatch(each -> each.resumesAfter(queue.fleet(), before, last))
+        || before.getPauseOnFailure()) {
       return put(
           queue,
           before,
@@ -248,8 +271,7 @@ public final class TaskReturns {
               .setPause(
                   TaskPause.newBuilder().setAfterFailure(true).setTick(replica.progress().tick())));
     }
-    after.setReportedToParent(
-        tasks.followers().stream().anyMatch(each -> each.reportsToParent(queue.fleet(), before)));
+
     return put(
         queue,
         before,

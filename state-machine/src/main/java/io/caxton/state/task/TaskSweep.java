@@ -47,7 +47,7 @@ final class TaskSweep {
       return false;
     }
     Task task = task(grants.first());
-    returns.charge(queue(grants.first().fleet(), task), task, Leases.cause(task), "", false);
+    returns.grantExpired(queue(grants.first().fleet(), task), task);
     return true;
   }
 

@@ -6,6 +6,7 @@ import io.caxton.state.Generations;
 import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.EffectState;
+import io.caxton.v1.ReceiveSignal;
 import io.caxton.v1.RestoreTerms;
 import io.caxton.v1.ResumeClusterRequest;
 import org.junit.jupiter.api.Test;
@@ -52,5 +53,21 @@ class RestoredRunsTest extends RunFixture {
     replica.submit("new");
     resumes();
     assertThat(send(begin("pay")).getBegun()).isTrue();
+  }
+
+  @Test
+  void shouldLetASignalThatIsSentAgainPrecedeItsTimeout() {
+    suspend(
+        item("go").setReceive(ReceiveSignal.newBuilder().setName("go").setTimeoutMillis(1_000)));
+    restore(RestoreTerms.newBuilder().setPaused(true));
+    replica.pass(60_000);
+    signal("s", "yes");
+    assertThat(result("go")).isEqualTo("yes");
+  }
+
+  @Test
+  void shouldRejectALateResultFromBeforeTheRestore() {
+    restore(RestoreTerms.newBuilder());
+    assertThat(send(step("s", "stale"), true).hasRefusal()).isTrue();
   }
 }

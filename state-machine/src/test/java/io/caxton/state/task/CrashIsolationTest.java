@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CrashIsolationTest {
   private final TestReplica replica = new TestReplica();
+  private int leaseMillis;
 
   /** The process dies whenever it is granted the culprit. Otherwise it completes what it has. */
   @ParameterizedTest
@@ -60,10 +61,17 @@ class CrashIsolationTest {
     assertThat(replica.task("once").getState()).isEqualTo(TaskState.TASK_STATE_DEAD);
   }
 
+  @Test
+  void shouldIsolateRunsWhoseLeasesEndBeforeTheirAgentsDoes() {
+    leaseMillis = 60_000;
+    shouldFailOnlyTheRunThatCrashesItsWorker(20, 0, "healthy");
+  }
+
   private void submit(String id, String queue, int attempts) {
     replica.submit(
         NewTask.newBuilder()
             .setId(id)
+            .setLeaseMillis(10_500)
             .setQueue(queue)
             .setRetry(RetryPolicy.newBuilder().setAttemptsMax(attempts)));
   }
@@ -81,6 +89,7 @@ class CrashIsolationTest {
                             RegisterAgentRequest.newBuilder()
                                 .setAgentId(queue)
                                 .setInstance("process")
+                                .setLeaseMillis(leaseMillis)
                                 .setWorker(WorkerDeclaration.newBuilder().setQueue(queue))))
                 .getRegisterAgent()
                 .getAgent();
