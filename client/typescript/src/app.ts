@@ -3,6 +3,8 @@ import { checkSchema, type Schema } from "./codec.js";
 import { DurableFunction, type TaskOptions } from "./function.js";
 import { describe, warn } from "./failures.js";
 import { Latch } from "./latch.js";
+import { checkFlag, checkOptions } from "./options.js";
+import type { Init, pb } from "./protocol/index.js";
 import { invoke } from "./run/invoke.js";
 import type { Run } from "./run/run.js";
 import { isTransient } from "./transport/status.js";
@@ -24,13 +26,32 @@ export interface HandlerOptions<In, Out, Given = In> extends RemoteOptions<Out> 
   concurrency?: number;
 }
 
+export interface AppOptions {
+  /** Applies a function's options whoever submits it, even from the CLI. */
+  declareOptions?: boolean;
+}
+
 /** Defines durable functions and serves them. Creating an app does not contact the cluster. */
 export class App {
+  client: Client;
+  /** @internal */
+  readonly declaresOptions: boolean;
   readonly #queues = new Map<string, Served>();
 
-  constructor(public client: Client = new Client()) {
+  constructor(client?: Client, options?: AppOptions);
+  constructor(options: AppOptions);
+  constructor(client: Client | AppOptions = new Client(), options: AppOptions = {}) {
+    if (
+      !(client instanceof Client) &&
+      client?.constructor === Object &&
+      !("addresses" in client || "fleet" in client)
+    )
+      [client, options] = [new Client(), client];
     if (!(client instanceof Client))
       throw new TypeError("use new App() or new App(new Client({ addresses, fleet }))");
+    checkOptions(options, ["declareOptions"]);
+    this.client = client;
+    this.declaresOptions = checkFlag("declareOptions", options.declareOptions);
   }
 
   /** Defines a durable function. Its handler takes a run and at most one input. */
@@ -54,6 +75,7 @@ export class App {
     checkSchema("input", input);
     const defined = this.remote<In, Out>(name, options);
     this.register(name, (run) => invoke(run, input, (value) => handler(run, value)), concurrency);
+    this.declare(name, defined.declaration);
     return defined;
   }
 
@@ -97,12 +119,18 @@ export class App {
   }
 
   /** @internal */
+  declare(queue: string, options?: Init<pb.NewTask>): void {
+    if (options) this.#queues.get(queue)!.functions.push(options);
+  }
+
+  /** @internal */
   register(queue: string, handler: QueueHandler, concurrency?: number): void {
     if (this.#queues.has(queue))
       throw new Error(`the app already has a handler for '${queue}'; choose another name`);
     this.#queues.set(queue, {
       queue,
       handler,
+      functions: [],
       concurrency: concurrency === undefined ? 0 : checkConcurrency(concurrency),
     });
   }

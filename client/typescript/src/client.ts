@@ -1,6 +1,7 @@
 import { Documents } from "./documents.js";
 import * as environment from "./environment.js";
 import { checkOptions } from "./options.js";
+import { Runs } from "./runs.js";
 import { Schedules } from "./schedules.js";
 import { type Duration, millis } from "./time.js";
 import { secureContext, type Tls } from "./tls.js";
@@ -26,6 +27,7 @@ export interface ClientOptions {
 /** Connects on first use. An idle client does not keep the process alive. */
 export class Client {
   readonly documents: Documents = new Documents(this);
+  readonly runs: Runs = new Runs(this);
   readonly schedules: Schedules = new Schedules(this);
   readonly #tls?: Tls | false;
   readonly #token?: TokenSettings;

@@ -3,7 +3,7 @@ import type { Client } from "./client.js";
 import { checkSchema, encode, type Schema } from "./codec.js";
 import { withinQuota } from "./engine/pauses.js";
 import { Handle } from "./handle.js";
-import { checkInteger, checkOptions } from "./options.js";
+import { checkFlag, checkInteger, checkOptions } from "./options.js";
 import { type Init, pb } from "./protocol/index.js";
 import { checkDirectCall } from "./run/held-keys.js";
 import { type Duration, limit, millis, now } from "./time.js";
@@ -11,7 +11,7 @@ import { type Duration, limit, millis, now } from "./time.js";
 // A waiting write makes the session retain all later responses, so a longer wait uses a read.
 const EXECUTE_MILLIS = 500;
 
-/** The options that a caller sends with each run. */
+/** The options of a function's runs. */
 export interface TaskOptions {
   attempts?: number;
   backoff?: Duration;
@@ -25,6 +25,8 @@ export interface TaskOptions {
   fairnessKey?: string;
   labels?: Readonly<Record<string, string>>;
   charges?: readonly Charge[];
+  /** Pauses the run instead of failing it, so that it keeps accepting signals. */
+  pauseOnFailure?: boolean;
 }
 
 const OPTIONS: (keyof TaskOptions)[] = [
@@ -39,19 +41,37 @@ const OPTIONS: (keyof TaskOptions)[] = [
   "fairnessKey",
   "labels",
   "charges",
+  "pauseOnFailure",
 ];
+
+// The cluster would read a zero in these fields as a request for the declared value.
+const CLEARABLE = [
+  "attemptTimeoutMillis",
+  "startTimeoutMillis",
+  "totalTimeoutMillis",
+  "delayMillis",
+  "priority",
+  "orderingKey",
+  "fairnessKey",
+  "pauseOnFailure",
+] as const;
+
+interface Owner {
+  client: Client;
+  readonly declaresOptions: boolean;
+}
 
 /** A durable function. Each run is a task in the queue that has the function's name. */
 export class DurableFunction<In, Out> {
   readonly name: string;
   /** @internal */
   readonly returns?: Schema<Out>;
-  readonly #app: { client: Client };
+  readonly #app: Owner;
   readonly #options: TaskOptions;
   readonly #template: Init<pb.NewTask>;
 
   /** @internal */
-  constructor(app: { client: Client }, name: string, options: TaskOptions, returns?: Schema<Out>) {
+  constructor(app: Owner, name: string, options: TaskOptions, returns?: Schema<Out>) {
     if (typeof name !== "string" || !/^[\w.:/-]{1,128}$/.test(name)) {
       throw new TypeError(
         `the name is '${name}', but must have 1 to 128 characters of [A-Za-z0-9._:/-]`,
@@ -63,11 +83,21 @@ export class DurableFunction<In, Out> {
     this.#app = app;
     this.#options = options;
     this.#template = template(name, options);
+    const cleared = clearedOptions(options, this.#template, app.declaresOptions);
+    if (cleared.length) this.#template.clearedOptions = cleared;
   }
 
   /** @internal */
   get app(): unknown {
     return this.#app;
+  }
+
+  /** @internal */
+  get declaration(): Init<pb.NewTask> | undefined {
+    if (this.#app.declaresOptions) return { ...this.#template, clearedOptions: undefined };
+    const { pauseOnFailure, labels } = this.#template;
+    if (!pauseOnFailure) return undefined;
+    return { pauseOnFailure, labels: labels?.filter(({ key }) => key === "method") };
   }
 
   /** Returns a copy with other options. Labels are added to the existing ones. */
@@ -118,6 +148,14 @@ export class DurableFunction<In, Out> {
   }
 }
 
+function clearedOptions(options: TaskOptions, task: Init<pb.NewTask>, all: boolean): string[] {
+  const isGiven = (field: string) =>
+    options[field.replace("Millis", "") as keyof TaskOptions] !== undefined;
+  return CLEARABLE.filter(
+    (field) => (all || field === "pauseOnFailure") && !task[field] && isGiven(field),
+  ).map((field) => field.replace(/[A-Z]/g, "_$&").toLowerCase());
+}
+
 function template(queue: string, options: TaskOptions): Init<pb.NewTask> {
   checkOptions(options, OPTIONS);
   const { attempts, backoff, labels = {} } = options;
@@ -141,6 +179,7 @@ function template(queue: string, options: TaskOptions): Init<pb.NewTask> {
       .sort()
       .map((key) => ({ key, value: labels[key] })),
     charges: options.charges?.map(chargeMessage),
+    pauseOnFailure: checkFlag("pauseOnFailure", options.pauseOnFailure),
   };
   return Object.fromEntries(Object.entries(task).filter(([, value]) => value));
 }

@@ -9,6 +9,7 @@ import { checkOptions } from "./options.js";
 import { enumName, type Init, pb } from "./protocol/index.js";
 import { type Output, OutputReader } from "./run/output.js";
 import type { Question } from "./run/questions.js";
+import type { ChangedRuns, RepairedEntry, ResumeOptions } from "./runs.js";
 import { type Duration, limit, now } from "./time.js";
 import { hasReason, isTransient } from "./transport/status.js";
 
@@ -33,7 +34,7 @@ export interface HistoryEntry {
   reused: boolean;
 }
 
-/** A reference to a run. If an operator redrives the run, the handle follows it. */
+/** A reference to a run. */
 export class Handle<Out = unknown> {
   readonly #client: Client;
   readonly #returns?: Schema<Out>;
@@ -82,6 +83,26 @@ export class Handle<Out = unknown> {
       if (error instanceof TaskFinished) return false;
       throw error;
     }
+  }
+
+  /** Holds the run after its calls in progress. Returns false if it is paused or has ended. */
+  async pause(): Promise<boolean> {
+    return isChanged(await this.#client.runs.pause({ id: (await this.#latest()).id }));
+  }
+
+  /** Continues a paused or failed run; see `Runs.resume`. Returns false if it was neither. */
+  async resume(options: ResumeOptions = {}): Promise<boolean> {
+    return isChanged(await this.#client.runs.resume({ id: (await this.#latest()).id }, options));
+  }
+
+  /** Lists what `resume` would run again and which failures it would keep. */
+  async previewResume(options: ResumeOptions = {}): Promise<RepairedEntry[]> {
+    return this.#client.runs.previewResume({ id: (await this.#latest()).id }, options);
+  }
+
+  /** Whether the run waits to be resumed. */
+  async paused(): Promise<boolean> {
+    return Object.hasOwn(await this.#latest(), "pause");
   }
 
   /** Streams the run's output from its start until the run ends. */
@@ -282,6 +303,12 @@ export class Handle<Out = unknown> {
       `run ${this.id} ${what} yet. To see why, run: caxton task explain ${this.id} --fleet ${this.#client.fleet}`,
     );
   }
+}
+
+function isChanged({ changed, rejected }: ChangedRuns): boolean {
+  const [error] = Object.values(rejected);
+  if (error) throw error;
+  return changed > 0;
 }
 
 function historyEntry(entry: pb.RecordedEffect): HistoryEntry {

@@ -1,4 +1,10 @@
-export { App, type Handler, type HandlerOptions, type RemoteOptions } from "./app.js";
+export {
+  App,
+  type AppOptions,
+  type Handler,
+  type HandlerOptions,
+  type RemoteOptions,
+} from "./app.js";
 export type { Charge } from "./charge.js";
 export { Client, type ClientOptions } from "./client.js";
 export type { Schema } from "./codec.js";
@@ -20,6 +26,7 @@ export type { Pending } from "./run/pending.js";
 export type { SignalOptions } from "./run/plans.js";
 export type { Answer, Question, QuestionOptions } from "./run/questions.js";
 export type { Run } from "./run/run.js";
+export type { ChangedRuns, RepairedEntry, ResumeOptions, RunFilter, Runs } from "./runs.js";
 export type { Schedule, ScheduleOptions, Schedules } from "./schedules.js";
 export type { Duration } from "./time.js";
 export type { Tls } from "./tls.js";

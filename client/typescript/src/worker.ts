@@ -25,6 +25,8 @@ export interface WorkerOptions {
   cachedRuns?: number;
   /** Limits the total size of their histories. The default is 256 MiB. */
   cachedBytes?: number;
+  /** The version of this code. Runs stay on the version that started them. */
+  version?: string;
 }
 
 /** @internal */
@@ -40,7 +42,19 @@ export class Worker {
 
   /** @internal */
   async start(client: Client, queues: Served[], options: WorkerOptions): Promise<this> {
-    checkOptions(options, ["concurrency", "lease", "grace", "cachedRuns", "cachedBytes"]);
+    checkOptions(options, [
+      "concurrency",
+      "lease",
+      "grace",
+      "cachedRuns",
+      "cachedBytes",
+      "version",
+    ]);
+    const { version = "" } = options;
+    if (typeof version !== "string" || !/^[\w.-]{0,64}$/.test(version))
+      throw new TypeError(
+        `the version is '${version}', but must be a string of up to 64 characters of [A-Za-z0-9._-]`,
+      );
     const cache = new RunCache(
       checkInteger("cachedRuns", options.cachedRuns ?? CACHED_RUNS_DEFAULT, 0),
       checkInteger(
@@ -78,7 +92,7 @@ export class Worker {
           client,
           own,
           cache,
-          { ...served, concurrency: served.concurrency || concurrency },
+          { ...served, version, concurrency: served.concurrency || concurrency },
           lease,
           thread,
           this.#stopping,

@@ -38,7 +38,10 @@ export class History {
     this.completeThrough(outcomes);
     for (const entry of entries) this.learn(entry);
     for (const entry of entries)
-      if ((!entry.origin.turn && !entry.key.includes(RETRY)) || this.#isInUnfinishedStep(entry))
+      if (
+        (!entry.origin.turn && !entry.origin.repaired && !entry.key.includes(RETRY)) ||
+        this.#isInUnfinishedStep(entry)
+      )
         this.#withoutTurn.push(entry);
     for (const entry of entries) {
       if (entry.kind !== pb.EntryKind.EFFECT || !entry.origin.turn) continue;

@@ -53,6 +53,12 @@ export class Invocation {
   outcome?: Buffer | Error;
   /** The fields of a Commit that completes the task. */
   commit?: Init<pb.CommitRequest>;
+  /** The handler has called `continueAsNew`, and must return its result. */
+  asksToContinue = false;
+  /** Present if the outcome is the next input. */
+  continuation?: pb.Continuation;
+  /** The last observed outcome when the handler first read each operation's failure. */
+  failuresRead?: Map<string, number>;
   /** The last of the effects that wait for a budget, by their charges. */
   budgetLines?: Map<string, Latch>;
   /** What the handler has reported of its task's charges. */
@@ -207,8 +213,10 @@ export class Invocation {
     return [...this.root.running].findLast(({ inner }) => inner)?.inner ?? scope;
   }
 
-  /** Leaves a call to another worker if the end of this one's grace period would cut it off. */
+  /** Starts no call if the run is paused, or if the end of the grace period would cut it off. */
   checkTimeFor({ scope }: Operation, millis = 1.5 * this.longestCallMillis): void {
+    if (!scope.owner && this.journal.paused)
+      throw this.fail(new LeaseLost("the run is paused", "LEASE_LOST"), scope);
     if (!scope.owner && this.host.stopsAt < now() + millis)
       throw this.fail(new LeaseLost("the worker is stopping", "LEASE_LOST"), scope);
   }

@@ -33,6 +33,8 @@ export class Journal {
   /** Unset from the moment that a suspension is sent until the run has a grant again. */
   held = new Latch();
   resumedAt = 0;
+  /** The last response said that an operator has paused the run. */
+  paused = false;
   olderCluster: boolean;
   readonly #token = newToken();
 
@@ -54,6 +56,7 @@ export class Journal {
       if (this.olderCluster) return await this.#sendOlder(item);
       const result = await this.agent.send(this.#addressed(item));
       this.history.runId ||= result.runId;
+      this.paused = result.paused;
       return result;
     } catch (error) {
       if (isResult && error instanceof LeaseLost) await this.agent.reportLate(item);
@@ -72,6 +75,7 @@ export class Journal {
     const request = { items: items.map((item) => this.#addressed(item)) };
     const { results } = await this.agent.call("AdvanceRuns", request);
     this.history.runId ||= results[0]!.runId;
+    this.paused = results.some((result) => result.paused);
     return results;
   }
 
@@ -93,14 +97,19 @@ export class Journal {
     return entries;
   }
 
-  readParts(count: number): Promise<pb.Part[]> {
+  readParts(lastSeq: number): Promise<pb.Part[]> {
     const { transport } = this.agent;
     const parts: pb.Part[] = [];
     return this.agent.retry(async () => {
       const stream = await transport.stream("ReadParts");
       const { fleet } = transport.settings;
-      stream.send({ fleet, taskId: this.grant.taskId, fromSeq: parts.length + 1 }, true);
-      for await (const response of stream) if (parts.push(...response.parts) >= count) break;
+      // After a continuation, the first part can have any number.
+      const read = () => parts.at(-1)?.seq ?? 0;
+      stream.send({ fleet, taskId: this.grant.taskId, fromSeq: read() + 1 }, true);
+      for await (const response of stream) {
+        parts.push(...response.parts);
+        if (read() >= lastSeq) break;
+      }
       return parts;
     });
   }

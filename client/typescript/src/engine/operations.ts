@@ -137,6 +137,8 @@ class Observer<T> implements Waiter {
     this.#watch(false);
     const { delivered, failure } = operation;
     if (delivered && !(failure && this.reads)) return this.#resolve(operation.value as T);
+    if (delivered && !this.live.failuresRead?.has(operation.key))
+      (this.live.failuresRead ??= new Map()).set(operation.key, operation.scope.queue.position);
     // Libraries such as signal-exit put back the `process.emit` that they found when they loaded.
     containRejections();
     void handled(this.promise);

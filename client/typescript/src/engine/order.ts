@@ -52,6 +52,8 @@ export class DeliveryQueue<T extends Ticket> {
   readonly open = new Set<T>();
   readonly begun = new Set<string>();
   deadline = 0;
+  /** The last signal that was taken. A wait that new code has added can put it beyond `position`. */
+  lastSignal = 0;
   /** The keys that were skipped although their branch may only have been slow. */
   overtaken?: Set<string>;
   /** The first version marker without an entry, until the replay has caught up. */
@@ -87,6 +89,11 @@ export class DeliveryQueue<T extends Ticket> {
     this.#expected = expected.reverse();
     this.#replaying = (prefix ? expected.length : history.entries.size) > 0;
     this.reacting = !prefix;
+  }
+
+  /** The last outcome that the code has observed in order. */
+  get position(): number {
+    return this.#position;
   }
 
   /** Estimates how many outcomes could be delivered without asking the cluster. */
@@ -319,6 +326,8 @@ export class DeliveryQueue<T extends Ticket> {
     if (ticket.number! > this.history.seen) return Stall.GAP;
     if (!ticket.ready) return Stall.LOADING;
     if (inOrder) this.#position = Math.max(this.#position, this.#settled.pop()![0]);
+    if (ticket.kind === pb.EntryKind.SIGNAL)
+      this.lastSignal = Math.max(this.lastSignal, ticket.number!);
     this.remove(ticket);
     this.reacting = true;
     if (!this.open.size) this.#since = now();

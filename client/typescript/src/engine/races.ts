@@ -91,7 +91,16 @@ export function watchSignal(
 
 /** Returns an error if the previous signal with this name went only to the loser of a race. */
 export function findLostSignal(scope: Scope, operation: Operation): Error | undefined {
-  const [loser, interest] = waitsFor(scope, operation).missed ?? [];
+  return lostIn(waitsFor(scope, operation));
+}
+
+/** A continuation takes the place of the next wait for every name. */
+export function findAnyLostSignal(scope: Scope): Error | undefined {
+  return Array.from(waits.get(scope)?.values() ?? [], lostIn).find(Boolean);
+}
+
+function lostIn({ missed }: Waits): Error | undefined {
+  const [loser, interest] = missed ?? [];
   if (!loser || !interest?.missed) return undefined;
   return new FinalFailure(
     `'${loser.key}' received signal '${loser.signal!.name}' after its branch had lost a race, so nothing read it. ` +

@@ -136,6 +136,7 @@ export class Scheduler {
     await this.exchange.receive(outcomes);
     this.#parked = false;
     this.exchange.stall = undefined;
+    this.journal.paused = false;
     this.journal.resumedAt = now();
     this.journal.held.set();
     this.notified();

@@ -130,6 +130,7 @@ export class Operation implements Ticket {
     argumentsDigest: 0,
     afterThreads: false,
     timerMillis: 0,
+    repaired: false,
   };
   number?: number;
   ready = false;

@@ -82,6 +82,7 @@ export class KeyedAgent<S> {
       options,
       execute: (run, state) => invoke(run, input, (value: In) => handler(run, state, value)),
     });
+    this.#app.declare(this.name, method.declaration);
     return method;
   }
 

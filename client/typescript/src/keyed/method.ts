@@ -14,6 +14,11 @@ export class KeyedMethod<In, Out> {
     this.#target = target.options({ labels: { method: name } });
   }
 
+  /** @internal */
+  get declaration() {
+    return this.#target.declaration;
+  }
+
   /** Returns this method of one instance, for `run.call`, a schedule or other options. */
   forKey(key: string): DurableFunction<In, Out> {
     return this.#target.options({ orderingKey: orderingKeyFor(key), labels: { key } });

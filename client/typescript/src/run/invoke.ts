@@ -1,6 +1,7 @@
 import { decode, encode, type Schema } from "../codec.js";
 import { outside } from "../engine/scope.js";
 import { decodeOnce } from "../engine/waits.js";
+import { nextInput } from "./continuation.js";
 import type { Run } from "./run.js";
 
 /** Decodes a run's input, calls the handler and encodes its result. */
@@ -17,7 +18,10 @@ export async function invoke<In>(
   // The first operation must also show whether something unrecorded has delayed it.
   live.root.queue.reacting = true;
   live.scheduler.advance(live.root);
-  const result = encode(await handler(input), `the result of '${queue}'`, false);
+  const value = await handler(input);
+  const result = live.asksToContinue
+    ? await nextInput(live, value, schema)
+    : encode(value, `the result of '${queue}'`, false);
   if (live.root.waiters.size) await live.runForgottenBranches();
   return result;
 }

@@ -20,6 +20,7 @@ import { checkInteger, checkOptions } from "../options.js";
 import { pb } from "../protocol/index.js";
 import { type Duration, millis } from "../time.js";
 import { mustBeAwaited } from "./awaited.js";
+import { Continuation } from "./continuation.js";
 import { operationsOf, type Pending, Started } from "./pending.js";
 import * as plans from "./plans.js";
 import { type Answer, type QuestionOptions, sameTerms } from "./questions.js";
@@ -51,7 +52,7 @@ export class Run {
     this.#prefix = prefix;
   }
 
-  /** The id of the run's task. A redrive or fork has a new id. */
+  /** The id of the run's task. It stays the same when the run is resumed or continues. */
   get id(): string {
     return this.grant.taskId;
   }
@@ -327,6 +328,22 @@ export class Run {
       live.scheduler.advance();
       return Promise.resolve();
     });
+  }
+
+  /**
+   * Return this from the handler to start it again with this input and an empty history. The run
+   * keeps its id and its buffered signals. The type `never` keeps it out of the result's type.
+   */
+  continueAsNew(input?: unknown): never {
+    const { live } = this;
+    if (live.scope().owner)
+      throw live.fail(
+        new FinalFailure(
+          "a step or effect cannot continue as new; use 'return run.continueAsNew(input)' in the handler",
+        ),
+      );
+    live.asksToContinue = true;
+    return new Continuation(input) as never;
   }
 
   #begin(key: string, kind: pb.EntryKind, item?: Item): Operation {

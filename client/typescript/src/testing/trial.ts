@@ -45,7 +45,9 @@ export class Trial {
 
   readonly probe = (live: Invocation): Probe => {
     const { taskId, queue } = live.grant;
-    const passes = this.tasks.get(taskId)?.passes ?? new Passes();
+    const earlier = this.tasks.get(taskId);
+    const continued = earlier?.live.continuation && earlier.live.history.runId !== live.grant.runId;
+    const passes = earlier && !continued ? earlier.passes : new Passes();
     const report = (difference?: string) => {
       if (!difference) return;
       const error = new FinalFailure(

@@ -11,6 +11,7 @@ import {
 import { asError, describe, truncate, warn } from "../failures.js";
 import type { Init, pb } from "../protocol/index.js";
 import type { AgentCalls } from "./agent-calls.js";
+import { failedEntries } from "./failed-entries.js";
 
 const TRACEBACK_BYTES_MAX = 4096;
 
@@ -19,8 +20,9 @@ export async function complete(
   grant: pb.Grant,
   result: Buffer,
   commit?: Init<pb.CommitRequest>,
+  continuation?: pb.Continuation,
 ): Promise<void> {
-  const completion = { result, taskId: grant.taskId, fence: grant.fence };
+  const completion = { result, continuation, taskId: grant.taskId, fence: grant.fence };
   try {
     if (commit) await lease.call("Commit", { ...commit, completions: [completion] });
     else await lease.retry(() => lease.completions.add(completion));
@@ -44,7 +46,12 @@ export async function release(
   await lease.retry(() => lease.releases.add({ taskId, fence, delayMillis: Math.max(1, delay) }));
 }
 
-export async function fail(lease: AgentCalls, grant: pb.Grant, error: Error): Promise<void> {
+export async function fail(
+  lease: AgentCalls,
+  grant: pb.Grant,
+  error: Error,
+  failuresRead?: ReadonlyMap<string, number>,
+): Promise<void> {
   if (error instanceof QuotaExceeded) error = error.asRetry();
   const retry = error instanceof RetryAfter ? error : undefined;
   if (retry?.charged === false) return release(lease, grant, retry.delay);
@@ -55,6 +62,7 @@ export async function fail(lease: AgentCalls, grant: pb.Grant, error: Error): Pr
     delayMillis: retry && Math.max(1, retry.delay),
     message: describe(error),
     traceback: lease.olderCluster ? undefined : truncate(traceback, TRACEBACK_BYTES_MAX),
+    entries: lease.olderCluster ? undefined : failedEntries(error, failuresRead),
     final: (error as unknown) instanceof FinalFailure,
   };
   await lease.retry(() => lease.failures.add(failure));

@@ -13,6 +13,8 @@ import type { RunCache } from "./run-cache.js";
 import type { Served } from "./slots.js";
 
 const CLOSE_MILLIS = 3000;
+// The cluster recognizes the agents of one process by this text, and a host's name can change.
+const INSTANCE = `${hostname()} pid ${process.pid}`;
 
 /** Serves one queue as its own agent, so that a backlog in one function cannot starve another. */
 export class QueueAgent {
@@ -35,11 +37,15 @@ export class QueueAgent {
   async register(): Promise<void> {
     const { client, transport, leaseMillis } = this;
     const agentId = this.#id;
-    const { agent } = await transport.call("RegisterAgent", {
-      agentId,
-      leaseMillis,
-      instance: `${hostname()} pid ${process.pid}`,
-    });
+    const { queue, version, functions } = this.served;
+    const request = { agentId, leaseMillis, instance: INSTANCE };
+    const { agent } = await transport
+      .call("RegisterAgent", { ...request, worker: { queue, version, functions } })
+      .catch((error: unknown) => {
+        // A cluster below feature level 12 suits only a worker that has nothing to declare.
+        if (!hasReason(error, "UNSUPPORTED") || version || functions.length) throw error;
+        return transport.call("RegisterAgent", request);
+      });
     if (this.stopping.done)
       throw new Error("the worker stopped while it was registering", {
         cause: this.stopping.value,

@@ -1,4 +1,5 @@
 import type { Latch } from "../latch.js";
+import type { Init, pb } from "../protocol/index.js";
 import type { Run } from "../run/run.js";
 import { now } from "../time.js";
 import type { RunCache } from "./run-cache.js";
@@ -14,6 +15,9 @@ export interface Served {
   queue: string;
   handler: QueueHandler;
   concurrency: number;
+  /** The options that its function, or each of its methods, declares. */
+  functions: Init<pb.NewTask>[];
+  version?: string;
 }
 
 /** Limits one agent's running handlers. Resumed and redelivered grants need no credit. */

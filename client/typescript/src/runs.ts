@@ -1,0 +1,118 @@
+import type { Client } from "./client.js";
+import type { CaxtonError } from "./errors.js";
+import { checkOptions } from "./options.js";
+import { type Init, pb } from "./protocol/index.js";
+import { refused } from "./transport/status.js";
+
+const CONDITIONS = ["id", "queue", "prefix", "labels", "version", "paused"];
+
+/** All given conditions must match. */
+export interface RunFilter {
+  id?: string;
+  queue?: string;
+  /** The beginning of the id. */
+  prefix?: string;
+  labels?: Readonly<Record<string, string>>;
+  version?: string;
+  paused?: true;
+}
+
+export interface ResumeOptions {
+  /** The keys of failures to retry although later calls may depend on them. */
+  retry?: readonly string[];
+}
+
+export interface ChangedRuns {
+  changed: number;
+  /** The error for the id of each run that was left as it is. */
+  rejected: Record<string, CaxtonError>;
+}
+
+/** What a resume does with one failure. A remark about a whole run has an empty key. */
+export interface RepairedEntry {
+  runId: string;
+  key: string;
+  kind: string;
+  runsAgain: boolean;
+  reason: string;
+}
+
+/** Changes all runs that match a filter, in batches. Get one from `Client.runs`. */
+export class Runs {
+  readonly #client: Client;
+
+  /** @internal */
+  constructor(client: Client) {
+    this.#client = client;
+  }
+
+  /** Lets the calls in progress finish, and holds the runs until they are resumed. */
+  async pause(filter: RunFilter): Promise<ChangedRuns> {
+    return this.#change({ filter: selection(filter), change: pb.TaskChange.PAUSE });
+  }
+
+  /** Continues paused and failed runs under their ids, with their failed descendants. */
+  async resume(filter: RunFilter, options: ResumeOptions = {}): Promise<ChangedRuns> {
+    return this.#change(resumption(filter, options));
+  }
+
+  /** Lists what `resume` would run again and which failures it would keep. */
+  async previewResume(filter: RunFilter, options: ResumeOptions = {}): Promise<RepairedEntry[]> {
+    const request = { ...resumption(filter, options), preview: true };
+    const pages = await this.#client.transport.allPages("ChangeTasks", request);
+    const entries = pages.flatMap((page) => page.tasks).flatMap(repairedEntries);
+    // A child that matches the filter is also listed under its parent.
+    return [...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values()];
+  }
+
+  /** Pins unfinished and dead runs to another version of their workers. */
+  async move(to: string, filter: RunFilter): Promise<ChangedRuns> {
+    if (typeof to !== "string") throw new TypeError("use move(version, filter)");
+    return this.#change({ filter: selection(filter), change: pb.TaskChange.MOVE, version: to });
+  }
+
+  async #change(request: Init<pb.ChangeTasksRequest>): Promise<ChangedRuns> {
+    let changed = 0;
+    const rejected = new Map<string, CaxtonError>();
+    for await (const page of this.#client.transport.pages("ChangeTasks", request)) {
+      changed += page.changed;
+      for (const { taskId, refusal } of page.refused) rejected.set(taskId, refused(refusal));
+    }
+    return { changed, rejected: Object.fromEntries(rejected) };
+  }
+}
+
+function selection(filter: RunFilter): Init<pb.TaskFilter> {
+  checkOptions(filter, CONDITIONS);
+  const { id, queue, prefix, version, paused } = filter;
+  const labels = Object.entries(filter.labels ?? {}).map(([key, value]) => ({ key, value }));
+  if (!Object.keys(filter).length)
+    throw new TypeError(`the filter must have one or more of ${CONDITIONS.join(", ")}`);
+  for (const [name, value] of Object.entries(filter)) {
+    if (!(name === "labels" ? labels.length : value))
+      throw new TypeError(
+        `${name} is ${JSON.stringify(value)}, which would select all runs; omit it instead`,
+      );
+  }
+  return { taskId: id, queue, idPrefix: prefix, labels, version, pausedOnly: paused };
+}
+
+function resumption(filter: RunFilter, options: ResumeOptions): Init<pb.ChangeTasksRequest> {
+  checkOptions(options, ["retry"]);
+  const retryKeys = [options.retry ?? []].flat();
+  return { filter: selection(filter), change: pb.TaskChange.RESUME, retryKeys };
+}
+
+function repairedEntries({ id, repair }: pb.Task): RepairedEntry[] {
+  const entries = repair.entries.map(({ taskId, key, kind, runsAgain, reason }) => ({
+    runId: taskId,
+    key,
+    kind,
+    runsAgain,
+    reason,
+  }));
+  const reason = repair.rejection || (repair.truncated && "further entries are not shown");
+  if (reason)
+    entries.push({ runId: id, key: "", kind: "run", runsAgain: repair.truncated, reason });
+  return entries;
+}
