@@ -1,6 +1,6 @@
 import { App } from "caxton-sdk";
 
-const app = new App();
+const app = new App({ declareOptions: true });
 
 const greet = app.task("greet", async (run, name: string) => {
   await run.step("announce", () => console.log(`Preparing a greeting for ${name}`));

@@ -31,7 +31,7 @@ const TOOLS = [
 }));
 
 const endpoint = await chooseEndpoint();
-const app = new App();
+const app = new App({ declareOptions: true });
 
 app.task("support", { input: z.string() }, async (run, request) => {
   const messages: Message[] = [

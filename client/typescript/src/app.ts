@@ -36,6 +36,8 @@ export class App {
   client: Client;
   /** @internal */
   readonly declaresOptions: boolean;
+  /** @internal The handlers of functions, without those of keyed agents. */
+  readonly handlers = new Map<string, QueueHandler>();
   readonly #queues = new Map<string, Served>();
 
   constructor(client?: Client, options?: AppOptions);
@@ -74,7 +76,9 @@ export class App {
     const { input, concurrency, ...options }: HandlerOptions<In, Out> = settings;
     checkSchema("input", input);
     const defined = this.remote<In, Out>(name, options);
-    this.register(name, (run) => invoke(run, input, (value) => handler(run, value)), concurrency);
+    const served = (run: Run) => invoke(run, input, (value) => handler(run, value));
+    this.register(name, served, concurrency);
+    this.handlers.set(name, served);
     this.declare(name, defined.declaration);
     return defined;
   }

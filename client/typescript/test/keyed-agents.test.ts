@@ -5,7 +5,7 @@ import { App, FinalFailure, KeyedAgent } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { z } from "zod";
 
-const app = new App();
+const app = new App({ declareOptions: true });
 const wallet = new KeyedAgent(app, "wallet", { cents: 0 });
 
 const deposit = wallet.method("deposit", { input: z.int() }, (run, state, cents) => {

@@ -264,55 +264,59 @@ test("runs stay on their version until they are moved", async (t) => {
 });
 
 for (const cachedRuns of [0, 1000]) {
-  test(`continuations with ${cachedRuns} cached runs`, async (t) => {
-    const app = new App();
-    const keys = new Set<string>();
-    const agent = app.task("agent", async (run, seen: number[]) => {
-      const number = await run.signal<number>("next");
-      await run.effect("act", (call) => void keys.add(call.idempotencyKey));
-      run.say(number < 6 ? ".".repeat(30_000) : "!");
-      return number === 8 ? seen : run.continueAsNew([...seen, number]);
-    });
-    const racer = app.task("racer", async (run, [shape, ...seen]: string[]) => {
-      const wait = (name: string) =>
-        shape === "branch" ? run.signal<string>(name).then(String) : run.signal<string>(name);
-      seen.push(await Promise.race([wait("a"), wait("b")]));
-      if (shape === "late") await run.step("work", () => 0);
-      return seen.length === 6 ? seen : run.continueAsNew([shape, ...seen]);
-    });
-    const count = new KeyedAgent(app, "counter", 0).method(
-      "count",
-      { input: z.int() },
-      async (run, state, left) => {
-        state.value += await run.step("add", () => left);
-        return left ? run.continueAsNew(left < 0 ? "text" : left - 1) : state.value;
-      },
-    );
-    const server = await testServer(t);
-    await server.serve(app, { cachedRuns });
+  test(
+    `continuations with ${cachedRuns} cached runs`,
+    { skip: !cachedRuns && !process.env.CAXTON_LONG_TESTS },
+    async (t) => {
+      const app = new App();
+      const keys = new Set<string>();
+      const agent = app.task("agent", async (run, seen: number[]) => {
+        const number = await run.signal<number>("next");
+        await run.effect("act", (call) => void keys.add(call.idempotencyKey));
+        run.say(number < 6 ? ".".repeat(30_000) : "!");
+        return number === 8 ? seen : run.continueAsNew([...seen, number]);
+      });
+      const racer = app.task("racer", async (run, [shape, ...seen]: string[]) => {
+        const wait = (name: string) =>
+          shape === "branch" ? run.signal<string>(name).then(String) : run.signal<string>(name);
+        seen.push(await Promise.race([wait("a"), wait("b")]));
+        if (shape === "late") await run.step("work", () => 0);
+        return seen.length === 6 ? seen : run.continueAsNew([shape, ...seen]);
+      });
+      const count = new KeyedAgent(app, "counter", 0).method(
+        "count",
+        { input: z.int() },
+        async (run, state, left) => {
+          state.value += await run.step("add", () => left);
+          return left ? run.continueAsNew(left < 0 ? "text" : left - 1) : state.value;
+        },
+      );
+      const server = await testServer(t);
+      await server.serve(app, { cachedRuns });
 
-    await t.test("signals and output are kept", async () => {
-      const handle = await agent.submit([]);
-      for (let number = 0; number < 9; number++) await handle.signal("next", number);
-      assert.deepEqual(await result(handle), [0, 1, 2, 3, 4, 5, 6, 7]);
-      let output = "";
-      for await (const { text } of handle.follow()) output += text;
-      assert.deepEqual([keys.size, (await handle.history()).length, output], [9, 2, "!!!"]);
-    });
+      await t.test("signals and output are kept", async () => {
+        const handle = await agent.submit([]);
+        for (let number = 0; number < 9; number++) await handle.signal("next", number);
+        assert.deepEqual(await result(handle), [0, 1, 2, 3, 4, 5, 6, 7]);
+        let output = "";
+        for await (const { text } of handle.follow()) output += text;
+        assert.deepEqual([keys.size, (await handle.history()).length, output], [9, 2, "!!!"]);
+      });
 
-    await t.test("the loser of a race swallows no signal", async () => {
-      const sent = ["a1", "a2", "a3", "b1", "b2", "b3"];
-      for (const shape of ["plain", "branch", "late"]) {
-        const handle = await racer.submit([shape]);
-        await Promise.all(sent.map((text) => handle.signal(text[0]!, text)));
-        assert.deepEqual((await result(handle)).sort(), sent, shape);
-      }
-    });
+      await t.test("the loser of a race swallows no signal", async () => {
+        const sent = ["a1", "a2", "a3", "b1", "b2", "b3"];
+        for (const shape of ["plain", "branch", "late"]) {
+          const handle = await racer.submit([shape]);
+          await Promise.all(sent.map((text) => handle.signal(text[0]!, text)));
+          assert.deepEqual((await result(handle)).sort(), sent, shape);
+        }
+      });
 
-    await t.test("a keyed agent commits its state each time", async () => {
-      assert.equal(await count.call("a", 3), 6);
-      await assert.rejects(count.call("a", -1), /the next input of 'counter' cannot be decoded/);
-      if (cachedRuns) await server.check(count.forKey("b"), 1, { invariant: (sum) => sum === 1 });
-    });
-  });
+      await t.test("a keyed agent commits its state each time", async () => {
+        assert.equal(await count.call("a", 3), 6);
+        await assert.rejects(count.call("a", -1), /the next input of 'counter' cannot be decoded/);
+        if (cachedRuns) await server.check(count.forKey("b"), 1, { invariant: (sum) => sum === 1 });
+      });
+    },
+  );
 }

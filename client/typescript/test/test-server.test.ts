@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { App } from "caxton-sdk";
-import { TestServer, testServer } from "caxton-sdk/testing";
+import { checkReplay, TestServer, testServer } from "caxton-sdk/testing";
 
-const app = new App();
+const app = new App({ declareOptions: true });
 const trial = app.task("trial", async (run, user: string) => {
   await run.sleep("trial-period", "30d");
   return `The trial of ${user} has ended.`;
@@ -19,6 +21,22 @@ test("a trial ends after 30 days", async (t) => {
   assert.equal(await handle.done(), false);
   await server.advance("1d");
   assert.equal(await handle.result(), "The trial of user-1 has ended.");
+});
+
+test("the CLI's export can be replayed", { skip: !process.env.CAXTON_LONG_TESTS }, async (t) => {
+  const server = await testServer(t);
+  await server.serve(app);
+  const handle = await trial.submit("user-1");
+  await server.advance("30d");
+  await handle.result();
+  const file = "build/trial.json";
+  const env = { ...process.env, ...server.env };
+  writeFileSync(
+    file,
+    execFileSync(process.env.CAXTON_COMMAND!, ["run", "export", handle.id], { env }),
+  );
+  await checkReplay(trial, file);
+  await assert.rejects(checkReplay(trial, file, { input: "user-2" }), /DIFFERENT_RESULT/);
 });
 
 test("test fleets are separate, and closing one restores the app's client", async (t) => {

@@ -106,6 +106,10 @@ export class DeliveryQueue<T extends Ticket> {
     return this.#replaying && !this.deadline;
   }
 
+  limitPatience(millis: number): void {
+    this.#patience = Math.min(this.#patience, millis);
+  }
+
   add(ticket: T): void {
     this.open.add(ticket);
     this.begun.add(ticket.key);

@@ -71,6 +71,27 @@ export class MessageType<T> {
   decode(data: Buffer): T {
     return this.#type.decode(new NumberReader(data)) as T;
   }
+
+  /** Returns a copy that reads like a received message. */
+  complete(message: Init<T>): T {
+    return this.decode(Buffer.from(this.encode(message)));
+  }
+
+  /** Reads protobuf's JSON mapping, and ignores unknown fields. */
+  fromJson(json: unknown): T {
+    return this.complete(this.#type.fromObject(inCamelCase(json) as object) as Init<T>);
+  }
+}
+
+function inCamelCase(json: unknown): unknown {
+  if (typeof json !== "object" || !json) return json;
+  if (Array.isArray(json)) return json.map(inCamelCase);
+  return Object.fromEntries(
+    Object.entries(json).map(([name, value]) => [
+      protobuf.util.camelCase(name),
+      inCamelCase(value),
+    ]),
+  );
 }
 
 export interface Method<N extends RpcName> {
