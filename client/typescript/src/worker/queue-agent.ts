@@ -5,7 +5,7 @@ import type { Client } from "../client.js";
 import { warn } from "../failures.js";
 import { Latch } from "../latch.js";
 import { now } from "../time.js";
-import { hasReason, isTransient } from "../transport/status.js";
+import { errorFor, hasReason, isTransient } from "../transport/status.js";
 import type { Transport } from "../transport/transport.js";
 import { Intake } from "./intake.js";
 import { AgentLease } from "./lease.js";
@@ -43,7 +43,12 @@ export class QueueAgent {
       .call("RegisterAgent", { ...request, worker: { queue, version, functions } })
       .catch((error: unknown) => {
         // A cluster below feature level 12 suits only a worker that has nothing to declare.
-        if (!hasReason(error, "UNSUPPORTED") || version || functions.length) throw error;
+        if (!hasReason(error, "UNSUPPORTED")) throw error;
+        if (version || functions.length)
+          throw errorFor(
+            "UNSUPPORTED",
+            "version, declareOptions and pauseOnFailure need feature level 12; upgrade the cluster and run 'caxton cluster raise-level'",
+          );
         return transport.call("RegisterAgent", request);
       });
     if (this.stopping.done)

@@ -38,7 +38,7 @@ export class ExportedRun {
 
   static async read(source: string | URL | object): Promise<ExportedRun> {
     const isFile = source instanceof URL || (typeof source === "string" && !/^\s*\{/.test(source));
-    const json = isFile ? await readFile(source as string | URL, "utf8") : source;
+    const json = isFile ? await readFile(source, "utf8") : source;
     const text = typeof json === "string" ? json : JSON.stringify(json);
     // The HTTP API can use these fields, whose values would be read as empty.
     if (/"(payload|result)_(json|text)":/.test(text))
