@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -202,12 +204,8 @@ public final class FirstStart {
     }
   }
 
-  /**
-   * Hears a majority of the nodes it is given: one alone may have missed that this node was added,
-   * voted, and lost its disk.
-   */
   private Identity join() throws IOException {
-    int answered = 0;
+    Map<String, PeerIdentity.Answer> answers = new HashMap<>();
     Optional<String> mark = Optional.empty();
     for (String peer : claim.peerIds()) {
       Optional<PeerIdentity.Answer> answer = askPatiently(peer);
@@ -220,22 +218,23 @@ public final class FirstStart {
                   + " is already a member of the cluster, but its data directory is empty. "
                   + lostDisk());
         }
-        answered++;
         if (answer.get().bootstrapped()) {
           requireOneCluster(peer, mark.orElse(answer.get().mark()), answer.get());
           mark = Optional.of(answer.get().mark());
+          answers.put(peer, answer.get());
         }
       }
     }
-    if (mark.isEmpty() || answered * 2 <= claim.peerIds().size()) {
+    if (mark.isEmpty() || !new JoinQuorum(claim.peerIds().size(), answers, peers).isReached()) {
       throw new DataDirectoryException(
           "cannot join: "
-              + answered
+              + answers.size()
               + " of the nodes "
               + String.join(", ", claim.peerIds())
-              + " responded as members of the cluster "
+              + " responded for the cluster "
               + claim.clusterId()
-              + ", but a majority of them must. List the cluster's running members in --peers");
+              + ". Either a majority of them must respond as members, or all members must respond."
+              + " Start the stopped members, and list the cluster's members in --peers");
     }
     Identity identity =
         new Identity(claim.clusterId(), claim.nodeId(), false, Identity.Phase.FORMED)

@@ -24,4 +24,9 @@ public interface PeerIdentity {
 
   /** Empty if the node does not answer within a second or so. */
   Optional<Answer> ask(String nodeId);
+
+  /** Whether the node that gave this answer confirms that it is a voting member of that cluster. */
+  default boolean isVoter(Answer node) {
+    return false;
+  }
 }

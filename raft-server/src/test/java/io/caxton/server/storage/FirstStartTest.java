@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FirstStartTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -254,6 +256,55 @@ class FirstStartTest {
     String mark = nodes.get("n1").identity().orElseThrow().mark();
     assertThat(joined)
         .isEqualTo(new Identity("c", "n4", false, Identity.Phase.FORMED).marked(mark));
+  }
+
+  /** Each running peer is written as its id and the members that it knows. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          the rescued node alone          | a:a          | a  | true
+          another replacement waits       | a:a b:b      | a  | true
+          a replacement is being added    | a:ab b:b     | a  | true
+          a replacement has been added    | a:ab b:ab    | ab | true
+          a majority of the peers         | a:abcd b:abcd c:abcd | abc | true
+          only waiting nodes              | b:b c:c d:d  | -  | false
+          a minority and waiting nodes    | a:ade b:b c:c | a | false
+          a member is down                | a:ab         | a  | false
+          a member has not read its log   | a:ab b:      | a  | false
+          a member knows a later member   | a:ab b:abc   | ab | false
+          a member knows the joining node | a:ab b:abx   | ab | false
+          """)
+  void shouldJoinOnlyOnTheWordOfMembers(String name, String running, String voters, boolean joins)
+      throws Exception {
+    for (String peer : running.split(" ")) {
+      String known = peer.substring(2);
+      members.put(peer.substring(0, 1), known.isEmpty() ? Set.of() : Set.of(known.split("")));
+    }
+    PeerIdentity peers =
+        new PeerIdentity() {
+          @Override
+          public Optional<Answer> ask(String id) {
+            return Optional.ofNullable(members.get(id))
+                .map(known -> new Answer("c", id, true, known, "", Set.of()));
+          }
+
+          @Override
+          public boolean isVoter(Answer node) {
+            return voters.contains(node.nodeId());
+          }
+        };
+    open("x");
+    Claim claim = new Claim("c", "x", List.of("a", "b", "c", "d"), Wish.JOIN);
+    FirstStart start = new FirstStart(nodes.get("x"), claim, peers);
+
+    if (joins) {
+      start.admit(PATIENCE);
+    } else {
+      assertThatThrownBy(() -> start.admit(PATIENCE)).isInstanceOf(DataDirectoryException.class);
+    }
+    assertThat(nodes.get("x").identity().isPresent()).isEqualTo(joins);
   }
 
   private void bootstrapAll() throws Exception {
