@@ -8,13 +8,18 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# 3 or 5. Changing this after the installation does not change the cluster's members.
+# 3 or 5. To change it later, follow "Change the number of nodes" in the guide.
 replicas: 3
 # Lets the nodes form a new cluster if all volumes are empty. Set it to false once the cluster exists.
 bootstrap: true
-# The new node ids of pods that lost their volume, by pod number, such as {"1": n1b}. Pod N starts as node nN.
+# The new node ids of pods that lost their volume or were added later, by pod number, such as {"1": n1b}.
+# Otherwise, pod N runs as node nN.
 replacements: {}
-# Runs idle pods instead of servers, so that you can restore a backup into their volumes.
+# The ids that you have removed with "caxton cluster remove", such as [n3, n4]. Required to lower replicas.
+removedNodes: []
+# RollingUpdate restarts the pods one at a time after a change. With OnDelete, a pod changes only when you delete it.
+updateStrategy: RollingUpdate
+# Runs idle pods instead of servers, so that you can restore a backup or rescue a node.
 maintenance: false
 clusterDomain: cluster.local
 
@@ -36,18 +41,29 @@ operatorTokenSecretName: ""
 settings: {}
 # More environment variables of the servers, as in a container specification.
 env: []
+# More volumes of the servers and their mounts, as in a pod specification.
+extraVolumes: []
+extraVolumeMounts: []
 
 # The heap follows the memory limit: see docs/how-to/size-memory.md. A CPU limit can cause needless elections.
 resources:
   requests: {cpu: "1", memory: 2Gi}
   limits: {memory: 2Gi}
 storage:
+  # To change it later, follow "Grow the volumes" in the guide.
   size: 20Gi
   # The default is the Kubernetes cluster's default storage class.
   className: ""
 
 # No two pods run on machines with the same value of this label. Use "" on a test cluster with one machine.
 antiAffinityTopologyKey: kubernetes.io/hostname
+# As in a pod specification. The default labelSelector matches this release's servers.
+topologySpreadConstraints: []
+# An existing PriorityClass and ServiceAccount for the servers.
+priorityClassName: ""
+serviceAccountName: ""
+# More labels of the server and backup pods.
+podLabels: {}
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
@@ -64,6 +80,14 @@ external:
   enabled: false
   type: LoadBalancer
   annotations: {}
+  # Annotations of single Services by pod number, such as {"0": {external-dns.alpha.kubernetes.io/hostname: c0.example.com}}.
+  annotationsByPod: {}
+
+# A PodMonitor for the Prometheus Operator. With TLS, it requires adminTokenSecretName.
+podMonitor:
+  enabled: false
+  # The labels by which your Prometheus selects PodMonitors.
+  labels: {}
 
 backup:
   enabled: false

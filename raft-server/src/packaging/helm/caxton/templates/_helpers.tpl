@@ -18,6 +18,29 @@ app.kubernetes.io/instance: {{ quote .Release.Name }}
 app.kubernetes.io/component: server
 {{- end }}
 
+{{- define "caxton.podLabels" -}}
+{{- range $label, $value := .Values.podLabels }}
+{{- if hasKey (include "caxton.serverLabels" $ | fromYaml) $label }}
+{{- fail (print "remove " $label " from podLabels: the chart selects its pods by that label") }}
+{{- end }}
+{{ quote $label }}: {{ quote $value }}
+{{- end }}
+{{- end }}
+
+{{/* The node ids in the order of the pods, separated by commas. */}}
+{{- define "caxton.nodeIds" -}}
+{{- $ids := list }}
+{{- range $i := until (int .Values.replicas) }}
+{{- $new := get $.Values.replacements (toString $i) }}
+{{- $id := $new | default (printf "n%d" $i) }}
+{{- if or (regexMatch "^n[0-4]$" $new) (has $id $ids) (has $id $.Values.removedNodes) }}
+{{- fail (printf "pod %d cannot run as node %s: set replacements.%d to a node id that the cluster has never used" $i $id $i) }}
+{{- end }}
+{{- $ids = append $ids $id }}
+{{- end }}
+{{- join "," $ids }}
+{{- end }}
+
 {{- define "caxton.domain" -}}
 {{ include "caxton.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}

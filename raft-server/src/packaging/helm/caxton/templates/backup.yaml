@@ -22,6 +22,7 @@ spec:
           labels:
             {{- include "caxton.labels" . | nindent 12 }}
             app.kubernetes.io/component: backup
+            {{- include "caxton.podLabels" . | nindent 12 }}
         spec:
           {{- include "caxton.pod" . | nindent 10 }}
           restartPolicy: Never

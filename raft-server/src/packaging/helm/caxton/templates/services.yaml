@@ -34,7 +34,7 @@ kind: Service
 metadata:
   name: {{ $name }}-{{ $i }}-external
   labels: {{- include "caxton.labels" $ | nindent 4 }}
-  annotations: {{ toJson $.Values.external.annotations }}
+  annotations: {{ merge (dict) (dig "annotationsByPod" (toString $i) (dict) $.Values.external) $.Values.external.annotations | toJson }}
 spec:
   type: {{ $.Values.external.type }}
   # A node can be the leader before Kubernetes considers it ready.

@@ -29,7 +29,7 @@ class ContainerFilesTest {
   @ValueSource(
       strings = {
         "replicas=3",
-        "replicas=5,external.enabled=true,maintenance=true",
+        "replicas=5,external.enabled=true,podMonitor.enabled=true,maintenance=true",
         "insecure=true,tls.secretName=\"\",operatorTokenSecretName=\"operator\"",
         "backup.claimName=\"\",backup.bucket=\"s3://acme/caxton\",backup.envSecretName=\"aws\""
       })
@@ -58,6 +58,11 @@ class ContainerFilesTest {
           backup.claimName=""       | set either backup.bucket
           replacements.1="n1"       | never used
           settings.data-dir="/tmp"  | remove settings.data-dir
+          removedNodes=["n1"]       | never used
+          updateStrategy="Recreate" | updateStrategy
+          extraVolumes=[{"name":"data"}]                   | rename the volume data
+          podLabels={"app.kubernetes.io/name":"x"}         | from podLabels
+          podMonitor.enabled=true,adminTokenSecretName=""  | requires adminTokenSecretName
           """)
   void shouldRejectWrongValues(String value, String message) throws IOException {
     Shell.Result result = tools.helm("template caxton", value);
@@ -74,6 +79,40 @@ class ContainerFilesTest {
     assertThat(changed.get("StatefulSet", "spec")).isNotEqualTo(before);
     assertThat(changed.get("ConfigMap", "data").toString())
         .contains("snapshot-log-bytes = 134217728");
+  }
+
+  @Test
+  void shouldCustomizePodsWithoutChangingTheSelector() throws IOException {
+    RenderedChart chart =
+        tools.chart(
+            "podLabels.team=\"a\",priorityClassName=\"high\",serviceAccountName=\"nodes\"",
+            "extraVolumes=[{\"name\":\"dumps\",\"emptyDir\":{}}]",
+            "extraVolumeMounts=[{\"name\":\"dumps\",\"mountPath\":\"/dumps\"}]",
+            "topologySpreadConstraints=[{\"maxSkew\":1,\"topologyKey\":\"zone\","
+                + "\"whenUnsatisfiable\":\"DoNotSchedule\"}]",
+            "updateStrategy=\"OnDelete\",podMonitor.enabled=true");
+    assertThat(chart.get("StatefulSet", "spec").toString().replace("\"", ""))
+        .contains("team:a", "priorityClassName:high", "serviceAccountName:nodes")
+        .contains("emptyDir:{},name:dumps", "mountPath:/dumps", "type:OnDelete");
+    assertThat(chart.get("StatefulSet", "spec.selector"))
+        .isEqualTo(tools.chart().get("StatefulSet", "spec.selector"))
+        .isEqualTo(chart.get("PodMonitor", "spec.selector"))
+        .isEqualTo(
+            chart.get(
+                "StatefulSet", "spec.template.spec.topologySpreadConstraints.0.labelSelector"));
+  }
+
+  @Test
+  void shouldAnnotateEachExternalService() throws IOException {
+    RenderedChart chart =
+        tools.chart(
+            "external.enabled=true,external.annotations.dns=\"all\"",
+            "external.annotationsByPod.1.dns=\"one\"");
+    assertThat(chart.objects())
+        .map(object -> object.getAsJsonObject("metadata"))
+        .filteredOn(metadata -> metadata.get("name").getAsString().endsWith("-external"))
+        .map(metadata -> metadata.getAsJsonObject("annotations").get("dns").getAsString())
+        .containsExactly("all", "one", "all");
   }
 
   @Test

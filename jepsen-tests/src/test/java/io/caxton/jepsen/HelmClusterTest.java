@@ -94,6 +94,40 @@ class HelmClusterTest extends ContainerTestBase {
     assertEveryPodFinds("first", "admin.token");
   }
 
+  @Test
+  void shouldAddReplacementsOneAtATimeAfterARescue() throws Exception {
+    // given that two volumes are lost
+    start(0, 1, 2);
+    awaitReady();
+    pods[0].run("caxton task submit hello --id=first" + TLS);
+    pods[1].crash();
+    // This write needs pod 0, which therefore holds the first one too.
+    pods[0].run("caxton task submit hello --id=second" + TLS);
+    pods[2].crash();
+    pods[0].crash();
+    shell("rm -r data-caxton-1 data-caxton-2");
+
+    // when the survivor is rescued
+    String replacements = "replacements={\"1\":\"n1b\",\"2\":\"n2b\"}";
+    chart = tools.chart("maintenance=true", replacements);
+    start(0);
+    pods[0].awaitProgram("sleep");
+    follow("kubectl exec caxton-0 -- cp", 1);
+    pods[0].crash();
+    chart = tools.chart(replacements);
+    start(0);
+    eventually(() -> assertThat(probe("readinessProbe", pods[0])).isEqualTo("200"));
+
+    // then the first replacement starts without the second
+    start(1);
+    eventually(() -> assertThat(pods[1].log()).contains("node n1b serves"));
+    start(2);
+    eventually(() -> assertThat(pods[2].log()).contains("node n2b serves"));
+    follow("for n in 1 2");
+    awaitReady();
+    assertEveryPodFinds("first", "caxton-admin/token");
+  }
+
   private void restore() throws Exception {
     shell("env -i bin/caxton backup restore caxton-backups/backups --data-dir seed");
     chart = tools.chart("maintenance=true");
@@ -112,8 +146,12 @@ class HelmClusterTest extends ContainerTestBase {
 
   /** Runs a block of the guide, with a shell function in place of "kubectl exec". */
   private void follow(String prefix) throws IOException {
+    follow(prefix, pods.length);
+  }
+
+  private void follow(String prefix, int runningPods) throws IOException {
     StringBuilder script = new StringBuilder("kubectl() { [ $2 != -i ] || shift; case $2 in\n");
-    for (int i = 0; i < pods.length; i++) {
+    for (int i = 0; i < runningPods; i++) {
       script.append(
           "caxton-%d) %s \"${@:4}\" ;;\n".formatted(i, String.join(" ", pods[i].enter())));
     }
