@@ -50,6 +50,10 @@
   {{- $outdated := lt (int ($live.status).updatedReplicas) (int ($live.status).replicas) }}
   {{- $resumed := and $outdated (eq $live.spec.updateStrategy.type "OnDelete") }}
   {{- $rolling := ne (toString $values.updateStrategy) "OnDelete" }}
+  {{- /* Helm cannot remove a field that Kubernetes filled in for a chart without updateStrategy. */}}
+  {{- if and (not $rolling) $live.spec.updateStrategy.rollingUpdate (not (hasKey $recorded "caxton.io/pod-checksum")) }}
+    {{- fail (printf `before you switch this release to OnDelete, run: kubectl patch statefulset %s -n %s -p '{"spec":{"updateStrategy":{"rollingUpdate":null}}}'` $live.metadata.name $.Release.Namespace) }}
+  {{- end }}
   {{- if and $serving $rolling (or $changed $resumed) (not $values.maintenance) }}
     {{- if ne (len $ids) $replicas }}
       {{- fail "this upgrade changes replicas and also restarts the pods, which can cost the quorum: make these changes in separate upgrades" }}

@@ -17,9 +17,9 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: {{ .Values.updateStrategy | default "RollingUpdate" }}
-    {{- if eq (toString .Values.updateStrategy) "OnDelete" }}
-    # Kubernetes may have filled in this field, and rejects it with OnDelete.
-    rollingUpdate: null
+    {{- if ne (toString .Values.updateStrategy) "OnDelete" }}
+    # Without a partition, a pod that is deleted during an update can return with the old template.
+    rollingUpdate: {partition: 0}
     {{- end }}
   selector:
     matchLabels: {{- include "caxton.serverLabels" . | nindent 6 }}
