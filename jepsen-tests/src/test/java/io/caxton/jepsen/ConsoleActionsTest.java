@@ -86,7 +86,7 @@ class ConsoleActionsTest extends ConsoleTestBase {
     deadLetter("d2", "dead?queue=");
     act("Redrive", "Submitted again as");
     deadLetter("d3", "dead?queue=");
-    act("Redrive all", "1 task submitted again");
+    act("Redrive all", "1 task redriven");
     assertThat(List.of("d1", "d2", "d3")).allMatch(id -> ask.queue(id).getPendingTasks() == 1);
 
     deadLetter("d4", "task?id=");

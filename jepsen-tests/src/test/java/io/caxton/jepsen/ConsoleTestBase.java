@@ -40,12 +40,16 @@ abstract class ConsoleTestBase {
   String origin;
 
   void start(int nodes) throws IOException, InterruptedException {
+    start(clusters.of(nodes));
+  }
+
+  void start(TestCluster unstarted) throws IOException, InterruptedException {
     if (!Browser.isInstalled()) {
       Needs.skip("chromium is missing: it shows the console");
     }
-    cluster = clusters.of(nodes).start();
+    cluster = unstarted.start();
     client = clusters.closing(cluster.client());
-    home = nodes == 1 ? cluster.awaitLeader() : cluster.anyFollower();
+    home = cluster.nodes().size() == 1 ? cluster.awaitLeader() : cluster.anyFollower();
     browser = clusters.closing(Browser.start(clusters.folder()));
     origin = "http://" + home.addresses().admin();
   }

@@ -2,6 +2,7 @@ import {Refused} from './api.js';
 import {address, h} from './dom.js';
 import {count, duration} from './format.js';
 import {homeFleet, identity, loadIdentity, showIdentity, showSignIn} from './identity.js';
+import {loadLevel} from './level.js';
 import {refusal} from './parts.js';
 
 /**
@@ -53,10 +54,10 @@ function mark(name, query) {
 async function open() {
   const mine = ++visit;
   loadMillis = Infinity;
-  await loadIdentity();
+  await Promise.all([loadIdentity(), loadLevel()]);
   if (mine !== visit) return;
   const {name, query} = place();
-  if (!query.fleet && homeFleet()) return location.replace(address(name, {...query, fleet: homeFleet()}));
+  if (!query.fleet && homeFleet(name)) return location.replace(address(name, {...query, fleet: homeFleet(name)}));
   if (!location.hash && identity?.operator && identity.roles.length === 0) return location.replace('#/audit');
   mark(name, query);
   main.ariaBusy = 'true';

@@ -1,19 +1,17 @@
 import {call} from './api.js';
 import {dialogButton} from './dialog.js';
 
+/** @import {Role} from './identity.js' */
+
 /**
  * A button for a change. It first says what would happen, and then what did.
  *
  * @param {string} name such as 'Pause'
- * @param {string | (() => Promise<any>)} preview what it will do, perhaps after a question to the node
+ * @param {string} preview what it will do
  * @param {(key: string) => Promise<string>} run with a key by which the change counts once; says what it did
+ * @param {Role} [role] see dialogButton
  */
-export function action(name, preview, run) {
-  return dialogButton(name, async () => ({
-    content: [typeof preview === 'string' ? preview : await preview()],
-    submit: (_, key) => run(key),
-  }));
-}
+export const action = (name, preview, run, role) => dialogButton(name, () => ({content: [preview], submit: (_, key) => run(key)}), role);
 
 /**
  * The same for one call.
@@ -23,6 +21,7 @@ export function action(name, preview, run) {
  * @param {string} address of the call
  * @param {object} request
  * @param {(answer: any) => string} outcome
+ * @param {Role} [role]
  */
-export const change = (name, preview, address, request, outcome) =>
-  action(name, preview, async key => outcome(await call(address, request, key)));
+export const change = (name, preview, address, request, outcome, role) =>
+  action(name, preview, async key => outcome(await call(address, request, key)), role);

@@ -1,15 +1,19 @@
 // Dialogs are outside <main>, so refreshing the page never changes what the user is typing or reading.
 import {askAnew, Refused} from './api.js';
 import {h} from './dom.js';
+import {mayActAs} from './identity.js';
 import {refusal} from './parts.js';
+
+/** @import {Role} from './identity.js' */
 
 const NOTICE_MILLIS = 8000;
 
 /**
  * @typedef {object} Dialog
  * @property {Array<Node | string | null>} content
- * @property {(values: Record<string, string>, idempotencyKey: string) => Promise<string>} [submit]
- *   Makes the change and describes its outcome. A dialog without it only displays its content.
+ * @property {(values: Record<string, string>, idempotencyKey: string) => Promise<string | Node>} [submit]
+ *   Makes the change and describes its outcome: a text becomes a notice, and an element stays in the dialog.
+ *   A dialog without it only displays its content.
  */
 
 /**
@@ -17,10 +21,14 @@ const NOTICE_MILLIS = 8000;
  *
  * @param {string} name labels this button and the one that confirms the change
  * @param {() => Dialog | Promise<Dialog>} load
+ * @param {Role} [role] the button is disabled for a user without it
  */
-export const dialogButton = (name, load) => h('button', {type: 'button', click: () => openDialog(name, load)}, name);
+export function dialogButton(name, load, role = 'admin') {
+  const disabled = !mayActAs(role);
+  return h('button', {type: 'button', disabled, title: disabled && `This needs the ${role} role.`, click: () => openDialog(name, load)}, name);
+}
 
-/** The same as dialogButton, styled as a link. @type {typeof dialogButton} */
+/** Creates a link that opens a dialog for any user. @param {string} name @param {() => Dialog | Promise<Dialog>} load */
 export const dialogLink = (name, load) => h('button.link', {type: 'button', click: () => openDialog(name, load)}, name);
 
 /** An error that certainly changed nothing. @param {string} message */
@@ -69,8 +77,15 @@ function handleSubmit(form, confirm, submit) {
     try {
       const values = Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value)]));
       const outcome = await submit(values, idempotencyKey);
-      form.closest('dialog')?.close();
-      notify(outcome);
+      if (typeof outcome === 'string') {
+        form.closest('dialog')?.close();
+        notify(outcome);
+      } else {
+        status.previousElementSibling?.replaceChildren(outcome);
+        status.remove();
+        confirm.remove();
+        form.querySelector('button')?.focus();
+      }
     } catch (error) {
       // A corrected request needs a new key. That is safe only if no earlier try can have been applied.
       mayBeApplied ||= !(error instanceof Refused && error.definite);

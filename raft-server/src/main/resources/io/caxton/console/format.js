@@ -56,5 +56,12 @@ export function state(type, value) {
   return h('span.state' + kind, {}, name.toLowerCase());
 }
 
+/** A task that is paused while it runs first finishes its calls. @param {import('./types.js').Task} task */
+export function taskState(task) {
+  if (!task.pause) return state('TASK_STATE', task.state);
+  if (task.pause.after_failure) return h('span.state.bad', {}, 'paused after failure');
+  return h('span.state.wait', {}, task.state.endsWith('RUNNING') ? 'pausing' : 'paused');
+}
+
 /** @param {Array<{key: string, value: string}>} labels */
 export const labels = labels => labels.map(label => h('span.label', {}, label.key + '=' + label.value));

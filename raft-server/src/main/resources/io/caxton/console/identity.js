@@ -3,16 +3,25 @@ import {call, TOKEN_KEY} from './api.js';
 import {h} from './dom.js';
 
 /** @typedef {{name: string, operator: boolean, roles: {fleet: string, role: string}[]}} Identity */
+/** @typedef {'viewer' | 'submitter' | 'worker' | 'approver' | 'admin'} Role */
 
 const panel = /** @type {HTMLElement} */ (document.querySelector('#identity'));
 
 /** Absent while access control is off. @type {Identity | undefined} */
 export let identity;
 
+/** The fleets that hold data and that the user may see. @type {string[]} */
+let usedFleets = [];
+
+/** @type {string | undefined} */
+let shownFleet;
+
 export async function loadIdentity() {
   // A cluster below feature level 11 does not support this call.
   const caller = await call('access/get-caller', {}).catch(() => undefined);
-  if (caller) identity = caller.access_enabled ? caller.identity : undefined;
+  if (!caller) return;
+  identity = caller.access_enabled ? caller.identity : undefined;
+  usedFleets = caller.fleets ?? [];
 }
 
 /** @param {string | undefined} fleet */
@@ -20,26 +29,42 @@ const rolesIn = fleet => (identity?.roles ?? [])
   .filter(binding => binding.fleet === '*' || binding.fleet === (fleet || 'default'))
   .map(({role}) => role.replace('FLEET_ROLE_', '').toLowerCase());
 
-/** @param {string | undefined} fleet @param {string} role */
-const hasRole = (fleet, role) => !identity || rolesIn(fleet).some(held => held === role || held === 'admin');
+/** @param {string | undefined} fleet @param {Role} role */
+const hasRole = (fleet, role) => !identity || rolesIn(fleet).some(held =>
+  held === role || held === 'admin' || role === 'viewer' || (held === 'worker' && role === 'submitter'));
+
+/** True if the user has the role's rights in the fleet on display. @param {Role} role */
+export const mayActAs = role => hasRole(shownFleet, role);
+
+/** The fleets that the user can read, beginning with those that hold data. */
+export const readableFleets = () => [...new Set([...usedFleets, ...(identity?.roles ?? []).map(binding => binding.fleet)])]
+  .filter(fleet => fleet !== '*' && hasRole(fleet, 'viewer'));
 
 /** @param {string | undefined} fleet */
 export const mayAnswer = fleet => hasRole(fleet, 'approver');
 
-/** Returns the fleet to open for a user who cannot read the default fleet. */
-export const homeFleet = () => rolesIn('default').length === 0 ? identity?.roles[0]?.fleet : undefined;
+/**
+ * Returns the fleet to open for a user who cannot read the default fleet, or who would land on its empty overview.
+ *
+ * @param {string} page
+ */
+export function homeFleet(page) {
+  const fleets = readableFleets();
+  const landsOnNothing = identity && page === 'overview' && !fleets.includes('default');
+  return landsOnNothing || !hasRole('default', 'viewer') ? fleets[0] : undefined;
+}
 
 /** @param {string | undefined} fleet */
 export function showIdentity(fleet) {
+  shownFleet = fleet;
+  document.querySelector('#fleets')?.replaceChildren(...readableFleets().map(value => h('option', {value})));
   document.querySelector('nav a[href^="#/audit"]')?.toggleAttribute('hidden', !identity?.operator && !hasRole(fleet, 'admin'));
   panel.hidden = !identity;
   if (!identity) return;
   const roles = new Set([...identity.operator ? ['operator'] : [], ...rolesIn(fleet)]);
-  const fleets = new Set(identity.roles.map(binding => binding.fleet).filter(name => name !== '*'));
   panel.replaceChildren(
     h('b', {}, identity.name),
-    h('span.soft', {}, [...roles].join(', ') || 'no role in this fleet'),
-    h('datalist', {id: 'fleets'}, [...fleets].map(value => h('option', {value}))));
+    h('span.soft', {}, [...roles].join(', ') || 'no role in this fleet'));
   if (sessionStorage.getItem(TOKEN_KEY)) panel.append(h('button.link', {type: 'button', click: signOut}, 'Sign out'));
 }
 

@@ -90,5 +90,5 @@ export function answerButton(fleet, id) {
         return `${id} is answered`;
       },
     };
-  });
+  }, 'viewer');
 }

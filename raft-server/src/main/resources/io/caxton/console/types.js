@@ -49,12 +49,25 @@
  * @typedef {object} Task
  * @property {string} id
  * @property {string} state
+ * @property {string} run_id
+ * @property {string} parent_run_id
  * @property {string} redriven_to
+ * @property {{after_failure: boolean}} [pause]
+ * @property {Repair} [repair]
  * @property {Base64} payload
  * @property {Base64} result
  * @property {FailedAttempt[]} failures
  * @property {Int64} submitted_wall_millis
  */
+
+/**
+ * @typedef {object} Repair A RepairPreview.
+ * @property {{task_id: string, key: string, kind: string, runs_again: boolean, reason: string}[]} entries
+ * @property {boolean} truncated
+ * @property {string} rejection
+ */
+
+/** @typedef {{fleet: string, filter: object, change: string, version?: string, retry_keys?: string[]}} TaskChange */
 
 /**
  * @typedef {object} RunSummary

@@ -3,15 +3,15 @@ import {h, link} from './dom.js';
 import {duration, time} from './format.js';
 
 /** Of all that can be said about a task that waits, what holds it up comes first. */
-const TELLING = ['HELD', 'NEVER_FITS_BUDGET', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGRADED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'FAIRNESS_KEY_BUSY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
+const TELLING = ['CLUSTER_PAUSED', 'PAUSED', 'HELD', 'NEVER_FITS_BUDGET', 'SUSPENDED', 'QUEUE_PAUSED', 'DEGRADED', 'NO_AGENT', 'AGENTS_FULL', 'ORDERING_KEY', 'FAIRNESS_KEY_BUSY', 'QUEUE_BUSY', 'QUEUE_RATE', 'NO_CLAIM', 'BEHIND_OTHERS', 'READY'];
 
 /** So many different reasons are asked for. */
 const ASKED_MAX = 8;
 
 /** Tasks with the same one wait for the same. */
-export const kind = task => JSON.stringify([task.queue, task.capability, task.ordering_key, task.fairness_key, Number(task.held_tick) > 0, task.charges, task.waits_for]);
+export const kind = task => JSON.stringify([task.queue, task.capability, task.version, Boolean(task.pause), task.ordering_key, task.fairness_key, Number(task.held_tick) > 0, task.charges, task.waits_for]);
 
-const isWaiting = (task, tick) => /PENDING|COMPENSATING/.test(task.state) && Number(task.lease_until_tick) === 0 && (Number(task.not_before_tick) <= tick || task.waits_for.startsWith('budget'));
+const isWaiting = (task, tick) => !task.pause && /PENDING|COMPENSATING/.test(task.state) && Number(task.lease_until_tick) === 0 && (Number(task.not_before_tick) <= tick || task.waits_for.startsWith('budget'));
 
 /**
  * Asks why tasks wait: once for all that are alike.
@@ -47,7 +47,7 @@ export function strongest(remarks) {
 export const isDeadLetter = task => task.state.endsWith('DEAD') && !task.redriven_to && !task.saga_id && !task.compensation_task_id;
 
 /** True if nothing but somebody's help lets it go on. @param {any} remark */
-export const isStuck = remark => remark !== null && remark !== undefined && /HELD|NEVER_FITS_BUDGET|QUEUE_PAUSED|NO_AGENT/.test(remark.kind);
+export const isStuck = remark => remark !== null && remark !== undefined && /HELD|NEVER_FITS_BUDGET|CLUSTER_PAUSED|QUEUE_PAUSED|NO_AGENT/.test(remark.kind);
 
 /** In these a user's words may stand, which stay as typed. */
 const QUOTING = /LAST_FAILURE|PROGRESS/;
@@ -76,7 +76,8 @@ export function why(fleet, info, task, known) {
     return [link('agent', {fleet, id: task.agent_id}, task.agent_id), ' has been running this task for ' + duration(tick - Number(task.granted_tick)),
       task.attempt > 1 ? ', attempt ' + task.attempt : '', task.progress ? ': ' + task.progress : ''];
   }
-  if (task.state.endsWith('DEAD')) return failed;
+  if (task.state.endsWith('DEAD') || task.pause?.after_failure) return failed;
+  if (task.pause) return 'Paused by an operator ' + duration(tick - Number(task.pause.tick)) + ' ago';
   if (Number(task.finished_tick) > 0) {
     return Number(task.granted_tick) > 0 ? 'Took ' + duration(Number(task.finished_tick) - Number(task.granted_tick)) : '';
   }

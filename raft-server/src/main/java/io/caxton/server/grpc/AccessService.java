@@ -3,6 +3,7 @@ package io.caxton.server.grpc;
 import io.caxton.server.access.Principal;
 import io.caxton.server.error.RefusedException;
 import io.caxton.server.grpc.call.ReadCalls;
+import io.caxton.server.grpc.call.Reads;
 import io.caxton.server.grpc.call.UnaryReplies;
 import io.caxton.server.read.AnswerBudget;
 import io.caxton.state.Commands;
@@ -20,17 +21,24 @@ import io.caxton.v1.ListAuditEntriesRequest;
 import io.caxton.v1.ListAuditEntriesResponse;
 import io.caxton.v1.ListIdentitiesRequest;
 import io.caxton.v1.ListTokensRequest;
+import io.caxton.v1.ReadOptions;
 import io.caxton.v1.StoredToken;
 import io.caxton.v1.Token;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Serves the reads of access control and the audit log. {@link CommandCalls} serves the writes. */
 final class AccessService extends AccessGrpc.AccessImplBase {
-  AccessService(ReadCalls calls) {
+  private static final int FLEETS_MAX = 1_000;
+  private static final ReadOptions LOCAL =
+      ReadOptions.newBuilder().setConsistency(ReadOptions.Consistency.STALE).build();
+
+  private final Reads reads;
+
+  AccessService(Reads reads, ReadCalls calls) {
+    this.reads = reads;
     calls.lookUp(AccessGrpc.getGetAccessMethod(), AccessService::getAccess);
     calls.list(AccessGrpc.getListIdentitiesMethod(), AccessService::listIdentities);
     calls.list(AccessGrpc.getListTokensMethod(), AccessService::listTokens);
@@ -39,7 +47,14 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void getCaller(GetCallerRequest request, StreamObserver<GetCallerResponse> call) {
-    UnaryReplies.send(call, CompletableFuture.completedFuture(Principal.current().describe()));
+    Principal caller = Principal.current();
+    UnaryReplies.send(
+        call,
+        reads
+            .state(LOCAL)
+            .thenApply(
+                state -> state.fleets().stream().filter(caller::maySee).limit(FLEETS_MAX).toList())
+            .thenApply(fleets -> caller.describe().toBuilder().addAllFleets(fleets).build()));
   }
 
   private static GetAccessResponse.Builder getAccess(State state, GetAccessRequest request) {

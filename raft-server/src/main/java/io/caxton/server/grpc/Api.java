@@ -205,7 +205,7 @@ public final class Api implements AutoCloseable {
             new IncidentsService(reads),
             new RunsService(reads, bodies, claims),
             new QuestionsService(calls),
-            new AccessService(calls),
+            new AccessService(reads, calls),
             new GroupsService(reads),
             new BudgetsService(writes, calls),
             new QuotasService(calls),

@@ -20,7 +20,7 @@ function row(fleet, question) {
     addressee(question),
     open ? h('span.state.wait', {}, 'open') : h('div.clamped', {}, answerSummary(question)),
     ago(question.asked_wall_millis),
-    open ? answerButton(fleet, question.id) : dialogButton('Details', () => ({content: [questionDetails(question)]})),
+    open ? answerButton(fleet, question.id) : dialogButton('Details', () => ({content: [questionDetails(question)]}), 'viewer'),
   ];
 }
 

@@ -3,6 +3,7 @@ import {dialogButton, rejection} from '../dialog.js';
 import {h, table} from '../dom.js';
 import {author, authorField, field, radio, textarea} from '../fields.js';
 import {ago, time} from '../format.js';
+import {mayActAs} from '../identity.js';
 import {filter, heading, pages} from '../parts.js';
 import {textBlock} from '../payload.js';
 
@@ -44,11 +45,12 @@ function versions({sides, step, open}) {
 
 /** @param {string} fleet @param {Conflict} listed */
 function conflictButton(fleet, {id, open}) {
-  return dialogButton(open ? 'Resolve' : 'Details', async () => {
+  return dialogButton(open && mayActAs('worker') ? 'Resolve' : 'Details', async () => {
     /** @type {{conflict: Conflict}} */
     const {conflict} = await call('conflicts/get?payloads=text', {fleet, id, read: HERE});
     const content = [h('p', {}, h('b', {}, id), `: ${conflict.cause}`), ...versions(conflict)];
     if (!conflict.open) return {content: [...content, h('p', {}, outcome(conflict))]};
+    if (!mayActAs('worker')) return {content: [h('fieldset', {disabled: true}, content)]};
     return {
       content: [...content, authorField()],
       submit: async (values, key) => {
@@ -58,7 +60,7 @@ function conflictButton(fleet, {id, open}) {
         return `${id} is resolved`;
       },
     };
-  });
+  }, 'viewer');
 }
 
 /** @param {Conflict} conflict */

@@ -1,8 +1,10 @@
 import {call, HERE} from '../api.js';
-import {action, change} from '../ask.js';
+import {change} from '../ask.js';
+import {bulkButton} from '../bulk.js';
 import {h, link, table} from '../dom.js';
-import {ago, count, duration, labels, plural} from '../format.js';
+import {ago, count, duration, labels} from '../format.js';
 import {filter, heading, pages} from '../parts.js';
+import {redriveExplanation, retryButton} from '../run/repair.js';
 
 async function load({fleet, queue, prefix, token}) {
   const [{info, tasks, next_page_token}, mail] = await Promise.all([
@@ -12,34 +14,19 @@ async function load({fleet, queue, prefix, token}) {
   return {info, tasks, next_page_token, messages: mail.messages};
 }
 
-/** Does it to all dead letters of the filter, page by page. */
-function everyOne(name, done, kind, {fleet, queue, prefix}) {
-  const request = {fleet, change: kind, filter: {queue, states: ['DEAD'], dead_letters_only: true, id_prefix: prefix}};
-  const preview = async () => {
-    const {matching} = await call('tasks/change', {...request, preview: true, page: {size: 1}});
-    return plural(matching, 'dead task') + ' will be ' + done + '.';
-  };
-  return action(name, preview, async () => {
-    let changed = 0;
-    let token = '';
-    do {
-      const answer = await call('tasks/change', {...request, page: {size: 1000, token}});
-      changed += answer.changed;
-      token = answer.next_page_token;
-    } while (token);
-    return plural(changed, 'task') + ' ' + done;
-  });
-}
-
-function taskActions({id}, fleet) {
-  const selection = {fleet, selection: {task_ids: [id]}};
-  const outcome = (results, done) => results[0].refusal?.message ?? done;
+function bulkActions({fleet, queue, prefix}) {
+  const request = {fleet, filter: {queue, states: ['DEAD'], dead_letters_only: true, id_prefix: prefix}};
   return [
-    change('Redrive', 'Submit ' + id + ' again as a new task with a full set of attempts.', 'tasks/redrive', selection,
-      ({results}) => outcome(results, 'Submitted again as ' + results[0].new_task_id)),
-    change('Purge', 'Permanently delete ' + id + '.', 'tasks/purge-dead-tasks', selection, ({results}) => outcome(results, id + ' is deleted')),
+    bulkButton('Redrive all', 'redriven', {...request, change: 'REDRIVE'}, redriveExplanation()),
+    bulkButton('Purge all', 'deleted permanently', {...request, change: 'PURGE'}),
   ];
 }
+
+const taskActions = (task, fleet) => [
+  retryButton(fleet, task),
+  change('Purge', 'Permanently delete ' + task.id + '.', 'tasks/purge-dead-tasks', {fleet, selection: {task_ids: [task.id]}},
+    ({results}) => results[0].refusal?.message ?? task.id + ' is deleted'),
+];
 
 function messageActions({conversation_id, seq}, fleet) {
   const name = conversation_id + '#' + seq;
@@ -55,7 +42,7 @@ function messageActions({conversation_id, seq}, fleet) {
 function view({info, tasks, next_page_token, messages}, query) {
   const {fleet} = query;
   return [
-    heading('Dead letters', everyOne('Redrive all', 'submitted again', 'REDRIVE', query), everyOne('Purge all', 'deleted permanently', 'PURGE', query)),
+    heading('Dead letters', bulkActions(query)),
     filter('dead', query, [['queue', 'Queue'], ['prefix', 'ID prefix']]),
     table(['task', 'queue', 'last failure', '#attempts', 'labels', '#age', ''], tasks.map(task => {
       const last = task.failures.at(-1);

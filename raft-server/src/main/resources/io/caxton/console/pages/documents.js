@@ -39,7 +39,7 @@ function createButton({fleet, prefix = ''}) {
       await call('documents/write', {fleet, writes: [write]}, idempotencyKey);
       return `${values.key} is created`;
     },
-  }));
+  }), 'worker');
 }
 
 /** @param {string} fleet @param {string} key */
@@ -63,7 +63,7 @@ function editButton(fleet, key) {
         return `${key} is saved`;
       },
     };
-  });
+  }, 'worker');
 }
 
 /** @param {string} fleet @param {StoredDocument} stored */
@@ -75,7 +75,7 @@ function row(fleet, {key, revision, value_bytes, updated_wall_millis, expires_wa
     count(revision),
     clock(updated_wall_millis),
     time(expires_wall_millis) || 'never',
-    [editButton(fleet, key), change('Delete', `Permanently delete ${key}.`, 'documents/write', deletion, () => `${key} is deleted`)],
+    [editButton(fleet, key), change('Delete', `Permanently delete ${key}.`, 'documents/write', deletion, () => `${key} is deleted`, 'worker')],
   ];
 }
 

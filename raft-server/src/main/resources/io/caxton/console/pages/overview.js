@@ -3,16 +3,19 @@ import {change} from '../ask.js';
 import {address, facts, h, link, table} from '../dom.js';
 import {area} from '../draw.js';
 import {ago, count, duration, plural, state} from '../format.js';
-import {identity, mayAnswer} from '../identity.js';
+import {identity, mayAnswer, readableFleets} from '../identity.js';
 import {heading} from '../parts.js';
 import {look, rate} from '../past.js';
 import {addressee, answerButton, askerLink} from '../question.js';
+import {isStranded} from '../run/versions.js';
 import {isStuck, kind, reasons, told} from '../why.js';
 
 const TROUBLED = ['LOST', 'QUARANTINED', 'RECOVERING'];
 
 /** Tasks that have waited so long are looked at: is it for their turn, or for somebody's help? */
 const LONG_MILLIS = 5000;
+
+const FLEETS_SHOWN = 20;
 
 async function load({fleet}) {
   const [node, queues, agents] = await Promise.all([
@@ -78,7 +81,7 @@ function answers({id, asked, permits_sha256: hash}, fleet) {
   if (asked.choices.length === 0 || asked.form.length > 0 || !mayAnswer(fleet)) return answerButton(fleet, id);
   return asked.choices.flatMap(answer => [
     change(answer, 'Answer “' + asked.text + '” with “' + answer + '”. The answer cannot be changed.' + (asked.permits && ' Action to approve: ' + asked.permits),
-      'questions/answer', {fleet, question_id: id, answer, by: identity?.name ?? 'console', permits_sha256: hash}, () => id + ' is answered'), ' ']);
+      'questions/answer', {fleet, question_id: id, answer, by: identity?.name ?? 'console', permits_sha256: hash}, () => id + ' is answered', 'approver'), ' ']);
 }
 
 function needs({agents, members, questions, queues, stuck}, fleet) {
@@ -89,9 +92,20 @@ function needs({agents, members, questions, queues, stuck}, fleet) {
     ...stuck.map(({id, since, remark}) => [link('task', {fleet, id}, id), told(fleet, remark), ago(since)]),
     ...agents.map(agent => [link('agent', {fleet, id: agent.id}, agent.id), ['The agent is ', state('AGENT_STATE', agent.state)],
       ago(Number(agent.ended_wall_millis) || agent.registered_wall_millis)]),
+    ...queues.filter(q => Number(q.paused_tasks) > 0).map(q =>
+      [link('tasks', {fleet, queue: q.name, state: 'PAUSED'}, q.name), plural(q.paused_tasks, 'task is', 'tasks are') + ' paused, waiting to be resumed.', '']),
+    ...queues.flatMap(q => (q.versions ?? []).filter(isStranded).map(version => [link('queue', {fleet, id: q.name}, q.name),
+      'Version ' + version.name + ' has ' + plural(version.unfinished_runs, 'unfinished run') + ' and no workers.', ''])),
     ...queues.filter(q => Number(q.dead_tasks) > 0).map(q =>
       [link('dead', {fleet, queue: q.name}, q.name), plural(q.dead_tasks, 'task is', 'tasks are') + ' in the dead-letter queue, waiting to be redriven or purged.', '']),
   ];
+}
+
+function otherFleets(shown) {
+  const others = readableFleets().filter(fleet => fleet !== shown);
+  return others.length === 0 ? null : h('p.soft', {}, 'This page covers the fleet ', h('b', {}, shown), '. Other fleets: ',
+    others.slice(0, FLEETS_SHOWN).map((fleet, i) => [i > 0 ? ', ' : '', link('overview', {fleet}, fleet)]),
+    others.length > FLEETS_SHOWN ? ', and more in the Fleet field.' : '.');
 }
 
 function view(data, {fleet}) {
@@ -102,6 +116,7 @@ function view(data, {fleet}) {
   return [
     heading(!leader ? h('span.bad', {}, 'No leader: the cluster cannot commit writes')
       : node.members.length > 1 ? plural(node.members.length, 'node') + ', leader ' + leader : 'Single node: ' + node.node_id),
+    otherFleets(fleet || 'default'),
     h('div.cards', {},
       card('Waiting', count(waiting), 'tasks', 'tasks', {}),
       card('Running', count(running), 'tasks leased to agents', 'tasks', {state: 'RUNNING'}),

@@ -5,6 +5,7 @@ import {area} from '../draw.js';
 import {count, duration, plural, state} from '../format.js';
 import {heading, why as reasons} from '../parts.js';
 import {look} from '../past.js';
+import {versionsSection} from '../run/versions.js';
 import {why} from './queues.js';
 
 async function load({fleet, id}) {
@@ -51,11 +52,13 @@ function view({queue, seen, stats}, {fleet}) {
         'queues/steer', drain, () => name + (queue.draining ? ' accepts tasks again' : ' is draining')),
       action('Purge', plural(queue.pending_tasks, 'waiting task') + ' will be deleted permanently.', () => purge(fleet, name))),
     reasons([why(queue) || 'No tasks are waiting in this queue.']),
+    versionsSection(fleet, queue),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'Length'), area('Waiting tasks', [...(stats?.before ?? []), ...seen])),
       h('section', {}, h('h2', {}, 'Current tasks'), facts([
         ['Ready', link('tasks', {fleet, queue: name, state: 'PENDING'}, count(queue.ready_tasks))],
-        ['Delayed', count(queue.delayed_tasks)], ['Blocked by ordering key', count(queue.blocked_tasks)],
+        ['Paused', Number(queue.paused_tasks) > 0 && link('tasks', {fleet, queue: name, state: 'PAUSED'}, count(queue.paused_tasks))],
+        ['Delayed', count(queue.delayed_tasks - (queue.paused_tasks ?? 0))], ['Blocked by ordering key', count(queue.blocked_tasks)],
         ['Running', link('tasks', {fleet, queue: name, state: 'RUNNING'}, count(queue.running_tasks))],
         ['Dead letters', link('dead', {fleet, queue: name}, count(queue.dead_tasks))],
         ['Oldest waiting task', stats && Number(stats.oldestMillis) > 0 && duration(stats.oldestMillis)],

@@ -1,6 +1,6 @@
 import {call, HERE} from '../api.js';
 import {h, link, styled, table} from '../dom.js';
-import {count} from '../format.js';
+import {count, plural} from '../format.js';
 import {heading, pages} from '../parts.js';
 import {rate} from '../past.js';
 import {steer} from './queue.js';
@@ -17,6 +17,7 @@ export function why(queue) {
   if (queue.running_max > 0 && Number(queue.running_tasks) >= queue.running_max) return 'At the concurrency limit of ' + queue.running_max;
   if (queue.draining) return 'Draining: new tasks are rejected';
   if (Number(queue.ready_tasks) > 0) return 'Tasks are waiting for a free agent';
+  if (Number(queue.paused_tasks) > 0) return plural(queue.paused_tasks, 'task is', 'tasks are') + ' paused';
   if (Number(queue.blocked_tasks) > 0) return 'Tasks are waiting for earlier tasks with the same ordering key';
   if (Number(queue.delayed_tasks) > 0) return 'Tasks are delayed until a later time';
   return '';

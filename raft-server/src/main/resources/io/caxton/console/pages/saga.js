@@ -14,7 +14,7 @@ function view({saga}, {fleet}) {
   return [
     heading([id, ' ', state('SAGA_STATE', saga.state)], saga.state.endsWith('RUNNING')
       ? change('Cancel', 'Cancel the running step and compensate the completed steps in reverse order.', 'sagas/cancel', {fleet, saga_id: id},
-        answer => id + ' is ' + answer.state.replace('SAGA_STATE_', '').toLowerCase() + ' as of position ' + count(answer.applied.position)) : []),
+        answer => id + ' is ' + answer.state.replace('SAGA_STATE_', '').toLowerCase() + ' as of position ' + count(answer.applied.position), 'submitter') : []),
     reasons([why(saga) || 'All steps have completed.']),
     saga.labels.length > 0 ? h('p', {}, labels(saga.labels)) : null,
     h('h2', {}, 'Steps'),

@@ -2,6 +2,7 @@ import {call, HERE, lately} from '../api.js';
 import {change} from '../ask.js';
 import {facts, h, link, table} from '../dom.js';
 import {ago, clock, count, state, text, time} from '../format.js';
+import {identity} from '../identity.js';
 import {heading, why as reasons} from '../parts.js';
 import {actions, rule, why} from './schedules.js';
 
@@ -18,7 +19,8 @@ function view({schedule, tasks}, {fleet}) {
   const {id, spec, task} = schedule;
   return [
     heading([id, ' ', state('SCHEDULE_STATE', schedule.state)], actions(schedule, fleet),
-      change('Delete', 'Delete this schedule. Tasks that it has already submitted are kept.', 'schedules/delete', {fleet, schedule_id: id}, () => id + ' is deleted')),
+      change('Delete', 'Delete this schedule. Tasks that it has already submitted are kept.', 'schedules/delete', {fleet, schedule_id: id}, () => id + ' is deleted',
+        schedule.owner === identity?.name ? 'worker' : 'admin')),
     reasons([why(schedule) || 'The next scheduled time is being computed.']),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'When'), facts([

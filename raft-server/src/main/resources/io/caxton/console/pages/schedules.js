@@ -27,7 +27,7 @@ export function actions({id, state}, fleet) {
     state.endsWith('PAUSED')
       ? change('Resume', 'Resume this schedule. Its catch-up policy decides whether tasks are submitted for missed times.', 'schedules/resume', which, () => id + ' is resumed')
       : state.endsWith('ACTIVE') ? change('Pause', 'Stop submitting tasks until this schedule is resumed.', 'schedules/pause', which, () => id + ' is paused') : null,
-    state.endsWith('ENDED') ? null : change('Run now', 'Submit one extra task now. The scheduled times do not change.', 'schedules/trigger', which, ({task_id}) => 'Submitted ' + task_id),
+    state.endsWith('ENDED') ? null : change('Run now', 'Submit one extra task now. The scheduled times do not change.', 'schedules/trigger', which, ({task_id}) => 'Submitted ' + task_id, 'submitter'),
   ];
 }
 

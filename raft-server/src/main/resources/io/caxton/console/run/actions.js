@@ -3,6 +3,7 @@ import {call} from '../api.js';
 import {dialogButton, rejection} from '../dialog.js';
 import {h} from '../dom.js';
 import {author, authorField, field, input, payloadField, payloadText, radio} from '../fields.js';
+import {canRepair} from '../level.js';
 import {answerButton} from '../question.js';
 import {forkButton} from './fork.js';
 import {hasEnded, kindOf, statusOf} from './history.js';
@@ -45,7 +46,7 @@ function signalButton({fleet, task}, name) {
       if (result.refusal) throw rejection(result.refusal.message);
       return result.duplicate ? `${task?.id} had already received this signal` : `Sent ${signal.name} to ${task?.id}`;
     },
-  }));
+  }), 'submitter');
 }
 
 /** @param {Run} run @param {Entry} entry */
@@ -66,7 +67,7 @@ function settleButton(run, entry) {
       const outcome = retry ? {retry} : {result_text: payloadText(values)};
       const subject = run.task?.id ?? entry.subject;
       await call('runs/settle-effect', {fleet: run.fleet, subject, key: entry.key, by: author(values), ...outcome}, key);
-      return `${entry.key} is settled` + (hasEnded(run) ? '. Redrive the task to continue.' : '');
+      return `${entry.key} is settled` + (hasEnded(run) || run.task?.pause ? `. ${canRepair() ? 'Resume' : 'Redrive'} the task to continue.` : '');
     },
   }));
 }
