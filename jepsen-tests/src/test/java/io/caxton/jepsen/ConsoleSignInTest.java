@@ -105,7 +105,8 @@ class ConsoleSignInTest extends ConsoleTestBase {
   private String enabledButtons(String page) {
     go(page);
     return browser.eval(
-        "[...document.querySelectorAll('main [type=button]:enabled')].map(b => b.innerText).join()");
+        "[...document.querySelectorAll('main [type=button]:enabled')].map(b =>"
+            + " b.innerText).join()");
   }
 
   private void checkUnbufferedEvents(Fleet billing) {

@@ -63,6 +63,7 @@ class HelmUpgradeTest {
     Path checks = folder.resolve("helm/caxton/templates/_upgrade-checks.tpl");
     Files.writeString(
         checks,
-        Files.readString(checks).replaceFirst("lookup [^}]*", ".Files.Get \"live.json\" | fromJson"));
+        Files.readString(checks)
+            .replaceFirst("lookup [^}]*", ".Files.Get \"live.json\" | fromJson"));
   }
 }

@@ -139,9 +139,16 @@ final class RunFamily {
         break;
       }
       if (ended || TaskPhase.hasFailed(parent)) {
-        return rejection(history.run().getSubject(), key, ended ? "has ended without it" : "has acted on the failure", Optional.empty());
+        return rejection(
+            history.run().getSubject(),
+            key,
+            ended ? "has ended without it" : "has acted on the failure",
+            Optional.empty());
       }
-      return rejection(parent.getId(), key, "may still handle the failure, and will resume it if it does not",
+      return rejection(
+          parent.getId(),
+          key,
+          "may still handle the failure, and will resume it if it does not",
           Optional.of(history.run()));
     }
     // Only the members of a run's group have both.
@@ -156,10 +163,15 @@ final class RunFamily {
     return new Ancestors(reopened, "", Optional.empty());
   }
 
-  private static Ancestors rejection(String parentId, String key, String why, Optional<StoredRun> undecided) {
+  private static Ancestors rejection(
+      String parentId, String key, String why, Optional<StoredRun> undecided) {
     return new Ancestors(
         List.of(),
-        "is not resumed, because the run " + (parentId.isEmpty() ? "" : parentId + ' ') + "that started '" + key + "' "
+        "is not resumed, because the run "
+            + (parentId.isEmpty() ? "" : parentId + ' ')
+            + "that started '"
+            + key
+            + "' "
             + why
             + "; to run it anyway, resume it with --retry "
             + key,

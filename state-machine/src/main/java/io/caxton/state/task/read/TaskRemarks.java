@@ -42,7 +42,11 @@ final class TaskRemarks {
       int attemptsLeft,
       OptionalInt waitingClaims) {
     if (TaskPhase.isFinished(task)) {
-      if (TaskPhase.isDeadLetter(task) && !task.getRunId().isEmpty()) { say(Kind.KIND_ENDED, "The task is DEAD until an operator resumes or redrives it."); } else { say(Kind.KIND_ENDED, "The task is %s, which is a final state.", name(task.getState())); }
+      if (TaskPhase.isDeadLetter(task) && !task.getRunId().isEmpty()) {
+        say(Kind.KIND_ENDED, "The task is DEAD until an operator resumes or redrives it.");
+      } else {
+        say(Kind.KIND_ENDED, "The task is %s, which is a final state.", name(task.getState()));
+      }
       lastFailure();
       return remarks;
     }
