@@ -111,3 +111,30 @@ async def test_a_correct_agent_passes(app, caxton_server):
         agent, setup=lambda: (ledger.clear(), wires.clear()), drive=approve, invariant=invariant
     )
     assert interruptions == 20 + 1 + 3 + 13
+
+
+def test_each_continuation_is_checked_on_its_own(app, caxton_server):
+    @app.task
+    async def count(run: Run, turns: list[bool]):
+        await run.effect("pay", lambda call, turns: turns[0] and call.idempotency_key, turns)
+        return run.continue_as_new(turns[1:]) if turns[1:] else None
+
+    assert caxton_server.check(count, [True, True]) == 2 + 1 + 2
+    with pytest.raises(AssertionError, match="did not read the key"):
+        caxton_server.check(count, [True, False])
+
+
+def test_a_pause_on_failure_counts_as_that_failure(app, caxton_server):
+    @app.task(pause_on_failure=True, attempts=1, ordering_key="one")
+    async def pay(run: Run, cents: int):
+        for key in ("card", "fee"):
+            await run.effect(key, lambda call: 1 / cents)
+
+    @app.task
+    async def order(run: Run, cents: int):
+        await run.call("pay", pay, cents)
+
+    for function in (pay, order):
+        with pytest.raises(AssertionError, match=r"without an interruption.*ZeroDivisionError"):
+            caxton_server.check(function, 0, timeout=10)
+    caxton_server.check(pay, 1, timeout=10)

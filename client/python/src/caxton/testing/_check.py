@@ -86,12 +86,12 @@ class Check:
                     "it did not read the key. If a repeat is harmless, give the check an invariant"
                 )
         except Exception as error:
+            with contextlib.suppress(CaxtonError):
+                await handle.cancel()
             # A function with one attempt prefers an operator to a repeated call.
             gave_up = isinstance(error, RunFailed) and "the check discarded" in error.failure
             if gave_up and not trial.divergence:
                 return
-            with contextlib.suppress(CaxtonError):
-                await handle.cancel()
             raise AssertionError(self._describe(trial, error)) from error
 
     def _describe(self, trial: Trial, error: Exception) -> str:
@@ -120,7 +120,10 @@ class Check:
             while not await result.wait(0.02) and not trial.divergence:
                 if driver.error:
                     raise driver.error
-                if time.monotonic() > deadline:
+                late = time.monotonic() > deadline
+                if driver.done or late:
+                    await self._raise_paused_failure(handle)
+                if late:
                     keys = ", ".join(entry.key for entry in self._waits()) or "no operation"
                     raise TimeoutError(
                         f"the run did not end within {self.timeout} s, and waits for {keys}. "
@@ -141,6 +144,13 @@ class Check:
         finally:
             result.cancel()
             driver.cancel()
+
+    async def _raise_paused_failure(self, handle: Handle[Any]) -> None:
+        """Nobody will resume a run or child that has paused instead of failing."""
+        request = pb.ListTasksRequest(filter=pb.TaskFilter(paused_only=True))
+        for task in await handle._client._transport.list_all("ListTasks", request, "tasks"):
+            if task.id in self._trial.passes and task.failures:
+                raise RunFailed(task.id, task.failures[-1].message)
 
     def _waits(self) -> list[Message]:
         """Returns the open waits of the run and its children, if they are all suspended."""

@@ -16,6 +16,9 @@ from caxton._protocol import Message, pb
 from caxton.errors import EffectUnknown, FinalFailure, PayloadError, RetryAfter
 from caxton.testing._key_use import read_keys
 
+# A task, the number of its continuations so far, and a key.
+_Id = tuple[str, int, str]
+
 _SHOWN_CHARACTERS = 200
 _ADVICE = (
     "Take times and random values from run.now, run.random and run.uuid, and return values from "
@@ -38,9 +41,9 @@ class Trial:
     reversed_set: bool = False
     # How a person would settle the effect whose response was lost.
     settlement: Message | None = None
-    outcomes: set[tuple[str, str]] = field(default_factory=set)
-    effects: set[tuple[str, str]] = field(default_factory=set)
-    steps: set[tuple[str, str]] = field(default_factory=set)
+    outcomes: set[_Id] = field(default_factory=set)
+    effects: set[_Id] = field(default_factory=set)
+    steps: set[_Id] = field(default_factory=set)
     passes: dict[str, Pass] = field(default_factory=dict)
     last_event: float = field(default_factory=time.monotonic)
 
@@ -53,6 +56,10 @@ class Trial:
 class Pass:
     def __init__(self, trial: Trial, live: Invocation, earlier: Pass | None) -> None:
         self.live = live
+        self._continued: bool = False
+        self._generation: int = earlier._generation if earlier else 0
+        if earlier and earlier._continued:
+            earlier, self._generation = None, self._generation + 1
         self._trial, self._earlier = trial, earlier
         self._begun: dict[str, list[tuple[Any, bytes | None]]] = {}
         self._result: object = None
@@ -69,7 +76,7 @@ class Pass:
         return reverses
 
     async def _report_or_lose(self, item: Message, after: Any) -> Message:
-        trial, id = self._trial, (self.live.grant.task_id, item.key)
+        trial, id = self._trial, self._id(item.key)
         succeeded = item.HasField("step") and not (item.step.value or item.step.failure)
         operation = self.live.scheduler.operations.get(item.key)
         if succeeded and operation and id not in trial.steps and not _is_in_effect(operation):
@@ -100,14 +107,14 @@ class Pass:
                 self._diverge(f"'{key}' was given {_difference(was, now)}")
 
     def observed(self, operation: Operation) -> None:
-        trial, id = self._trial, (self.live.grant.task_id, operation.key)
+        trial, id = self._trial, self._id(operation.key)
         if not self.live.scope().owner and id not in trial.outcomes:
             trial.outcomes.add(id)
             if len(trial.outcomes) - 1 == trial.replay_after:
                 self._replay(f"after {self._name(operation)}")
 
     def called(self, operation: Operation, result: Any, type: Any, held: bool) -> None:
-        trial, id = self._trial, (self.live.grant.task_id, operation.key)
+        trial, id = self._trial, self._id(operation.key)
         if id in trial.effects:
             trial.repeated = self._name(operation)
             if f"{self.live.history.run_id}/{operation.key}" not in read_keys:
@@ -118,7 +125,7 @@ class Pass:
             trial.interruption = f"when the response to {self._name(operation)} was lost"
             if held:
                 data = _codec.encode(result, type, sort=False)
-                trial.settlement = pb.SettleEffectRequest(subject=id[0], key=id[1], result=data)
+                trial.settlement = pb.SettleEffectRequest(subject=id[0], key=id[2], result=data)
             raise EffectUnknown("the check discarded this response")
 
     def returned(self, result: object) -> None:
@@ -135,6 +142,10 @@ class Pass:
         if self._returns < self._trial.final_replays:
             self._returns += 1
             self._replay(f"at the end of {self.live.grant.queue}")
+        self._continued = self.live.continuation is not None
+
+    def _id(self, key: str) -> _Id:
+        return self.live.grant.task_id, self._generation, key
 
     def _name(self, operation: Operation) -> str:
         return f"'{operation.key}' of {self.live.grant.queue}"
