@@ -121,5 +121,5 @@ def audit(stage, orders):
     for each in orders:
         ((_, number),) = ledger[each.id]
         # The child and the webhook have both reported that one payment.
-        assert runs[each.id]["result_json"] == [number, number], runs[each.id]
+        assert (result := stage.result(each)) == [number, number], (each, result)
     stage.say(f"All {len(orders)} orders were paid exactly once: {dict(stage.provider.counts)}")

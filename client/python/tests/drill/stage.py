@@ -86,6 +86,9 @@ class Stage:
             page["token"] = response["next_page_token"]
         return runs
 
+    def result(self, order):
+        return self._order.handle(order.id).result_sync(30)
+
     def failed_runs(self):
         return self.runs(dead_letters_only=True) + self.runs(paused_only=True)
 
