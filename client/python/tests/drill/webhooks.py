@@ -32,7 +32,7 @@ class Webhooks:
 
     async def _signal(self, id, name, payload):
         try:
-            await Handle(self._client, id).signal(name, payload, id=name)
+            await Handle(self._client, id).signal(name, payload, id=f"{name}-{payload}")
         except CaxtonError as error:
             if not error.transient and not isinstance(error, TaskFinished):
                 raise
