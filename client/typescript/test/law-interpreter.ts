@@ -100,6 +100,12 @@ const CONSTRUCTS: Record<string, (context: Context, node: Node) => unknown> = {
   pool,
   try: (context, node) =>
     sequence(context, node).catch((error: unknown) => context.seeFailure(node.id, error)),
+  rethrow: (context, node) =>
+    evaluate(context, node.of[0]!).catch(async (error: unknown) => {
+      const failure = recorded(error);
+      await sequence(context, { ...node, of: node.of.slice(1) });
+      throw failure;
+    }),
   gather: (context, node) => Promise.all(branches(context, node)),
   async loop(context, node) {
     for (let i = 0; i < node.times; i++) await sequence(context.iteration(i), node);
@@ -151,19 +157,27 @@ app.task("typescript", async (run: Run, program: Node) => {
   const context = new Context({ root: run, program, number: ++passes });
   const data = program.data ?? null;
   context.log("pass", { id: run.id, fence: run.fence, data });
-  await sequence(context, program);
+  try {
+    await sequence(context, program);
+  } catch (error) {
+    context.log("raise", { failure: recorded(error).message });
+    context.observer.returned = true;
+    throw error;
+  }
   const value = { digest: context.observer.digest, data };
   context.see("return", { value });
   context.observer.returned = true;
   if (program.fails) throw new FinalFailure("the program fails");
+  if (program.next) return run.continueAsNew({ ...program.next, name: `${program.name}.next` });
   return value;
 });
 
-const { LAWS_LEASE, LAWS_GRACE, LAWS_CACHE } = process.env;
+const { LAWS_LEASE, LAWS_GRACE, LAWS_CACHE, LAWS_VERSION } = process.env;
 const options = {
   concurrency: 1000,
   lease: Number(LAWS_LEASE) * 1000,
   grace: Number(LAWS_GRACE) * 1000,
+  ...(LAWS_VERSION ? { version: LAWS_VERSION } : {}),
 };
 const cache = LAWS_CACHE ? { cachedRuns: Number(LAWS_CACHE) } : {};
 const worker = await app.start({ ...options, ...cache }).catch((error: Error) => {

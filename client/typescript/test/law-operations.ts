@@ -78,7 +78,8 @@ export function operation(context: Context, node: Node, digest: string, nested: 
     }
     case "child":
     case "on_cancel": {
-      const target = app.remote(node.sdk, { attempts: 50, backoff: 1 });
+      const pausing = node.pause_on_failure && { pauseOnFailure: true };
+      const target = app.remote(node.sdk, { attempts: 50, backoff: 1, ...pausing });
       const args = [id, target, { ...node, name: `${context.pass.program.name}.${key}` }] as const;
       if (node.op === "on_cancel") return { start: () => run.onCancel(...args) };
       return { call: () => run.call(...args), start: () => run.start(...args) };

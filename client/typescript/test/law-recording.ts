@@ -24,6 +24,8 @@ export interface Node {
   timeout?: number;
   pause?: number;
   wait_for?: number;
+  next?: Node;
+  pause_on_failure?: true;
   cancel?: true;
   cause?: true;
   charge?: true;
@@ -73,7 +75,7 @@ export class Context {
   }
 
   ask(id: string): string {
-    this.log("ask", { key: this.path + id });
+    this.log("ask", { key: this.path + id, scope: this.observer.scope });
     return this.observer.digest;
   }
 

@@ -67,7 +67,7 @@ record LawContext(Pass pass, DurableRun run, String path, Observer observer, Bra
   }
 
   String ask(LawNode node) {
-    log("ask", "key", key(node));
+    log("ask", "key", key(node), "scope", observer.scope(), "speaker", branch.speaker());
     return branch.digest().get();
   }
 
@@ -78,6 +78,7 @@ record LawContext(Pass pass, DurableRun run, String path, Observer observer, Bra
       observer.digest().set(digest);
       branch.digest().set(digest);
       fields.putAll(Map.of("scope", observer.scope(), "call", observer.call(), "digest", asked));
+      fields.put("speaker", branch.speaker());
       log("see", fields);
     }
   }

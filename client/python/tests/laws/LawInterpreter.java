@@ -25,6 +25,23 @@ public final class LawInterpreter {
 
   private LawInterpreter() {}
 
+  /** Calls a method that releases lack, because this program must also compile against them. */
+  static Object callNewer(Object target, String name, Object... arguments) {
+    try {
+      for (Method method : target.getClass().getMethods()) {
+        if (method.getName().equals(name)) {
+          return method.invoke(target, arguments);
+        }
+      }
+      throw new NoSuchMethodException(name);
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() instanceof Error exit) {
+        throw exit;
+      }
+      throw new IllegalStateException(e);
+    }
+  }
+
   static void attempt(LawContext context, LawNode node, String id) {
     LawContext.catching(() -> sequence(context, node), e -> context.seeFailure(id, "", e));
   }
@@ -42,6 +59,13 @@ public final class LawInterpreter {
         }
       }
       case "try" -> attempt(context, node, node.id());
+      case "rethrow" ->
+          LawContext.catching(
+              () -> evaluate(context, node.children().getFirst()),
+              failure -> {
+                node.children().stream().skip(1).forEach(child -> evaluate(context, child));
+                throw failure;
+              });
       case "any", "all" -> group(context, node);
       case "threads" -> threads(context, node);
       case "say" -> {
@@ -84,26 +108,28 @@ public final class LawInterpreter {
     context.see(node.id(), "", "value", winner);
   }
 
-  /** All nodes but the first run under the lock. */
-  private static void branch(LawContext context, List<LawNode> nodes, Lock shared) {
+  /** All nodes but the first run under the lock. Returns their failures. */
+  private static List<FinalFailure> branch(LawContext context, List<LawNode> nodes, Lock shared) {
+    List<FinalFailure> failures = new ArrayList<>();
     Lock lock = new ReentrantLock();
     for (LawNode node : nodes) {
       lock.lock();
       try {
-        LawContext.catching(() -> evaluate(context, node), seen -> {});
+        LawContext.catching(() -> evaluate(context, node), failures::add);
       } finally {
         lock.unlock();
       }
       lock = shared;
     }
+    return failures;
   }
 
   private static void threads(LawContext context, LawNode node) {
     Lock lock = new ReentrantLock();
-    List<CompletableFuture<?>> branches = new ArrayList<>();
+    List<CompletableFuture<List<FinalFailure>>> branches = new ArrayList<>();
     for (LawNode child : node.children()) {
       branches.add(
-          CompletableFuture.runAsync(
+          CompletableFuture.supplyAsync(
               () ->
                   branch(
                       context.thread(child),
@@ -112,6 +138,11 @@ public final class LawInterpreter {
               Thread::startVirtualThread));
     }
     CompletableFuture.allOf(branches.toArray(CompletableFuture<?>[]::new)).join();
+    for (var branch : branches) {
+      if (node.has("raises") && !branch.join().isEmpty()) {
+        throw branch.join().getFirst();
+      }
+    }
     context.see(node.id(), "", "value", null);
   }
 
@@ -120,12 +151,20 @@ public final class LawInterpreter {
     var pass = new LawContext.Pass(run, program, PASSES.incrementAndGet());
     LawContext context = LawContext.of(pass, "", 0, "");
     context.log("pass", "id", run.id(), "fence", run.task().fence(), "data", program.data());
-    sequence(context, program);
+    LawContext.catching(
+        () -> sequence(context, program),
+        failure -> {
+          context.log("raise", "failure", failure.getMessage());
+          throw failure;
+        });
     String digest = context.observer().digest().get();
     Object result = LawLedger.object("digest", digest, "data", program.data());
     context.see("return", "", "value", result);
     if (program.has("fails")) {
       throw new FinalFailure("the program fails");
+    }
+    if (program.fields().get("next") instanceof Map<?, ?> next) {
+      return callNewer(run, "continueAsNew", new LawNode(next).named(context.name() + ".next"));
     }
     return result;
   }
@@ -143,6 +182,9 @@ public final class LawInterpreter {
       if (option.getName().equals("cachedRuns") && !cache.isEmpty()) {
         option.invoke(builder, Integer.parseInt(cache));
       }
+    }
+    if (!System.getenv("LAWS_VERSION").isEmpty()) {
+      callNewer(builder, "version", System.getenv("LAWS_VERSION"));
     }
     Worker worker = builder.start();
     LawLedger.write("ready", Map.of());

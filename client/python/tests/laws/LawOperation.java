@@ -50,7 +50,7 @@ final class LawOperation {
               ? run.signal(id, key, Object.class, millis("timeout")).orElse(new NoSignal())
               : run.signal(id, node.has("name") ? node.text("name") : key, Object.class);
       case "question" -> run.ask(id, Ask.of("Which?").to(person()));
-      case "child" -> run.call(id, workflow(node.text("sdk")), input());
+      case "child" -> run.call(id, child(), input());
       case "now" -> run.now(id).toString();
       case "random" -> run.random(id).nextInt();
       case "uuid" -> run.uuid(id).toString();
@@ -66,7 +66,7 @@ final class LawOperation {
       case "sleep" -> run.startSleep(id, millis("ms"));
       case "signal" -> run.startSignal(id, key, Object.class);
       case "question" -> run.startQuestion(id, Ask.of("Which?").to(person()));
-      case "child" -> run.start(id, workflow(node.text("sdk")), input());
+      case "child" -> run.start(id, child(), input());
       default -> throw new FinalFailure("unknown operation " + node.op());
     };
   }
@@ -76,6 +76,14 @@ final class LawOperation {
     if (node.has("cancel")) {
       cleanup.dismiss();
     }
+  }
+
+  @SuppressWarnings("unchecked")
+  private Workflow<Object, Object> child() {
+    Workflow<Object, Object> child = workflow(node.text("sdk"));
+    return node.has("pause_on_failure")
+        ? (Workflow<Object, Object>) LawInterpreter.callNewer(child, "pauseOnFailure")
+        : child;
   }
 
   private Duration millis(String field) {

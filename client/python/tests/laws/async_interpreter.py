@@ -146,6 +146,12 @@ async def evaluate(context, node):
             # Given coroutines, as_completed would start them in the arbitrary order of a set.
             for branch in asyncio.as_completed(list(map(spawn, branches))):
                 context.see(node, value=await branch)
+        case "rethrow":
+            try:
+                await evaluate(context, node["of"][0])
+            except OperationFailed:
+                await sequence(context, {"of": node["of"][1:]})
+                raise
         case "say":
             context.say(node)
         case "on_cancel":
@@ -159,7 +165,8 @@ async def evaluate(context, node):
 
 async def handler(run, program):
     context = Context(run, program)
-    await sequence(context, program)
+    with context.handling():
+        await sequence(context, program)
     return context.finish()
 
 

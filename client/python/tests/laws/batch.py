@@ -6,16 +6,17 @@ import math
 import tempfile
 import time
 from collections import defaultdict
-from contextlib import AsyncExitStack, suppress
+from contextlib import AsyncExitStack, contextmanager, suppress
 from uuid import uuid4
 
-from caxton import App, Client, Handle, RunCancelled, RunFailed
-from laws import nemesis
+from caxton import App, Client, Handle, NotFound, RunCancelled, RunFailed
+from laws import nemesis, operations
 from laws.correspondent import Correspondent, persist
 from laws.evidence import GRACE_SECONDS, WORKER_FAULTS, Fault
 from laws.judge import judge
 from laws.ledger import Ledger
-from laws.programs import expand
+from laws.programs import expand, generations
+from laws.restore import RESTORES, restore
 from laws.workers import Worker
 
 CACHES = {"replay": "0", "evict": "5"}
@@ -30,10 +31,19 @@ class Batch:
         self.width = min(options.concurrency, len(programs))
         self.events, self.faults, self.workers = defaultdict(list), [], []
         self.violations, self.histories = {}, {}
-        self._ready, self._active, self._tasks = set(), {}, []
+        self.ids, self.running = {}, set()
+        self.version = 1 if {"version", "move"} & {*kinds} else 0
+        self.takes_input = asyncio.Event()
+        self.takes_input.set()
+        self._restore = next((kind for kind in kinds if kind in RESTORES), None)
+        if self._restore:
+            self.width = len(programs)
+        self._ready, self._versions = set(), {}
+        self._active, self._tasks, self._work = {}, [], 0
         self._healed = 0
 
     async def run(self, commands, log, random):
+        self.commands, self._log, self._random = commands, log, random
         async with AsyncExitStack() as stack:
             folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="caxton-ledger-"))
             self.ledger = Ledger(folder)
@@ -43,38 +53,65 @@ class Batch:
             client = Client(self.cluster.addresses, fleet=f"laws-{uuid4().hex[:12]}")
             self.client = stack.enter_context(client)
             await client.budgets.put("laws", "calls", nemesis.AMPLE_BUDGET)
-            for command in commands * 2:
-                self.workers.append(Worker(command, self._environment(folder), log))
-                stack.callback(self.workers[-1].kill)
+            self._stack, self._folder = stack, folder
+            for _ in range(2):
+                self.add_workers(self.version)
             async with asyncio.TaskGroup() as self._group:
                 await self._drive(random)
             await self._judge()
 
-    def _environment(self, folder):
+    def add_workers(self, version):
+        for command in self.commands.values():
+            self.workers.append(Worker(command, self._environment(version), self._log))
+            self._stack.callback(self.workers[-1].kill)
+
+    @contextmanager
+    def fault(self, kind, pid=None):
+        self.ledger.write("fault", kind=kind, pid=pid)
+        yield
+        self.ledger.write("healed")
+
+    @contextmanager
+    def holding_input(self):
+        """Delays submissions, signals and answers."""
+        self.takes_input.clear()
+        yield
+        self.takes_input.set()
+
+    async def await_events(self, per_run):
+        # Counting events, not time, makes faults hit work in progress on a machine of any speed.
+        due = self._work + per_run * self.width
+        while self._work < due:
+            await asyncio.sleep(0.01)
+
+    def _environment(self, version):
         # A long lease keeps a busy machine from adding faults that the ledger does not show.
         lease = nemesis.SHORT_LEASE_SECONDS if {*self.kinds} & {*WORKER_FAULTS} else 60
         return {
             "CAXTON_ADDRESSES": ",".join(self.cluster.addresses),
             "CAXTON_FLEET": self.client.fleet,
-            "LAWS_FOLDER": folder,
+            "LAWS_FOLDER": self._folder,
+            "LAWS_VERSION": str(version or ""),
             "LAWS_LEASE": str(lease),
             "LAWS_GRACE": str(GRACE_SECONDS),
             "LAWS_CACHE": next((CACHES[kind] for kind in self.kinds if kind in CACHES), ""),
         }
 
-    def _spawn(self, work):
+    def spawn(self, work):
         self._tasks.append(self._group.create_task(work))
         return self._tasks[-1]
 
     async def _drive(self, random):
-        self._outside = Correspondent(self.client, self.ledger, self.programs, self._spawn)
-        self._spawn(self._watch())
+        self.outside = Correspondent(self)
+        self.spawn(self._watch())
         await self.workers_ready()
-        self._spawn(self._outside.answer_questions())
+        self.outside.start()
+        if self._restore:
+            self._restored = self.spawn(restore(self, self._restore, random))
         if kinds := [kind for kind in self.kinds if kind in nemesis.FAULTS]:
-            self._spawn(nemesis.interrupt(self, kinds, random))
+            self.spawn(nemesis.interrupt(self, kinds, random))
         names = iter(self.programs)
-        await asyncio.wait([self._spawn(self._execute(names)) for _ in range(self.width)])
+        await asyncio.wait([self.spawn(self._execute(names)) for _ in range(self.width)])
         self._read()
         for task in self._tasks:
             task.cancel()
@@ -92,6 +129,7 @@ class Batch:
             await asyncio.sleep(0.01)
 
     def _read(self):
+        self._versions.update({worker.process.pid: worker.version for worker in self.workers})
         for event in self.ledger.read():
             match event["event"]:
                 case "ready":
@@ -103,22 +141,39 @@ class Batch:
                 case "healed":
                     self.faults[-1].end = event["at"]
                     self._healed = time.monotonic()
-                case _:
+                case kind:
+                    if kind == "pass":
+                        self.ids[event["run"]] = event["id"]
+                        event["version"] = self._versions[event["pid"]]
                     self.events[event["run"]].append(event)
-                    self._outside.notice(event)
-                    self._active[event["run"].split(".")[0]] = time.monotonic()
+                    self.outside.notice(event)
+                    if "pid" in event:
+                        self._work += 1
+                        self._active[event["run"].split(".")[0]] = time.monotonic()
 
     async def _execute(self, names):
         for name in names:
             program = self.programs[name]
             function = App(self.client).remote(program["sdk"], attempts=50, backoff=0.001)
+            if "pause_on_failure" in program:
+                function = function.options(pause_on_failure=True)
+            await self.takes_input.wait()
+            self.ledger.write("submit", run=name, version=self.version)
             handle = await persist(function.submit, {**program, "name": name}, id=name)
             self._active[name] = time.monotonic()
-            outcome = self._spawn(self._await_outcome(name, handle))
-            while not (await asyncio.wait([outcome], timeout=1))[0]:
+            self.running.add(name)
+            if self._restore:
+                await self._restored
+            ends = [self.spawn(self._await_outcome(name, handle))]
+            if "resume" in self.kinds:
+                ends.append(self.spawn(operations.repair(self, name, self._random)))
+            while not (await asyncio.wait(ends, timeout=1, return_when="FIRST_COMPLETED"))[0]:
                 if self._is_stuck(name):
                     self.ledger.write("stuck", run=name)
-                    outcome.cancel()
+                    break
+            for each in ends:
+                each.cancel()
+            self.running.remove(name)
 
     def _is_stuck(self, name):
         silence = time.monotonic() - max(self._active[name], self._healed)
@@ -126,13 +181,20 @@ class Batch:
         return silence > self._options.patience or len(self.events[name]) > 10_000
 
     async def _await_outcome(self, name, handle):
+        while "resume" in self.kinds:
+            with suppress(RunFailed):
+                await handle.result()
+                break
+            await asyncio.sleep(0.2)
         output = ""
         if '"say' in json.dumps(self.programs[name]):
             async for part in handle.follow():
                 output = part.text if part.replaces else output + part.text
         try:
-            self.ledger.write("result", run=name, value=await handle.result())
-            self.ledger.write("output", run=name, text=output)
+            value = await handle.result()
+            for run in generations(self.programs[name], name):
+                self.ledger.write("result", run=run, value=value)
+                self.ledger.write("output", run=run, text=output)
         except (RunFailed, RunCancelled) as error:
             self.ledger.write("failed", run=name, failure=str(error))
 
@@ -140,10 +202,10 @@ class Batch:
         for name, program in self.programs.items():
             if violations := judge(name, program, self.events, self.faults):
                 self.violations[name] = violations
-        broken = {each.run for found in self.violations.values() for each in found}
+        broken = [run for run in self.ids if run.split(".")[0] in self.violations]
         await asyncio.gather(*map(self._read_history, broken))
 
     async def _read_history(self, run):
-        with suppress(StopIteration):
-            handle = Handle(self.client, next(e["id"] for e in self.events[run] if "id" in e))
+        with suppress(NotFound):
+            handle = Handle(self.client, self.ids[run])
             self.histories[run] = await persist(handle.history)

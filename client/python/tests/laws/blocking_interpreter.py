@@ -3,7 +3,7 @@
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from uuid import uuid4
 
 from caxton import OperationFailed
@@ -49,7 +49,7 @@ def threads(context, node):
     def branch(child):
         own = context.thread(child)
         first, *locked = child["of"] if "lock" in node and child["of"] else [child]
-        with suppress(OperationFailed):
+        with nullcontext() if "raises" in node else suppress(OperationFailed):
             evaluate(own, first)
         if "lock" in node:
             barrier.wait(60)
@@ -58,7 +58,9 @@ def threads(context, node):
                 evaluate(own, each)
 
     with ThreadPoolExecutor(len(node["of"])) as executor:
-        list(executor.map(branch, node["of"]))
+        branches = [executor.submit(branch, child) for child in node["of"]]
+    for each in branches:
+        each.result()
     context.see(node, value=None)
 
 
@@ -81,6 +83,12 @@ def evaluate(context, node):
             group(context, node)
         case "threads":
             threads(context, node)
+        case "rethrow":
+            try:
+                evaluate(context, node["of"][0])
+            except OperationFailed:
+                sequence(context, {"of": node["of"][1:]})
+                raise
         case "say":
             context.say(node)
         case "on_cancel":
@@ -95,7 +103,8 @@ def evaluate(context, node):
 
 def handler(run, program):
     context = Context(run, program)
-    sequence(context, program)
+    with context.handling():
+        sequence(context, program)
     return context.finish()
 
 

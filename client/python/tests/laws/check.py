@@ -17,8 +17,9 @@ from laws.batch import CACHES
 from laws.driver import Driver
 from laws.generator import FEATURES, NATIVE
 from laws.nemesis import FAULTS
+from laws.restore import RESTORES
 
-KINDS = ["none", *CACHES, *FAULTS]
+KINDS = ["none", *CACHES, *FAULTS, "resume", "continue", *RESTORES]
 # Most programs run without a fault that could excuse a repeat.
 DEFAULT_FAULTS = [
     *["none"] * 4,
@@ -31,6 +32,9 @@ DEFAULT_FAULTS = [
 def faults(text):
     if not {*text.split("+")} <= {*KINDS}:
         raise argparse.ArgumentTypeError(f"'{text}' must combine {', '.join(KINDS)}")
+    others = {*text.split("+")} - {*CACHES, "continue"}
+    if others & {*RESTORES} and len(others) > 1:
+        raise argparse.ArgumentTypeError("a restore combines only with replay, evict and continue")
     return text
 
 
@@ -49,9 +53,14 @@ def parse(arguments):
     add("--concurrency", type=int, default=200, help="the number of runs in progress")
     add("--patience", type=float, default=20, help="the seconds until a silent run is stuck")
     add("--shrink", type=float, default=60, help="the seconds for shrinking, per SDK")
-    add("--addresses", help="use this running server, except for response and failover")
+    add("--addresses", help="use this running server, except for response, failover and restores")
     add("--out", type=Path, help="the directory for dumps and logs")
-    return parser.parse_args(arguments)
+    options = parser.parse_args(arguments)
+    if options.release:
+        options.without.append("pause_on_failure")
+        if {"version", "move", "continue"} & {*"+".join(options.faults).split("+")}:
+            parser.error("the released SDKs do not support version, move or continue")
+    return options
 
 
 def check(*arguments):

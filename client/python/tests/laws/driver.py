@@ -18,6 +18,7 @@ from laws.generator import FEATURES, NATIVE, PLAIN, generate
 from laws.programs import describe
 from laws.proxy import Proxy
 from laws.report import Report, dump
+from laws.restore import RESTORES
 from laws.shrinker import shrink, size
 
 BATCH_PROGRAMS_MAX = 1000
@@ -40,7 +41,7 @@ class Driver(ExitStack):
         out.mkdir(parents=True, exist_ok=True)
         print(f"{sdk}: seed {options.seed}; dumps and logs are in {out}", flush=True)
         for faults, numbers in self._plan():
-            programs = {f"p{i}": self._program(i, sdks) for i in numbers}
+            programs = {f"p{i}": self._program(i, sdks, faults.split("+")) for i in numbers}
             run_batch = partial(self._run, sdks, faults.split("+"), out / "workers.log")
             begun = time.monotonic()
             report.add(batch := run_batch(programs))
@@ -67,15 +68,18 @@ class Driver(ExitStack):
         faults, total = self._options.faults, self._options.programs
         for entry in dict.fromkeys(faults):
             numbers = [i for i in range(total) if faults[i % len(faults)] == entry]
-            for first in range(0, len(numbers), BATCH_PROGRAMS_MAX):
-                yield entry, numbers[first : first + BATCH_PROGRAMS_MAX]
+            # A batch has only one restore or two deployments, which should hit most of its runs.
+            rare = {"version", *RESTORES} & {*entry.split("+")}
+            length = 2 * self._options.concurrency if rare else BATCH_PROGRAMS_MAX
+            for first in range(0, len(numbers), length):
+                yield entry, numbers[first : first + length]
 
-    def _program(self, number, sdks):
+    def _program(self, number, sdks, kinds):
         options = self._options
         if options.program:
             return json.loads(options.program.read_text())
         without = {*options.without, *(FEATURES - PLAIN if options.plain else ())}
-        return generate(f"{options.seed}/{number}", sdks, without)
+        return generate(f"{options.seed}/{number}", sdks, without, kinds)
 
     def _run(self, sdks, kinds, log, programs):
         options = self._options
@@ -85,11 +89,11 @@ class Driver(ExitStack):
                 self._commands[sdk] = workers.build(sdk, folder, options.release, options.sdk_path)
         self._start_servers(kinds)
         batch = Batch(programs, kinds, self._cluster, self._proxy, options)
-        asyncio.run(batch.run([self._commands[sdk] for sdk in sdks], log, self._random))
+        asyncio.run(batch.run({sdk: self._commands[sdk] for sdk in sdks}, log, self._random))
         return batch
 
     def _start_servers(self, kinds):
-        layout = {"failover", "response"} & {*kinds}
+        layout = {"failover", "response"} & {*kinds} | {"restore" for k in kinds if k in RESTORES}
         if layout != self._layout:
             self._servers.close()
             self._layout, self._proxy = layout, None

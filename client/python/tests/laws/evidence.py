@@ -1,10 +1,13 @@
 """What the ledger says about one run, and which of its work a fault may have destroyed."""
 
+import json
 import math
 from collections import defaultdict
 from dataclasses import dataclass
+from itertools import pairwise
 
-from laws.programs import walk
+from laws.generator import OPERATIONS
+from laws.programs import generations, walk
 
 GRACE_SECONDS = 3
 # Only these faults take runs away from a worker. The others excuse nothing.
@@ -26,6 +29,15 @@ def pass_of(event):
     return event["pid"], event["pass"]
 
 
+def text(value):
+    """Unlike ==, a comparison of these texts tells 1 from 1.0 and true."""
+    return json.dumps(value, sort_keys=True)
+
+
+def observation(see):
+    return text([see["key"], see.get("value"), see.get("error")])
+
+
 class Evidence:
     def __init__(self, name, program, events, faults):
         self.name, self.program, self.events, self.faults = name, program, events, faults
@@ -35,6 +47,36 @@ class Evidence:
             self._index[event["event"], None].append(event)
             if "key" in event:
                 self._index[event["event"], event["key"]].append(event)
+        self.operations = {key for key, _ in self.having(*OPERATIONS)}
+        turns = [e for e in events if e["event"] in ("pass", "raise")]
+        # The position of each pass that follows an unhandled failure.
+        self.repairs = [b["at"] for a, b in pairwise(turns) if "failure" in a and "id" in b]
+
+    def generations(self, family):
+        return [family[name] for name in generations(self.program, self.name)]
+
+    def repaired(self, after, before):
+        return any(after < at < before for at in self.repairs)
+
+    def fatal(self, before=math.inf):
+        """Returns the first observation of the failure that had last ended the handler."""
+        failure = [e["failure"] for e in self.find("raise") if e["at"] < before][-1]
+        return next((e for e in self.find("see") if failure in e.get("error", [])[1:2]), None)
+
+    def changed_by(self, repair):
+        """Returns the first observation of each outcome that did not survive this repair."""
+        changed = []
+        for key in self.operations:
+            sees = self.find("see", key)
+            old = [e for e in sees if e["at"] < repair]
+            if not old or self.repaired(old[-1]["at"], repair):
+                continue
+            was = observation(old[-1])
+            later = [e for e in sees + self.starts(key) if e["at"] > repair]
+            new = min(later, key=lambda e: e["at"], default=None)
+            if new and (new["event"] == "start" or observation(new) != was):
+                changed.append(next(e for e in old if observation(e) == was))
+        return sorted(changed, key=lambda e: e["at"])
 
     def find(self, event, key=None):
         return self._index[event, key]
@@ -54,8 +96,8 @@ class Evidence:
         return self.end(start)["outcome"]
 
     def recorded_call(self, key):
-        """Returns the number of the call whose result a handler saw, if there is one."""
-        return next((v.get("call") for v in self.values(key) if isinstance(v, dict)), None)
+        """Returns the number of the call whose result a handler last saw, if there is one."""
+        return next((v.get("call") for v in self.values(key)[::-1] if isinstance(v, dict)), None)
 
     def hits(self, event, before=math.inf):
         """Returns the faults that hit the event's worker before another pass took the run over."""

@@ -39,6 +39,9 @@ OPTIONS = {
     "barrier": 0.5,
     "pause": 0.06,
     "wait_for": 0.01,
+    "pause_on_failure": 0.3,
+    "rethrow": 0.3,
+    "raises": 0.7,
 }
 FEATURES = {*OPERATIONS, *COMMON, *OPTIONS}.union(*NATIVE.values()) - {"seq", "step"}
 # Sequential programs with these features keep the laws in every release.
@@ -57,21 +60,26 @@ PLAIN = {
 DATA = [None, True, 0, -900, 2**53 - 1, 0.1, "", "1", 'é"\n😀', [], {}, [1, None], {"b": {"a": []}}]
 
 
-def generate(seed, sdks, without=()):
+def generate(seed, sdks, without=(), kinds=()):
     """Returns a program. The run and each of its children use one of `sdks`."""
-    generator = Generator(Random(seed), sdks, set(without))
+    generator = Generator(Random(seed), sdks, set(without), kinds)
     return generator.run(generator.random.randint(2, 8), root=True)
 
 
 class Generator:
-    def __init__(self, random, sdks, without):
+    def __init__(self, random, sdks, without, kinds):
+        self.kinds = kinds
         self.random, self.sdks, self.without = random, sdks, without
         self.sdk = random.choice(sdks)
         self.ids = count(1)
 
     def node(self, op, of=(), **options):
         options = {name: value for name, value in options.items() if value is not False}
-        return {"op": op, "id": f"n{next(self.ids)}", **options, "of": list(of)}
+        id = f"n{next(self.ids)}"
+        if "resume" in self.kinds:
+            # A resume takes keys that differ only in a number for the items of one batch.
+            id = id.translate(str.maketrans("0123456789", "ABCDEFGHIJ"))
+        return {"op": op, "id": id, **options, "of": list(of)}
 
     def has(self, option):
         return self.random.random() < OPTIONS[option] and option not in self.without
@@ -85,6 +93,47 @@ class Generator:
         return "gather" in NATIVE[self.sdk]
 
     def run(self, size, root):
+        program = self.generation(size, root)
+        if "resume" in self.kinds:
+            program.pop("fails", None)
+            program["unhandled"] = True
+            program["of"].insert(1, self.outage())
+            if self.has("pause_on_failure"):
+                program["pause_on_failure"] = True
+        if "continue" in self.kinds and (root or self.random.random() < 0.3):
+            self.add_continuation(program)
+        return program
+
+    def add_continuation(self, program):
+        successor = program["next"] = self.run(self.random.randint(1, 3), root=False)
+        for each in (program, successor):
+            each.pop("fails", None)
+        # The same key in both generations must be two operations.
+        twin = self.node(self.pick({"effect": 9, "step": 1}), script=["ok"], tries=1, ms=0)
+        program["of"].insert(0, twin)
+        successor["of"].insert(0, twin)
+        if "signal" not in self.without:
+            # The signal arrives at about the time at which the run continues.
+            members = [self.operation("signal", started=True), self.body("step", 2)]
+            ending = self.pick({"seq": 1, "any": 1, "race": 2 * self.is_async})
+            program["of"].append(self.node(ending, members))
+
+    def outage(self):
+        """Returns a tree in which an operation fails until the run is resumed."""
+        node = self.operation(self.pick({"step": 1, "effect": 2, "child": 2}))
+        if "script" in node:
+            failures = self.random.choice([["final"], ["fail"] * node["tries"]])
+            node["script"] = [*failures, *node["script"]]
+        if self.has("rethrow"):
+            node = self.node("rethrow", [node, self.body(self.pick({"step": 3, "effect": 1}), 1)])
+        native = NATIVE[self.sdk].keys() & {"gather", "task_group", "as_completed", "threads"}
+        op = self.pick(dict.fromkeys(["seq", *sorted(native)], 1))
+        excluded = NATIVE[self.sdk] if op == "threads" else ()
+        branches = [node, self.tree(self.random.randint(1, 3), excluded)]
+        self.random.shuffle(branches)
+        return self.node(op, branches, raises=op == "threads" and self.has("raises"))
+
+    def generation(self, size, root):
         nodes = [self.tree(size)]
         if root:
             if len(self.sdks) > 1 and self.has("foreign_child"):
@@ -171,7 +220,8 @@ class Generator:
                 )
             case "child":
                 sdks = [sdk for sdk in self.sdks if sdk != self.sdk] or self.sdks
-                child = Generator(self.random, sdks, self.without | {"child", "on_cancel"})
+                without = self.without | {"child", "on_cancel"}
+                child = Generator(self.random, sdks, without, self.kinds)
                 child.ids = self.ids
                 return child.run(self.random.randint(1, 3), root=False)
             case "on_cancel":
@@ -198,7 +248,7 @@ class Generator:
         return self.node(
             op,
             self.nested(depth + 1) if depth < 2 and self.has("nested") else [],
-            script=script,
+            script=[*script, "ok"] if "resume" in self.kinds else script,
             tries=self.random.randint(1, 3),
             ms=choice([0, 0, 2, 10, 40]),
             data=choice(DATA),

@@ -5,6 +5,7 @@ import signal
 
 from caxton._protocol import pb
 from laws.evidence import GRACE_SECONDS, WORKER_FAULTS
+from laws.operations import move, pause, version
 
 SHORT_LEASE_SECONDS = 3
 AMPLE_BUDGET = 10**9
@@ -12,15 +13,11 @@ AMPLE_BUDGET = 10**9
 
 async def interrupt(batch, kinds, random):
     while True:
-        # Counting events, not time, makes faults hit work in progress on a machine of any speed.
-        due = batch.ledger.length + random.randint(2, 10) * batch.width
-        while batch.ledger.length < due:
-            await asyncio.sleep(0.01)
+        await batch.await_events(random.randint(2, 10))
         kind, worker = random.choice(kinds), random.choice(batch.workers)
         pid = worker.process.pid if kind in WORKER_FAULTS else None
-        batch.ledger.write("fault", kind=kind, pid=pid)
-        await FAULTS[kind](batch, worker, random)
-        batch.ledger.write("healed")
+        with batch.fault(kind, pid):
+            await FAULTS[kind](batch, worker, random)
         await batch.workers_ready()
 
 
@@ -66,4 +63,7 @@ async def failover(batch, worker, random):
     await asyncio.to_thread(batch.cluster.start)
 
 
-FAULTS = {f.__name__: f for f in (kill, sigterm, lease, response, quota, budget, failover)}
+FAULTS = {
+    f.__name__: f
+    for f in (kill, sigterm, lease, response, quota, budget, failover, pause, version, move)
+}

@@ -24,9 +24,16 @@ def runs(program, name):
     for key, node, _ in walk(program):
         if node["op"] == "child":
             yield from runs(node, f"{name}.{key}")
+    if "next" in program:
+        yield from runs(program["next"], f"{name}.next")
 
 
-def expand(node):
+def generations(program, name):
+    """Returns the names of a run and of its continuations."""
+    return [name, *(generations(program["next"], f"{name}.next") if "next" in program else [])]
+
+
+def expand(node, inherited=()):
     """Adds the nodes that are only valid beside others, which the shrinker must not separate."""
     children = [expand(child) for child in node["of"]]
     if node.get("deadline"):
@@ -34,15 +41,24 @@ def expand(node):
     if node["op"] == "child":
         # Each name gets two signals. A second receiver shows what became of the first signal.
         names = [key for key, each, _ in walk(node) if each.get("audit")]
+        if "next" in node:
+            # The second receiver is in the continuation, so the signals must stay buffered.
+            node, names = {**node, "next": expand(node["next"], names)}, []
         audits = [
             {"op": "signal", "id": f"audit{i}", "name": name, "ms": 0, "of": []}
-            for i, name in enumerate(names)
+            for i, name in enumerate([*inherited, *names])
         ]
-        children = [{"op": "try", "id": "main", "of": children}, *audits]
+        main = {"op": "seq" if "unhandled" in node else "try", "id": "main", "of": children}
+        children = [main, *audits]
     return {**node, "of": children}
 
 
 def describe(node, indent=""):
-    options = (f"{k}={json.dumps(v)}" for k, v in node.items() if k not in ("op", "id", "of"))
+    options = (
+        f"{k}={json.dumps(v)}" for k, v in node.items() if k not in ("op", "id", "of", "next")
+    )
     line = " ".join([indent + node["op"], node["id"], *options])
-    return "\n".join([line, *(describe(child, indent + "  ") for child in node["of"])])
+    lines = [line, *(describe(child, indent + "  ") for child in node["of"])]
+    if "next" in node:
+        lines += [indent + "continues as", describe(node["next"], indent)]
+    return "\n".join(lines)

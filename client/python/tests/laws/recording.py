@@ -77,7 +77,7 @@ class Context:
             if not observer.returned:
                 text = repr((observer.digest, key, outcome))
                 self.known[0] = observer.digest = hashlib.sha256(text.encode()).hexdigest()[:8]
-                place = {"scope": observer.scope, "call": observer.call}
+                place = {"scope": observer.scope, "call": observer.call, "speaker": self.speaker}
                 self.log("see", key=key, **place, digest=asked, **outcome)
 
     def see_result(self, node, asked, value):
@@ -104,8 +104,17 @@ class Context:
             self.log("say", key=self.key(node), speaker=self.speaker)
 
     def ask(self, node):
-        self.log("ask", key=self.key(node))
+        self.log("ask", key=self.key(node), scope=self.observer.scope, speaker=self.speaker)
         return self.known[0]
+
+    @contextmanager
+    def handling(self):
+        try:
+            yield
+        except OperationFailed as error:
+            self.observer.returned = True
+            self.log("raise", failure=str(error))
+            raise
 
     def finish(self):
         result = {"digest": self.observer.digest, "data": self.program.get("data")}
@@ -113,6 +122,8 @@ class Context:
         self.observer.returned = True
         if self.program.get("fails"):
             raise FinalFailure("the program fails")
+        if successor := self.program.get("next"):
+            return self.run.continue_as_new({**successor, "name": self.program["name"] + ".next"})
         return result
 
     def invoke(self, node, digest, body, start=False):
@@ -139,6 +150,8 @@ class Context:
             case "child" | "on_cancel":
                 method = "call" if method == "child" else method
                 function = app.remote(node["sdk"], attempts=50, backoff=0.001)
+                if "pause_on_failure" in node:
+                    function = function.options(pause_on_failure=True)
                 args = [function, {**node, "name": f"{self.program['name']}.{key}"}]
             case "version":
                 args = [3]
@@ -178,5 +191,7 @@ def serve(name, handler):
     options = {"lease": int(os.environ["LAWS_LEASE"]), "grace": int(os.environ["LAWS_GRACE"])}
     if os.environ["LAWS_CACHE"] and "cached_runs" in inspect.signature(app.serve).parameters:
         options["cached_runs"] = int(os.environ["LAWS_CACHE"])
+    if os.environ["LAWS_VERSION"]:
+        options["version"] = os.environ["LAWS_VERSION"]
     ledger.write("ready", pid=os.getpid())
     app.serve(concurrency=1000, **options)

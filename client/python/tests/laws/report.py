@@ -31,6 +31,7 @@ class Report:
 
     def _cover(self, run):
         """Counts the operations that were in progress at each kind of interruption."""
+        changed = {see["key"] for repair in run.repairs for see in run.changed_by(repair)}
         for key, node, parent in walk(run.program):
             if not (asks := run.find("ask", key)):
                 continue
@@ -42,6 +43,10 @@ class Report:
                     kinds.add(fault.kind)
             if any(asks[0]["at"] < e["at"] < end for e in run.find("pass")):
                 kinds.add("resumed")
+            if run.repaired(asks[0]["at"], end) or key in changed:
+                kinds.add("repaired")
+            if "next" in run.program and not run.find("see", key):
+                kinds.add("continue")
             if len(run.find("see", key)) > 1:
                 kinds.add("replayed")
             if any(
@@ -61,7 +66,7 @@ class Report:
         columns = [kind for kind, _ in sum(self.coverage.values(), Counter()).most_common()]
         rows = [("", columns)]
         rows += [(op, [n[kind] for kind in columns]) for op, n in sorted(self.coverage.items())]
-        return "\n".join(f"{op:18}" + "".join(f"{cell:>9}" for cell in row) for op, row in rows)
+        return "\n".join(f"{op:18}" + "".join(f" {cell:>8}" for cell in row) for op, row in rows)
 
     def __str__(self):
         failed = len(set().union(*self.broken.values()))

@@ -24,6 +24,8 @@ def reductions(node):
             replacements += [[inner] for inner in child["of"]]
         for replacement in replacements:
             yield {**node, "of": children[:i] + replacement + children[i + 1 :]}
+    for smaller in reductions(node["next"]) if "next" in node else []:
+        yield {**node, "next": smaller}
     for option in sorted(node.keys() - REQUIRED):
         yield {name: value for name, value in node.items() if name != option}
     if node.get("script", ["ok"]) != ["ok"]:

@@ -57,6 +57,7 @@ def _typescript(folder, release, package):
 class Worker:
     def __init__(self, command, environment, log):
         self._command, self._environment, self._log = command, environment, log
+        self.version = int(environment["LAWS_VERSION"] or 0)
         self.start()
 
     def start(self):
