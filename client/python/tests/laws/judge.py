@@ -153,7 +153,14 @@ def no_repeats(run):
             seen = [see["at"] for see in run.find("see", key) if since < see["at"] < at]
             # Law 8 decides whether a repair may replace an outcome that the handler has seen.
             if run.repaired(max([earlier["at"], *seen]), at) and (
-                seen or _has_failed(run, earlier, at) or _was_abandoned(run, node, earlier)
+                seen
+                or _has_failed(run, earlier, at)
+                or _was_abandoned(run, node, earlier)
+                or any(
+                    key in repair_laws.repeatable_steps(run, repair)
+                    for repair in run.repairs
+                    if earlier["at"] < repair < at
+                )
             ):
                 allowed, since = True, at
                 outcomes = [each for each in outcomes if each not in FAILURES]

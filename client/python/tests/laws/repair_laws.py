@@ -10,14 +10,7 @@ def past_is_fixed(run, family):
     for repair in run.repairs:
         changed = run.changed_by(repair)
         fatal = run.fatal(repair)
-        # The steps that only followed a retried failure run again.
-        alerts = {
-            key
-            for see in changed
-            if fatal and see["key"] == fatal["key"]
-            for key in _dependents(run, see, repair)
-            if run.nodes[key]["op"] == "step"
-        }
+        alerts = repeatable_steps(run, repair)
         for see in changed:
             key = see["key"]
             where = f"{key} was seen @{see['at']} and changed after @{repair}"
@@ -33,6 +26,14 @@ def past_is_fixed(run, family):
                     yield "handled failure retried", f"{where}, despite {used}"
 
 
+def repeatable_steps(run, repair):
+    """The steps that followed the failure that ended the run, if that failure was retried."""
+    fatal = run.fatal(repair)
+    if fatal not in run.changed_by(repair):
+        return set()
+    return {key for key in _dependents(run, fatal, repair) if run.nodes[key]["op"] == "step"}
+
+
 def _never_reached(run, keys, after):
     return keys - {e["key"] for e in run.find("see") if e["at"] > after}
 
@@ -43,7 +44,7 @@ def _can_be_retried(run, see):
 
 
 def _dependents(run, see, before):
-    """The operations that were first asked for with a digest that covers this observation."""
+    """The operations that were asked for with a digest that covers this observation."""
     informed, found = set(), set()
     for e in run.events:
         if see["at"] <= e["at"] < before and e.get("scope") == see["scope"]:
@@ -51,10 +52,17 @@ def _dependents(run, see, before):
                 e["key"] == see["key"] or any(p == pass_of(e) for p, _ in informed)
             ):
                 informed.add((pass_of(e), e.get("speaker", "")))
-            elif e["event"] == "ask" and e is run.find("ask", e["key"])[0]:
+            elif e["event"] == "ask":
                 if informed & {(pass_of(e), ""), (pass_of(e), e.get("speaker", ""))}:
                     found.add(e["key"])
-    return found & run.operations
+    # A replay asks again for what an earlier repair has kept.
+    kept = {
+        key
+        for key in found
+        if run.find("ask", key)[0]["at"] < see["at"]
+        and not any(see["at"] < e["at"] < before for e in run.starts(key))
+    }
+    return (found - kept) & run.operations
 
 
 def _has_acted(run, outer, family, before):

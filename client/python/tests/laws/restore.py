@@ -20,7 +20,7 @@ async def restore(batch, kind, random):
         # A run that the backup lacks has no guarantees.
         while len(batch.running) < len(batch.programs):
             await asyncio.sleep(0.01)
-        await _let_run(batch, random.randint(2, 8))
+        await _let_run(batch, random.randint(5, 14))
         # Frozen workers give the backup an exact place in the ledger.
         with batch.fault("backup"), batch.holding_input():
             _signal_workers(batch, signal.SIGSTOP)
@@ -56,4 +56,5 @@ def _signal_workers(batch, number):
 
 async def _backup(*arguments):
     command = [os.environ["CAXTON_COMMAND"], "backup", *arguments]
-    await asyncio.to_thread(subprocess.check_output, command, timeout=300)
+    done = await asyncio.to_thread(subprocess.run, command, capture_output=True, timeout=300)
+    assert done.returncode == 0, done.stderr.decode()

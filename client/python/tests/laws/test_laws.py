@@ -8,6 +8,10 @@ from laws.generator import NATIVE
 # The laws that the SDKs of this release are known to break.
 RELEASE = "--release 7c72a15c --seed 1 --shrink 0"
 BROKEN = {"1", "3", "4", "7"}
+REPAIRS = (
+    "pause pause+replay resume resume+replay version+evict move+evict continue continue+replay "
+    "restore safe_restore"
+)
 
 
 def assert_lawful(arguments, folder):
@@ -19,6 +23,19 @@ def assert_lawful(arguments, folder):
 def test_a_sample_of_programs_keeps_the_laws(tmp_path):
     sample = "--seed 1 --programs 160 --concurrency 40 --shrink 0"
     assert_lawful(f"--sdk mixed {sample} --faults replay evict+budget+quota", tmp_path)
+
+
+@pytest.mark.timeout(600)
+def test_a_sample_of_repairs_keeps_the_laws(caxton_server, tmp_path):
+    sample = f"--seed 1 --programs 20 --shrink 0 --addresses {caxton_server.address}"
+    assert_lawful(f"--sdk python {sample} --faults resume continue+pause+move", tmp_path)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize("sdk", NATIVE)
+def test_repaired_programs_keep_the_laws(sdk, tmp_path):
+    assert_lawful(f"--sdk {sdk} --programs 1000 --concurrency 50 --faults {REPAIRS}", tmp_path)
 
 
 @pytest.mark.long
