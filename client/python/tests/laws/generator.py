@@ -43,9 +43,10 @@ OPTIONS = {
     "rethrow": 0.3,
     "raises": 0.7,
 }
-FEATURES = {*OPERATIONS, *COMMON, *OPTIONS}.union(*NATIVE.values()) - {"seq", "step"}
+FEATURES = {*OPERATIONS, *COMMON, *OPTIONS, "letters"}.union(*NATIVE.values()) - {"seq", "step"}
 # Sequential programs with these features keep the laws in every release.
 PLAIN = {
+    "letters",
     *OPERATIONS,
     "loop",
     "try",
@@ -76,7 +77,7 @@ class Generator:
     def node(self, op, of=(), **options):
         options = {name: value for name, value in options.items() if value is not False}
         id = f"n{next(self.ids)}"
-        if "resume" in self.kinds:
+        if "resume" in self.kinds and "letters" not in self.without:
             # A resume takes keys that differ only in a number for the items of one batch.
             id = id.translate(str.maketrans("0123456789", "ABCDEFGHIJ"))
         return {"op": op, "id": id, **options, "of": list(of)}

@@ -1,5 +1,6 @@
 """Judges what resumes, pauses, moves and continuations did to a run."""
 
+from collections import defaultdict
 from itertools import pairwise
 
 from laws.evidence import pass_of
@@ -45,16 +46,15 @@ def _can_be_retried(run, see):
 
 def _dependents(run, see, before):
     """The operations that were asked for with a digest that covers this observation."""
-    informed, found = set(), set()
+    # For each pass, the threads that know the outcome. The handler's own thread has no name.
+    informed, found = defaultdict(set), set()
     for e in run.events:
         if see["at"] <= e["at"] < before and e.get("scope") == see["scope"]:
-            if e["event"] == "see" and (
-                e["key"] == see["key"] or any(p == pass_of(e) for p, _ in informed)
-            ):
-                informed.add((pass_of(e), e.get("speaker", "")))
-            elif e["event"] == "ask":
-                if informed & {(pass_of(e), ""), (pass_of(e), e.get("speaker", ""))}:
-                    found.add(e["key"])
+            threads, thread = informed[pass_of(e)], e.get("speaker", "")
+            if e["event"] == "see" and (threads or e["key"] == see["key"]):
+                threads.add(thread)
+            elif e["event"] == "ask" and threads & {"", thread}:
+                found.add(e["key"])
     # A replay asks again for what an earlier repair has kept.
     kept = {
         key
@@ -123,9 +123,12 @@ def version_is_kept(run):
         if b["version"] not in {e["version"] for e in [a, *earlier]}:
             yield "version changed without a move", f"@{a['at']} and @{b['at']}"
         # The first pass after a move may have been granted before it.
-        elif earlier and earlier[-1]["version"] != b["version"]:
-            if any(earlier[-1]["at"] < e["at"] < a["at"] for e in run.find("moved")):
-                yield "move ignored", f"@{b['at']}"
+        elif (
+            earlier
+            and earlier[-1]["version"] != b["version"]
+            and any(earlier[-1]["at"] < e["at"] < a["at"] for e in run.find("moved"))
+        ):
+            yield "move ignored", f"@{b['at']}"
 
 
 def continues_once(run, family):
