@@ -39,7 +39,8 @@ def observation(see):
 
 
 class Evidence:
-    def __init__(self, name, program, events, faults):
+    def __init__(self, name, program, events, faults, ledger):
+        self._ledger = ledger
         self.name, self.program, self.events, self.faults = name, program, events, faults
         self.nodes = {key: node for key, node, _ in walk(program)}
         self._index = defaultdict(list)
@@ -74,9 +75,34 @@ class Evidence:
             was = observation(old[-1])
             later = [e for e in sees + self.starts(key) if e["at"] > repair]
             new = min(later, key=lambda e: e["at"], default=None)
-            if new and (new["event"] == "start" or observation(new) != was):
+            if new:
+                differs = new["event"] == "start" or observation(new) != was
+            else:
+                # A failure that is retried may lose its race before it has started again.
+                differs = "error" in old[-1] and self._is_first_difference(old[-1], repair)
+            if differs or self._child_ran_again(old[-1], new["at"] if new else math.inf):
                 changed.append(next(e for e in old if observation(e) == was))
         return sorted(changed, key=lambda e: e["at"])
+
+    def _is_first_difference(self, see, repair):
+        observers = defaultdict(list)
+        for e in self.find("see"):
+            if e["scope"] == see["scope"]:
+                observers[pass_of(e), e["call"]].append(e)
+        for sees in observers.values():
+            pairs = zip(observers[pass_of(see), see["call"]], sees, strict=False)
+            first = next((a for a, b in pairs if observation(a) != observation(b)), None)
+            if first is see and sees[0]["at"] > repair:
+                return True
+        return False
+
+    def _child_ran_again(self, see, before):
+        """A resumed child may fail with the same message."""
+        return see.get("error", [])[:1] == ["ChildFailed"] and any(
+            e["event"] == "pass" and see["at"] < e["at"] < before
+            for name in generations(self.nodes[see["key"]], f"{self.name}.{see['key']}")
+            for e in self._ledger.get(name, [])
+        )
 
     def find(self, event, key=None):
         return self._index[event, key]

@@ -26,7 +26,7 @@ def judge(name, program, events, faults):
     own = {run: events.get(run, []) for run in programs}
 
     def evidence(events, faults):
-        return {run: Evidence(run, programs[run], events[run], faults) for run in programs}
+        return {run: Evidence(run, programs[run], events[run], faults, events) for run in programs}
 
     # Only the keys must also agree between a lost history and the one that replaced it.
     whole = evidence(own, faults)

@@ -27,7 +27,7 @@ class Report:
             for violation in batch.violations.get(root, []):
                 self.broken[violation.law, violation.rule].add(root)
             for name, each in runs(program, root):
-                self._cover(Evidence(name, each, batch.events[name], batch.faults))
+                self._cover(Evidence(name, each, batch.events[name], batch.faults, batch.events))
 
     def _cover(self, run):
         """Counts the operations that were in progress at each kind of interruption."""

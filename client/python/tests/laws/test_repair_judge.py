@@ -104,6 +104,8 @@ CASES = [
         .enter("run")
         .ok("pay"),
     ),
+    ("", Incident().ask("held").fails("pay").call("held").resume("pay").result("held", 2)),
+    (USED, fallback("held").result("held", 2)),
     ("8 handled failure retried", fallback("step").ok("pay")),
     ("8 result changed", Incident().ok("step").fails("pay").resume("pay").ok("step")),
     ("8 result changed", Incident().see("now", 1).fails("pay").resume("pay").see("now", 2)),
