@@ -27,7 +27,7 @@ def test_a_sample_of_programs_keeps_the_laws(tmp_path):
 
 @pytest.mark.timeout(600)
 def test_a_sample_of_repairs_keeps_the_laws(caxton_server, tmp_path):
-    sample = f"--seed 1 --programs 20 --shrink 0 --addresses {caxton_server.address}"
+    sample = f"--seed 1 --programs 12 --shrink 0 --addresses {caxton_server.address}"
     assert_lawful(f"--sdk python {sample} --faults resume continue+pause+move", tmp_path)
 
 

@@ -90,8 +90,20 @@ CASES = [
     ("", declined().resume("pay").ok("pay")),
     ("", declined().ok("step").resume("pay").ok("pay").ok("step")),
     ("", fallback("held").failure("pay").result("held", 2).ok("sought")),
-    ("", Incident().ask("held").fails("pay").fails("held").resume("pay").ok("held").ok("pay")),
-    ("", Incident().ask("held").fails("pay").ok("held").resume("pay").result("held", 2).ok("pay")),
+    (
+        "",
+        Incident()
+        .ask("held")
+        .fails("pay")
+        .call("held", "final")
+        .resume("pay")
+        .ok("held")
+        .ok("pay"),
+    ),
+    (
+        "",
+        Incident().ask("held").fails("pay").call("held").resume("pay").result("held", 2).ok("pay"),
+    ),
     (USED, fallback("held").ok("pay")),
     (USED, declined().ok("held").resume("pay").ok("pay")),
     (USED, declined().ask("held").call("held").resume("pay").ok("pay")),
