@@ -123,7 +123,8 @@ export class App {
   }
 
   /** @internal */
-  declare(queue: string, options?: Init<pb.NewTask>): void {
+  declare(queue: string, options?: Init<pb.NewTask>, keyed = false): void {
+    this.#queues.get(queue)!.keyed = keyed;
     if (options) this.#queues.get(queue)!.functions.push(options);
   }
 

@@ -97,19 +97,16 @@ export class Journal {
     return entries;
   }
 
-  readParts(lastSeq: number): Promise<pb.Part[]> {
+  readParts(count: number): Promise<pb.Part[]> {
     const { transport } = this.agent;
     const parts: pb.Part[] = [];
     return this.agent.retry(async () => {
       const stream = await transport.stream("ReadParts");
       const { fleet } = transport.settings;
       // After a continuation, the first part can have any number.
-      const read = () => parts.at(-1)?.seq ?? 0;
-      stream.send({ fleet, taskId: this.grant.taskId, fromSeq: read() + 1 }, true);
-      for await (const response of stream) {
-        parts.push(...response.parts);
-        if (read() >= lastSeq) break;
-      }
+      const fromSeq = (parts.at(-1)?.seq ?? 0) + 1;
+      stream.send({ fleet, taskId: this.grant.taskId, fromSeq }, true);
+      for await (const response of stream) if (parts.push(...response.parts) >= count) break;
       return parts;
     });
   }

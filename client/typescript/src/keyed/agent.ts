@@ -82,7 +82,7 @@ export class KeyedAgent<S> {
       options,
       execute: (run, state) => invoke(run, input, (value: In) => handler(run, state, value)),
     });
-    this.#app.declare(this.name, method.declaration);
+    this.#app.declare(this.name, method.declaration, true);
     return method;
   }
 

@@ -37,10 +37,10 @@ export class QueueAgent {
   async register(): Promise<void> {
     const { client, transport, leaseMillis } = this;
     const agentId = this.#id;
-    const { queue, version, functions } = this.served;
+    const { queue, version, functions, keyed } = this.served;
     const request = { agentId, leaseMillis, instance: INSTANCE };
     const { agent } = await transport
-      .call("RegisterAgent", { ...request, worker: { queue, version, functions } })
+      .call("RegisterAgent", { ...request, worker: { queue, version, functions, keyed } })
       .catch((error: unknown) => {
         // A cluster below feature level 12 suits only a worker that has nothing to declare.
         if (!hasReason(error, "UNSUPPORTED")) throw error;

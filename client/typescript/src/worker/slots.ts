@@ -18,6 +18,7 @@ export interface Served {
   /** The options that its function, or each of its methods, declares. */
   functions: Init<pb.NewTask>[];
   version?: string;
+  keyed?: boolean;
 }
 
 /** Limits one agent's running handlers. Resumed and redelivered grants need no credit. */

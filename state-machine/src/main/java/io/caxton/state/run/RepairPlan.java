@@ -190,7 +190,9 @@ final class RepairPlan {
               other ->
                   other.entry().getKind() == EntryKind.ENTRY_KIND_STEP
                       && other.entry().getState() == EffectState.EFFECT_STATE_DONE
-                      && !earlier.contains(other.shape()))
+                      && !earlier.contains(other.shape())
+                      && other.entry().getOrigin().getScopeLength()
+                          == failure.entry().getOrigin().getScopeLength())
           .forEachOrdered(step -> decide(step, Verdict.REPEAT_STEP, failure.key()));
     }
     return true;
