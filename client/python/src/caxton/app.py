@@ -190,8 +190,8 @@ class App:
             method = [label for label in options.labels if keyed and label.key == "method"]
             options = pb.NewTask(pause_on_failure=options.pause_on_failure, labels=method)
         if self._declares_options or options.pause_on_failure:
-            declared = self._declared.setdefault(function.name, pb.WorkerDeclaration(keyed=keyed))
-            declared.functions.append(options)
+            self._declared.setdefault(function.name, pb.WorkerDeclaration(keyed=keyed))
+            self._declared[function.name].functions.append(options)
 
     def _serve(
         self,
