@@ -142,13 +142,14 @@ class LangChain4jRecoveryTest extends RunTestBase {
     assertThatThrownBy(() -> discard(id, "modle/2", 0)).hasMessageContaining("modle/2");
     assertThatThrownBy(() -> discard(id, "model/2", ended(id).getFence() + 1))
         .hasMessageContaining("not leased");
-    assertThatThrownBy(() -> discard(first, "model/2", 0))
-        .hasMessageContaining("not a dead letter");
+
     assertThat(discard(id, "model/2", 0))
         .containsExactly("model/2", "tool/broken/1")
         .isEqualTo(discard(id, "model/2", 0));
 
     assertThat(result(redrive(id))).isEqualTo("7");
+    assertThatThrownBy(() -> discard(first, "model/2", 0))
+        .hasMessageContaining("not a dead letter");
     assertThat(program.log).containsOnlyOnce("paid 1");
   }
 
