@@ -193,7 +193,13 @@ def test_failed_cancelled_and_continued_runs_match(record):
         await run.step(f"turn-{n}", work)
         return run.continue_as_new(n - 1) if n else n
 
-    failing, waiting = program("load bug"), program("load wait")
+    async def waiting(run: Run):
+        try:
+            await program("load wait")(run)
+        except Exception as error:
+            raise ValueError("no webhook") from error
+
+    failing = program("load bug")
     check_replay(new(failing), record(failing))
     check_replay(new(waiting), record(waiting, waits=True, then=lambda run: run.cancel_sync()))
     check_replay(new(count), record(count, 2))

@@ -7,7 +7,8 @@ from caxton._engine.keys import kind_name
 from caxton._engine.scope import Operation
 from caxton._log import describe, unwrap
 from caxton._protocol import pb
-from caxton.errors import LeaseLost, PayloadError, WaitCancelled
+from caxton.errors import LeaseLost, PayloadError
+from caxton.testing._export import last_turn
 from caxton.testing._offline import OfflineRun
 
 _SHOWN_BYTES = 500
@@ -42,14 +43,11 @@ def _of_result(live: OfflineRun, outcome: bytes | BaseException) -> list[str]:
 def _of_operations(live: OfflineRun, returned: bool) -> Iterator[str]:
     unreached = live.unreached()
     stuck = bool(unreached) or (live.completed and not returned)
-    last_turn = max(
-        (each.origin.turn for each in live.recorded.values() if not each.origin.scope_length),
-        default=0,
-    )
+    turn = last_turn(live.recorded.values())
     for key, operation in list(live.begun.items()):
         entry, kind = live.recorded.get(key), kind_name(operation.kind)
         if not entry:
-            passed = live.completed or operation.origin.turn < last_turn
+            passed = live.completed or operation.origin.turn < turn
             # A step also has no entry if it is still running, or has lost a race.
             if _acts(live, operation) and (stuck or (passed and kind != "step")):
                 text = f"ADDED '{key}': this {kind} is new, but the run has passed this point"
@@ -74,10 +72,6 @@ def _acts(live: OfflineRun, operation: Operation) -> bool:
 
 def _of_failure(live: OfflineRun, error: BaseException) -> Iterator[str]:
     message, task = describe(error), live.task
-    # The end of a run cancels its open waits, which the original handler never saw.
-    ended = task.state in (pb.TASK_STATE_DEAD, pb.TASK_STATE_CANCELLED)
-    if ended and isinstance(error, WaitCancelled):
-        return
     failed_alike = any(each.message == message for each in task.failures)
     if failed_alike and not live.completed and not live.unreached():
         return

@@ -2,6 +2,7 @@
 
 import json
 import os
+from collections.abc import Iterable
 from pathlib import Path
 
 from google.protobuf import json_format
@@ -21,11 +22,25 @@ def read_export(path: str | os.PathLike[str]) -> tuple[Message, list[Message]]:
         )
     except (ValueError, TypeError, json_format.ParseError) as error:
         raise ValueError(f"{path} is not an exported run. {_ADVICE}") from error
-    task, signal = export.run.task, pb.ENTRY_KIND_BUFFERED_SIGNAL
-    entries = [each for each in export.entries if not each.derived and each.kind != signal]
+    task, entries = export.run.task, [each for each in export.entries if not each.derived]
     if not task.id or export.next_page_token or any(each.truncated for each in entries):
         raise ValueError(f"{path} does not contain a run and its whole history. {_ADVICE}")
     values = (task.payload, task.result, *(each.result for each in entries))
     if any(map(References().is_reference, values)):
         raise ValueError(f"{path} refers to values in an object store. {_ADVICE} and --store")
+    _reopen_waits(export.run, entries)
     return export.run, entries
+
+
+def last_turn(entries: Iterable[Message]) -> int:
+    """The last turn in which the handler began something."""
+    return max((each.origin.turn for each in entries if not each.origin.scope_length), default=0)
+
+
+def _reopen_waits(run: Message, entries: list[Message]) -> None:
+    """The end of a run cancels its open waits, which the handler never saw."""
+    turn = last_turn(entries)
+    for entry in entries:
+        at_end = entry.cancelled and 0 < run.ended_wall_millis <= entry.ended_wall_millis
+        if at_end and not 0 < entry.outcome < turn:
+            entry.state, entry.cancelled, entry.outcome = pb.EFFECT_STATE_WAITING, False, 0
