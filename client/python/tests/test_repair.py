@@ -34,6 +34,10 @@ def failed(handle):
     return handle
 
 
+def is_held(server):
+    return server.http("tasks/get-queue", name="job")["queue"]["paused_tasks"] != "0"
+
+
 def plan(handle):
     return {entry.key: entry.runs_again for entry in handle.preview_resume_sync()}
 
@@ -189,15 +193,63 @@ def test_a_pause_finishes_the_call_in_progress_and_starts_no_other(app, caxton_s
 
     with app.worker():
         handle = job.submit_sync()
-        until(
-            lambda: (
-                caxton_server.http("tasks/get-queue", name="job")["queue"]["paused_tasks"] != "0"
-            )
-        )
+        until(lambda: is_held(caxton_server))
         assert calls == [True]
         handle.resume_sync()
         handle.result_sync(30)
     assert calls == [True, "second"]
+
+
+def test_a_pause_holds_a_step_beside_a_call_that_waits(app, caxton_server):
+    calls = []
+
+    @app.task
+    async def job(run: Run):
+        async def outer():
+            calls.append("outer")
+            await run.signal("go")
+
+        waiting = await run.start_step("outer", outer)
+        await run.step("pause", job.handle(run.id).pause)
+        await run.step("next", calls.append, "next")
+        await waiting
+
+    with app.worker():
+        handle = job.submit_sync()
+        until(lambda: is_held(caxton_server))
+        assert calls == ["outer"]
+        handle.signal_sync("go")
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert calls == ["outer", "next"]
+
+
+def test_an_effect_in_an_unfinished_step_is_no_reaction(app):
+    provider = Provider("pay")
+
+    @app.task
+    async def order(run: Run):
+        async def sibling():
+            await provider(run, "first")
+            await run.signal("failed")
+            await provider(run, "second")
+            await order.handle(run.id).signal("acted", id="acted")
+            await run.signal("never")
+
+        other = asyncio.ensure_future(run.step("sibling", sibling))
+        await run.signal("go")
+        try:
+            await provider(run, "pay")
+        finally:
+            await order.handle(run.id).signal("failed", id="failed")
+            await run.signal("acted")
+            other.cancel()
+
+    with app.worker():
+        handle = order.submit_sync()
+        until(lambda: provider.calls)
+        handle.signal_sync("go")
+        assert plan(failed(handle))["pay"]
 
 
 @pytest.mark.parametrize("options", [{}, {"attempts": 5}])

@@ -213,11 +213,9 @@ export class Invocation {
     return [...this.root.running].findLast(({ inner }) => inner)?.inner ?? scope;
   }
 
-  /** Starts no call if the run is paused, or if the end of the grace period would cut it off. */
+  /** Starts no call if the end of the grace period would cut it off. */
   checkTimeFor({ scope }: Operation, millis = 1.5 * this.longestCallMillis): void {
-    // Releasing the run would unwind a call in progress that waits for a nested operation.
-    if (!scope.owner && this.journal.paused && ![...scope.running].some((each) => each.inner))
-      throw this.fail(new LeaseLost("the run is paused", "LEASE_LOST"), scope);
+    
     if (!scope.owner && this.host.stopsAt < now() + millis)
       throw this.fail(new LeaseLost("the worker is stopping", "LEASE_LOST"), scope);
   }

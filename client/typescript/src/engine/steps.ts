@@ -9,7 +9,7 @@ import type { StepCall } from "./effect-call.js";
 import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
 import { Dropped } from "./operations.js";
-import { admit, backOff } from "./pauses.js";
+import { admit, backOff, untilResumed } from "./pauses.js";
 import { failed, ResultType, type Stored, UNUSABLE, write } from "./results.js";
 import type { Operation } from "./scope.js";
 import { asksForLater, STEP_OPTIONS, type StepOptions, Tries, TRIES_DEFAULT } from "./tries.js";
@@ -85,6 +85,7 @@ export class Step {
         !this.started && !operation.scope.queue.marker,
       );
       if (admission) await admission;
+      if (live.journal.paused && !operation.scope.owner) await untilResumed(live, operation);
       live.checkTimeFor(operation);
       try {
         const value = await tries.once(

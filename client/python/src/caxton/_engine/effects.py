@@ -195,14 +195,8 @@ class Effect:
             f"{call.idempotency_key}). If it is done, give its result as the note."
         )
         ask = pb.NewQuestion(text=text, to=self.hold_for, choices=["repeat", "done", "failed"])
-        item = pb.RunItem(key=f"{self._key}/unknown-{number}", ask=ask)
-
-        async def send() -> Message:
-            with self.live.holding() as held:
-                await held
-                return await self.live.journal.send(item)
-
-        asked = await pauses.until_accepted(self.live, self.operation, send, item.key)
+        key = f"{self._key}/unknown-{number}"
+        asked = await pauses.wait_for_person(self.live, self.operation, key=key, ask=ask)
         request = pb.GetQuestionRequest(question_id=asked.child_id)
         question = (await self.live.agent.call("GetQuestion", request)).question
         who, self._error = question.answered_by, None

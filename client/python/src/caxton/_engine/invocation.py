@@ -231,11 +231,7 @@ class Invocation:
             self.output.say(scope if scope.owner else self.key_space(), data)
 
     def check_time_for(self, operation: Operation, held: bool = False) -> None:
-        """Starts no call if the run is paused, or the grace period is too short."""
-        # Releasing the run would unwind a call in progress that waits for a nested operation.
-        paused = self.journal.paused and not operation.scope.owner
-        if paused and not any(each.inner for each in list(self.root.running)):
-            raise self.fail(LeaseLost("the run is paused", "LEASE_LOST"), operation.scope)
+        """Starts no call that the end of the grace period would cut off."""
         needed = math.inf if held else 1.5 * self.longest_call
         if not operation.scope.owner and self._host.stops_at() < time.monotonic() + needed:
             raise self.fail(LeaseLost("the worker is stopping", "LEASE_LOST"), operation.scope)

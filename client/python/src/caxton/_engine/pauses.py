@@ -110,6 +110,18 @@ async def until_accepted(
             turn.set(None)
 
 
+async def wait_for_person(live: Invocation, operation: Operation, **fields: Any) -> Message:
+    """Sends an item until a question has its answer, or the run is no longer paused."""
+    item = pb.RunItem(**fields)
+
+    async def send() -> Message:
+        with live.holding() as held:
+            await held
+            return await live.journal.send(item)
+
+    return await until_accepted(live, operation, send, item.key)
+
+
 async def idle(live: Invocation, operation: Operation, promise: Promise[Any]) -> None:
     operation.waiting_for = promise
     try:

@@ -82,6 +82,8 @@ class Step:
         while True:
             if record.tries:
                 await pauses.back_off(live, operation, redriven_tries + record.tries, seconds)
+            if live.journal.paused and not operation.scope.owner:
+                await pauses.wait_for_person(live, operation, key=operation.key, proceed=True)
             live.check_time_for(operation)
             try:
                 value = await body.once(live, operation, body.function, body.args, self._started)

@@ -1,5 +1,6 @@
 package io.caxton.state.conversation;
 
+import io.caxton.state.replica.Progress;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
@@ -27,7 +28,7 @@ public final class InboxStore {
 
   /** A new message. */
   public void add(ConversationEntry conversation, InboxMessage row) {
-    conversations.addMessage(conversation, row);
+    Progress now = replica.progress(); conversations.addMessage(conversation, row.toBuilder().setSentWallMillis(now.origin(now.wallMillis())).build());
     tellIfWaiting(conversation.fleet(), row);
   }
 

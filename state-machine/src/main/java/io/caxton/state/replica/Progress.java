@@ -15,6 +15,9 @@ import java.util.function.UnaryOperator;
 
 /** Where the state stands: its position, its times, and the numbers it hands out. */
 public final class Progress {
+/** How often a timer that a paused restore holds back is checked. */
+public static final long PAUSED_LOOK_MILLIS = 10_000;
+
   public static final int RECORD_VERSION = 1;
 
   /** Of the header at the first feature level. */

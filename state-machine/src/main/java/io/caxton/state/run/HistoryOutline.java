@@ -69,7 +69,8 @@ final class HistoryOutline {
                 rankByPosition.put(
                     entry.getEndedPosition(),
                     Math.max(rank(entry), rankByPosition.lastEntry().getValue())));
-    for (RecordedEffect entry : entries.values()) {
+    Map<String, Long> seenByUnfinishedStep = new HashMap<>();
+for (RecordedEffect entry : entries.values()) {
       String scope = scope(entry);
       Origin origin = entry.getOrigin();
       long seen =
@@ -78,7 +79,15 @@ final class HistoryOutline {
                   && origin.getInsertedAt() == 0
               ? origin.getTurn() - 1
               : rankByPosition.lowerEntry(entry.getBegunPosition()).getValue();
-      if (!Entries.isInternal(entry)) {
+      if (origin.getScopeLength() > scope.length() && origin.getScopeLength() < entry.getKey().length()) {
+// A step cannot react to what the handler saw after the step had begun.
+String step = entry.getKey().substring(0, origin.getScopeLength());
+for (int end = step.indexOf('/'); end >= 0; end = step.indexOf('/', end + 1)) {
+seen = Math.min(seen, seenByUnfinishedStep.getOrDefault(step.substring(0, end + 1), seen));
+}
+seenByUnfinishedStep.put(step, seen);
+}
+if (!Entries.isInternal(entry)) {
         byScope
             .computeIfAbsent(scope, unused -> new ArrayList<>())
             .add(

@@ -41,7 +41,7 @@ public final class RunStore implements TaskFollower {
   /** Dead letters and messages may go without a word: so often a run looks for its subject. */
   static final long LOOK_MILLIS = 86_400_000;
 
-  private static final long PAUSED_LOOK_MILLIS = 10_000;
+  
 
   private final Replica replica;
   private final Waits waits;
@@ -336,7 +336,7 @@ public final class RunStore implements TaskFollower {
       rows.put(
           fleet,
           run.toBuilder()
-              .setDueWallMillis(replica.progress().wallMillis() + PAUSED_LOOK_MILLIS)
+              .setDueWallMillis(replica.progress().wallMillis() + Progress.PAUSED_LOOK_MILLIS)
               .build());
     } else if (isNeeded(fleet, run)) {
       rows.put(

@@ -6,10 +6,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Releases the run of a draining worker before a call that its grace period might cut off. A paused
- * run is released before any call.
- */
+/** Releases the run of a draining worker before a call that its grace period might cut off. */
 final class DrainGate {
   private static final long CHECK_MILLIS = 100;
 
@@ -29,12 +26,11 @@ final class DrainGate {
 
   /** Returns if the operation may start a try. */
   void pass(Operation operation, EffectPolicy policy) {
-    boolean paused = live.journal.paused;
-    OptionalLong left = paused ? OptionalLong.of(Integer.MAX_VALUE) : live.host.graceLeftMillis();
+    OptionalLong left = live.host.graceLeftMillis();
     if (left.isEmpty()
         || !operation.scope.isRoot()
         || operation.mayBeNested
-        || (!paused && policy.hold().isEmpty() && left.getAsLong() >= longestCallMillis * 3 / 2)) {
+        || (policy.hold().isEmpty() && left.getAsLong() >= longestCallMillis * 3 / 2)) {
       return;
     }
     // Running tries finish first, because the release would unwind the pool threads that they use.
@@ -50,8 +46,7 @@ final class DrainGate {
         return;
       }
     }
-    throw RetryAfter.release(
-        Duration.ofMillis(1), paused ? "the run is paused" : "the agent is stopping");
+    throw RetryAfter.release(Duration.ofMillis(1), "the agent is stopping");
   }
 
   /** Such a try may be waiting for the very operation that is held back. */

@@ -85,7 +85,8 @@ final class StepTries {
     int failures = Math.max(0, live.history.pausedTry(operation.key) - redrivenTries);
     while (true) {
       tries.admit();
-      live.drain.pass(operation, policy);
+      new TryPauses(live, operation).untilResumed();
+live.drain.pass(operation, policy);
       record.setTries(failures + 1);
       Optional<ByteString> kept =
           live.history.find(operation.key).flatMap(entry -> UnusableResult.recover(body, entry));
