@@ -133,9 +133,10 @@ def test_a_child_whose_failure_was_handled_stays_dead(app):
             pay.handle(handle.history_sync()[0].child_id).resume_sync()
 
 
+@pytest.mark.parametrize("items", ["0123456789", "klmnopqrst"])
 @pytest.mark.parametrize("collect", [False, True])
-def test_a_limited_batch_retries_its_failed_items(app, collect):
-    provider = Provider("pay-1", "pay-5")
+def test_a_limited_batch_retries_its_failed_items(app, collect, items):
+    provider = Provider(f"pay-{items[1]}", f"pay-{items[5]}")
 
     @app.task
     async def batch(run: Run):
@@ -145,7 +146,7 @@ def test_a_limited_batch_retries_its_failed_items(app, collect):
             async with limit:
                 await provider(run, f"pay-{number}")
 
-        for error in await asyncio.gather(*map(pay, range(10)), return_exceptions=collect):
+        for error in await asyncio.gather(*map(pay, items), return_exceptions=collect):
             if error:
                 raise error
 
@@ -154,7 +155,7 @@ def test_a_limited_batch_retries_its_failed_items(app, collect):
         provider.down.clear()
         handle.resume_sync()
         handle.result_sync(30)
-    assert sorted(provider.calls) == [f"pay-{number}" for number in range(10)]
+    assert sorted(provider.calls) == [f"pay-{number}" for number in items]
 
 
 def test_a_child_that_pauses_takes_signals_and_keeps_its_parent_waiting(app):

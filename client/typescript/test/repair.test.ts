@@ -116,6 +116,23 @@ cases(1000, {
     assert.deepEqual(calls.sort(), keys);
   },
 
+  async "an undo with a counted key is no item of a batch"({ submit }) {
+    const { act } = provider("tool-0");
+    const handle = await failed(
+      submit(async (run) => {
+        const tools = [act(run, "tool-0"), act(run, "tool-1"), run.signal("never")];
+        await Promise.all(tools).catch(async (error: unknown) => {
+          await act(run, "tool-2");
+          throw error;
+        });
+      }, 1),
+    );
+    assert.deepEqual(
+      (await handle.previewResume()).map((entry) => entry.runsAgain),
+      [false],
+    );
+  },
+
   async "a pause finishes the call in progress and starts no other"({ submit, app, server }) {
     for (const kind of ["step", "effect"] as const) {
       const calls: unknown[] = [];

@@ -223,7 +223,7 @@ class Handler:
         if continuation := run._live.continuation:
             if result is not continuation:
                 raise FinalFailure("the handler must return the result of run.continue_as_new")
-            continuation.seen = run._live.root.queue.position
+            run._live.prepare(continuation)
             if self.input_type is None and continuation.input is not None:
                 raise FinalFailure(f"{run.queue} takes no input, so it cannot continue with one")
             what = f"the next input of '{run.queue}'"

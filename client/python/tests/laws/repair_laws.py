@@ -41,6 +41,8 @@ def _never_reached(run, keys, after):
 
 def _can_be_retried(run, see):
     retriable = run.nodes[see["key"]]["op"] in (*BODIES, "child")
+    if see.get("error", [""])[0] == "SignalTimeout":
+        return True
     return retriable and "error" in see and see["error"][0] != "WaitCancelled"
 
 

@@ -4,6 +4,7 @@ import { handled, Latch } from "../latch.js";
 import { type Init, pb } from "../protocol/index.js";
 import { now } from "../time.js";
 import { ArgumentGuard } from "./arguments.js";
+import { noteCallSite } from "./call-sites.js";
 import type { EffectCall } from "./effect-call.js";
 import { History } from "./history.js";
 import { type Agent, type Item, Journal } from "./journal.js";
@@ -215,7 +216,6 @@ export class Invocation {
 
   /** Starts no call if the end of the grace period would cut it off. */
   checkTimeFor({ scope }: Operation, millis = 1.5 * this.longestCallMillis): void {
-    
     if (!scope.owner && this.host.stopsAt < now() + millis)
       throw this.fail(new LeaseLost("the worker is stopping", "LEASE_LOST"), scope);
   }
@@ -277,6 +277,7 @@ export class Invocation {
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);
+    if (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD) noteCallSite(operation);
     this.scheduler.advance(scope);
     this.probe?.began(operation, item);
     return operation;

@@ -114,7 +114,8 @@ export async function untilAccepted(
 /** Waits while an operator has paused the run. */
 export async function untilResumed(live: Invocation, operation: Operation): Promise<void> {
   await untilAccepted(live, operation, operation.key, () =>
-    live.holding(() => live.journal.send({ key: operation.key, proceed: true })));
+    live.holding(() => live.journal.send({ key: operation.key, proceed: true })),
+  );
 }
 
 /** Inside a step or effect, waits for a quota, because failing would repeat its whole code. */

@@ -129,6 +129,8 @@ export class Operation implements Ticket {
     insertedAt: 0,
     argumentsDigest: 0,
     afterThreads: false,
+    site: 0,
+    siteIsComplete: false,
     timerMillis: 0,
     repaired: false,
   };

@@ -14,7 +14,8 @@ from contextvars import ContextVar, Token
 from typing import Any, TypeVar
 
 from caxton._engine.arguments import ArgumentGuard
-from caxton._engine.continuation import Continuation
+from caxton._engine.call_sites import branch_site, call_site
+from caxton._engine.continuation import Continuation, UnreadSignals
 from caxton._engine.history import History
 from caxton._engine.journal import Agent, Journal
 from caxton._engine.keys import KEY_CHARACTERS_MAX, KeySpace, escape, kind_name
@@ -66,6 +67,7 @@ class Invocation:
         self.commit: Message | None = None
         self.continuation: Continuation | None = None
         self.may_continue = False
+        self.unread_signals = UnreadSignals()
         # The last observed outcome when the handler first read each started operation's failure.
         self.failures_read: dict[str, int] = {}
         # Set by a framework that resumes in the middle of the handler, to separate its parts.
@@ -189,7 +191,12 @@ class Invocation:
     def inside(self, scope: Scope) -> _Entered:
         """Sets the whole context, because a thread that the handler starts inherits none."""
         entered = _Entered(
-            (current_scope.set(scope), current_activity.set(scope.activity), place.set(START))
+            (
+                current_scope.set(scope),
+                current_activity.set(scope.activity),
+                place.set(START),
+                branch_site.set(0),
+            )
         )
         if current_invocation.get() is not self:
             entered += current_invocation.set(self), worker_loop.set(self.loop)
@@ -235,6 +242,19 @@ class Invocation:
         needed = math.inf if held else 1.5 * self.longest_call
         if not operation.scope.owner and self._host.stops_at() < time.monotonic() + needed:
             raise self.fail(LeaseLost("the worker is stopping", "LEASE_LOST"), operation.scope)
+
+    def prepare(self, continuation: Continuation) -> None:
+        """Returns the signals that the handler has not read to the buffer."""
+        unread, doubtful = self.unread_signals.find()
+        if doubtful:
+            raise FinalFailure(
+                f"'{doubtful[0]}' received a signal after its task had lost a race, so nothing "
+                "read it. Cancel the losing tasks, or use run.any"
+            )
+        with self.lock:
+            continuation.seen = max(self.root.queue.position, self.root.queue.last_signal)
+            for key in unread:
+                self.scheduler.exchange.queue(pb.RunItem(key=key, unread=True))
 
     def stop(self, why: str) -> None:
         self.scheduler.close(LeaseLost(why, "LEASE_LOST"))
@@ -318,6 +338,9 @@ class Invocation:
             operation = self.scheduler.operations[key] = Operation(scope, key, kind)
             self.history.reached.add(key)
             scope.queue.add(operation, expected=bool(scope.owner) or not self.framework_keys)
+            if (started := branch_site.get()) or current_scope.get() is not scope:
+                operation.origin.site = call_site()
+                operation.origin.site_is_complete = bool(started)
             if scope.has_joined_threads():
                 operation.origin.after_threads = True
             return operation

@@ -11,6 +11,7 @@ from contextvars import ContextVar
 from functools import partial
 from typing import Any, Protocol
 
+from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.places import Detour, fork, place
 from caxton._engine.task_order import NumberedTask, order_sets
 from caxton._engine.wake_order import ConditionWait, Threads
@@ -121,13 +122,14 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
     if not (activity := current_activity.get()):
         return plain(coro, **options)
     number = activity.task_count = activity.task_count + 1
-    parent = fork()
+    parent, site = fork(), branch_site.set(call_site())
     try:
         if not loop.get_task_factory():
             return NumberedTask(number, coro, loop=loop, **options)
         task = plain(coro, **options)
     finally:
         place.set(parent)
+        branch_site.reset(site)
     task._caxton_number = number
     # An eager task may wait before any of its callbacks has been scheduled.
     if activity.watched:

@@ -94,6 +94,8 @@ class DeliveryQueue(Generic[T]):
         # The waits that began beside inserted calls. They compete with those, but delay nothing.
         self._added: set[T] = set()
         self.position = 0
+        # A wait that new code has added can take a signal beyond the position.
+        self.last_signal = 0
         self._behind_since, self._queued, self._contended = 0.0, False, False
 
         self.reacting = not prefix
@@ -318,6 +320,8 @@ class DeliveryQueue(Generic[T]):
         if in_order:
             heapq.heappop(self._heap)
             self.position = max(self.position, ticket.number)
+        if ticket.kind == pb.ENTRY_KIND_SIGNAL:
+            self.last_signal = max(self.last_signal, ticket.number)
         self.remove(ticket)
         self.reacting = True
         if not self.open:

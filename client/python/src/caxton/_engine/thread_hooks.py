@@ -11,6 +11,7 @@ from functools import cache, wraps
 from typing import Any, cast
 
 from caxton._engine.blocked import ThreadWatch
+from caxton._engine.call_sites import branch_site, call_site
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.wake_order import ConditionWait
 from caxton._runtime import Promise
@@ -40,12 +41,15 @@ def watch_threads() -> None:
         if not activity or type(pool).__name__ == "InterpreterPoolExecutor":
             return plain_submit(pool, function, *args, **options)
 
+        site = call_site()
+
         def run() -> Any:
-            token = _submitter.set(context)
+            token, outer = _submitter.set(context), branch_site.set(site)
             try:
                 return function(*args, **options)
             finally:
                 _submitter.reset(token)
+                branch_site.reset(outer)
                 end()
 
         def end(_: Future[Any] | None = None) -> None:

@@ -178,7 +178,10 @@ class Run(RunContext):
 
         Raises `SignalTimeout` if none arrives in time, and `InvalidSignal` for the wrong type.
         """
-        return await self._receive(key, name, returns, timeout)._result(sole=True)
+        pending = self._receive(key, name, returns, timeout)
+        payload = await pending._result(sole=True)
+        self._live.unread_signals.received(pending._operation.key, payload)
+        return payload
 
     async def start_signal(
         self,

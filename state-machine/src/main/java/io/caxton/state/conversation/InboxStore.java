@@ -1,7 +1,7 @@
 package io.caxton.state.conversation;
 
-import io.caxton.state.replica.Progress;
 import io.caxton.state.fleet.Fleet;
+import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
 import io.caxton.v1.InboxMessage;
@@ -28,7 +28,9 @@ public final class InboxStore {
 
   /** A new message. */
   public void add(ConversationEntry conversation, InboxMessage row) {
-    Progress now = replica.progress(); conversations.addMessage(conversation, row.toBuilder().setSentWallMillis(now.origin(now.wallMillis())).build());
+    Progress now = replica.progress();
+    conversations.addMessage(
+        conversation, row.toBuilder().setSentWallMillis(now.origin(now.wallMillis())).build());
     tellIfWaiting(conversation.fleet(), row);
   }
 

@@ -213,9 +213,9 @@ public final class QuestionStore {
         rows.remove(fleet, row);
       }
     } else if (replica.progress().restoreTerms().getPaused()) {
-// The answer that the backup lacks may be about to be given again.
-rows.put(fleet, question.setDueWallMillis(now + Progress.PAUSED_LOOK_MILLIS).build());
-} else if (isOver(asked.getWithinMillis(), age)) {
+      // The answer that the backup lacks may be about to be given again.
+      rows.put(fleet, question.setDueWallMillis(now + Progress.PAUSED_LOOK_MILLIS).build());
+    } else if (isOver(asked.getWithinMillis(), age)) {
       end(
           fleet,
           question.setAnswer(QuestionChecks.choice(asked, asked.getDefaultAnswer()).orElse("")),

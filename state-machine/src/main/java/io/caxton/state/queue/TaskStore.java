@@ -10,6 +10,7 @@ import io.caxton.state.pack.RowBytes;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Effect;
+import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
@@ -283,8 +284,36 @@ public final class TaskStore {
 
   /** Deletes the next task because of a retention limit, and counts it if it had failed. */
   public void expireOldest(QueueState queue) {
-    queue.countExpiry(replica.progress());
+    Progress now = replica.progress();
+    if (now.hasSafeguards() && queue.ended.isDeadNext(queue.policy()) && !hasTooManyEnded(queue)) {
+      Task dead = queue.ended.firstDead();
+      if (hasPausedAncestor(queue.fleet(), dead)) {
+        index.write(
+            queue,
+            dead,
+            dead.toBuilder()
+                .setFinishedTick(now.tick())
+                .setOrder(now.nextOrder())
+                .setRevision(now.position())
+                .build());
+        return;
+      }
+    }
+    queue.countExpiry(now);
     forgetOldest(queue);
+  }
+
+  /** A paused run does not expire, and its resume needs its failed descendants. */
+  private boolean hasPausedAncestor(Fleet fleet, Task dead) {
+    Task task = dead;
+    while (task != null && !task.hasPause() && task.getReportedToParent()) {
+      StoredRun parent = fleet.table(FleetTable.RUNS).get(task.getParentRunId());
+      task = parent == null ? null : read(fleet, parent.getSubject());
+      if (task != null && !task.getRunId().equals(parent.getId())) {
+        return false;
+      }
+    }
+    return task != null && task.hasPause();
   }
 
   /** Forgets the ended task of the queue that is forgotten next. */

@@ -15,8 +15,8 @@ import java.util.function.UnaryOperator;
 
 /** Where the state stands: its position, its times, and the numbers it hands out. */
 public final class Progress {
-/** How often a timer that a paused restore holds back is checked. */
-public static final long PAUSED_LOOK_MILLIS = 10_000;
+  /** How often a timer that a paused restore holds back is checked. */
+  public static final long PAUSED_LOOK_MILLIS = 10_000;
 
   public static final int RECORD_VERSION = 1;
 

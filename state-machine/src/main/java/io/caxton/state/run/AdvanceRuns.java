@@ -180,7 +180,8 @@ final class AdvanceRuns {
           task.toBuilder().clearSpent().addAllSpent(item.getSpending().getSpentList()).build());
       return RunResult.newBuilder();
     }
-    return advance(fleet, runs.ofTask(fleet, task), agent, inheriting(item, task.getFairnessKey())).setPaused(task.hasPause());
+    return advance(fleet, runs.ofTask(fleet, task), agent, inheriting(item, task.getFairnessKey()))
+        .setPaused(task.hasPause());
   }
 
   /** Without inheritance, a tenant's sub-tasks would escape its turn and its limit. */
@@ -210,7 +211,11 @@ final class AdvanceRuns {
           Refusals.of(ErrorReason.LEASE_LOST, "message " + subject + " is not this agent's now"));
     }
     if (message.getRunId().isEmpty()) {
-      long origin = message.getSentWallMillis() != 0 ? message.getSentWallMillis() : replica.progress().wallMillis(); String id = runs.begin(fleet, subject, Hash64.mix(origin), origin, false);
+      long origin =
+          message.getSentWallMillis() != 0
+              ? message.getSentWallMillis()
+              : replica.progress().wallMillis();
+      String id = runs.begin(fleet, subject, Hash64.mix(origin), origin, false);
       waits.amend(fleet, subject, row -> row.setRunId(id));
     }
     return advance(fleet, fleet.inbox().get(subject).getRunId(), agent, item);
@@ -234,7 +239,8 @@ final class AdvanceRuns {
     // A nested effect is part of a call in progress.
     boolean nested =
         item.hasOrigin() ? item.getOrigin().getScopeLength() > 0 : item.getKey().contains("/");
-    if (task.hasPause() && (item.hasProceed() || (item.hasBegin() && !nested && !isRepeat(fleet, run, item)))) {
+    if (task.hasPause()
+        && (item.hasProceed() || (item.hasBegin() && !nested && !isRepeat(fleet, run, item)))) {
       waits.add(fleet, task.getId(), WaitKeys.OPERATOR, 0);
       return RunResult.newBuilder().setWaitsFor(WaitKeys.OPERATOR).setPaused(true);
     }
@@ -267,7 +273,7 @@ final class AdvanceRuns {
       case SLEEP, RECEIVE, CHILD, QUESTION, JOIN, CLEANUP, CANCEL, UNREAD, ACTION_NOT_SET ->
           waitItems.apply(fleet, run, agent, item);
       case PROCEED -> RunResult.newBuilder();
-case SPENDING, RESUME -> throw new IllegalStateException("was not checked: " + item);
+      case SPENDING, RESUME -> throw new IllegalStateException("was not checked: " + item);
     };
   }
 

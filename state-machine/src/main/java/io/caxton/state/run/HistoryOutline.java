@@ -48,6 +48,33 @@ final class HistoryOutline {
       return entry.getKey();
     }
 
+    int site() {
+      return entry.getOrigin().getSite();
+    }
+
+    boolean is(EntryKind kind) {
+      return entry.getKind() == kind;
+    }
+
+    /** Whether both come from one place in the code, and their keys differ as in a batch. */
+    boolean isBatchedWith(Item other) {
+      if (site() != other.site() || (site() == 0 && entry.hasOrigin())) {
+        return false;
+      }
+      if (shape.equals(other.shape)) {
+        return true;
+      }
+      List<String> words = List.of(shape.split("[-/:._]", -1));
+      List<String> others = List.of(other.shape.split("[-/:._]", -1));
+      return entry.getOrigin().getSiteIsComplete()
+          && (isSameName(words.getFirst(), others.getFirst())
+              || isSameName(words.getLast(), others.getLast()));
+    }
+
+    private static boolean isSameName(String one, String other) {
+      return one.equals(other) && !one.contains("#");
+    }
+
     List<String> numbers() {
       return NUMBER.matcher(key()).results().map(MatchResult::group).toList();
     }
@@ -70,7 +97,7 @@ final class HistoryOutline {
                     entry.getEndedPosition(),
                     Math.max(rank(entry), rankByPosition.lastEntry().getValue())));
     Map<String, Long> seenByUnfinishedStep = new HashMap<>();
-for (RecordedEffect entry : entries.values()) {
+    for (RecordedEffect entry : entries.values()) {
       String scope = scope(entry);
       Origin origin = entry.getOrigin();
       long seen =
@@ -79,15 +106,17 @@ for (RecordedEffect entry : entries.values()) {
                   && origin.getInsertedAt() == 0
               ? origin.getTurn() - 1
               : rankByPosition.lowerEntry(entry.getBegunPosition()).getValue();
-      if (origin.getScopeLength() > scope.length() && origin.getScopeLength() < entry.getKey().length()) {
-// A step cannot react to what the handler saw after the step had begun.
-String step = entry.getKey().substring(0, origin.getScopeLength());
-for (int end = step.indexOf('/'); end >= 0; end = step.indexOf('/', end + 1)) {
-seen = Math.min(seen, seenByUnfinishedStep.getOrDefault(step.substring(0, end + 1), seen));
-}
-seenByUnfinishedStep.put(step, seen);
-}
-if (!Entries.isInternal(entry)) {
+      if (origin.getScopeLength() > scope.length()
+          && origin.getScopeLength() < entry.getKey().length()) {
+        // A step cannot react to what the handler saw after the step had begun.
+        String step = entry.getKey().substring(0, origin.getScopeLength());
+        for (int end = step.indexOf('/'); end >= 0; end = step.indexOf('/', end + 1)) {
+          seen =
+              Math.min(seen, seenByUnfinishedStep.getOrDefault(step.substring(0, end + 1), seen));
+        }
+        seenByUnfinishedStep.put(step, seen);
+      }
+      if (!Entries.isInternal(entry)) {
         byScope
             .computeIfAbsent(scope, unused -> new ArrayList<>())
             .add(

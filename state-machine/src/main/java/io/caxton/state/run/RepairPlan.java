@@ -7,7 +7,7 @@ import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.RecordedEffect;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,8 @@ final class RepairPlan {
     UNKNOWN,
     KEEP_HANDLED,
     KEEP_ACTED_ON,
-    KEEP_DELETED
+    KEEP_DELETED,
+    KEEP_CANCELLED
   }
 
   /** {@code because} is the key of the later entry for which a failure is kept. */
@@ -99,10 +100,14 @@ final class RepairPlan {
 
   private void plan(String scope, Map<String, Long> fatal) {
     List<Item> items = outline.in(scope);
-    Set<String> batches = new HashSet<>();
+    List<Item> batches = new ArrayList<>();
     long from = Long.MAX_VALUE;
     for (Item item : items) {
-      if (!isFailure(item.entry())) {
+      if (!isFailure(item.entry())
+          && !(item.is(EntryKind.ENTRY_KIND_SIGNAL) && item.entry().getTimedOut())) {
+        if (fatal.containsKey(item.key()) && Entries.isSettled(item.entry())) {
+          decide(item, Verdict.KEEP_CANCELLED, "");
+        }
         continue;
       }
       long read = Math.max(item.rank(), fatal.getOrDefault(item.key(), Long.MIN_VALUE));
@@ -118,12 +123,20 @@ final class RepairPlan {
         from = Math.min(from, read);
       }
     }
-    from = Math.min(from, planOthers(items, batches));
+    from = Math.min(from, planOthers(items, batches, fatal.keySet()));
     for (Item item : items) {
       if (item.seen() >= from
           && item.entry().getOrigin().getTurn() > 0
           && !item.key().endsWith(OMISSION)) {
         followers.add(item.entry());
+      }
+      // A resumed child runs even if the replay takes another branch, so it must be raised first.
+      if (item.is(EntryKind.ENTRY_KIND_CHILD)
+          && retries(item.key())
+          && !matches(forced, item.key())
+          && (item.seen() >= from
+              || (item.entry().getOrigin().getRepaired() && !fatal.containsKey(item.key())))) {
+        decide(item, Verdict.KEEP_HANDLED, item.key());
       }
       boolean unknown = Entries.isCall(item.entry()) && !Entries.isSettled(item.entry());
       if (unknown) {
@@ -136,7 +149,7 @@ final class RepairPlan {
   }
 
   /** Returns whether the failure is retried. The handler read it after the outcome {@code read}. */
-  private boolean planFatal(Item failure, long read, List<Item> items, Set<String> batches) {
+  private boolean planFatal(Item failure, long read, List<Item> items, List<Item> batches) {
     boolean concurrent =
         items.stream()
             .anyMatch(
@@ -153,14 +166,19 @@ final class RepairPlan {
             .collect(Collectors.toSet());
     List<Item> later = items.stream().filter(other -> other.seen() >= read).toList();
     List<String> numbers = failure.numbers();
+    Map<Integer, Item> earlierBySite = new HashMap<>();
+    items.stream()
+        .filter(other -> other.seen() < read)
+        .forEachOrdered(other -> earlierBySite.put(other.site(), other));
     // A failure frees a permit or a thread, with which a concurrent batch takes its next item.
     Predicate<Item> nextItem =
         other ->
             concurrent
-                && !numbers.isEmpty()
                 && other.entry().getTruncated()
-                && earlier.contains(other.shape())
-                && !other.numbers().equals(numbers);
+                && earlierBySite.containsKey(other.site())
+                && (other.isBatchedWith(earlierBySite.get(other.site()))
+                    || (other.isBatchedWith(other) && earlier.contains(other.shape())))
+                && (numbers.isEmpty() || !other.numbers().equals(numbers));
     List<Item> cancelled =
         items.stream()
             .filter(
@@ -181,15 +199,25 @@ final class RepairPlan {
     }
     decide(failure, Verdict.RETRY, "");
     cancelled.forEach(wait -> decide(wait, Verdict.WAIT_AGAIN, failure.key()));
-    if (concurrent && !numbers.isEmpty()) {
-      batches.add(failure.shape());
+    if (concurrent) {
+      batches.add(failure);
     }
-    if (later.stream().noneMatch(outline::hasActed)) {
+    // Another branch's step is no reaction, and must not be paid for again.
+    boolean alone =
+        items.stream()
+            .noneMatch(
+                other ->
+                    other.seen() < read
+                        && read < other.rank()
+                        && Entries.isSettled(other.entry())
+                        && !other.entry().getCancelled());
+    if (alone && later.stream().noneMatch(outline::hasActed)) {
       later.stream()
           .filter(
               other ->
                   other.entry().getKind() == EntryKind.ENTRY_KIND_STEP
                       && other.entry().getState() == EffectState.EFFECT_STATE_DONE
+                      && other.site() == 0
                       && !earlier.contains(other.shape())
                       && other.entry().getOrigin().getScopeLength()
                           == failure.entry().getOrigin().getScopeLength())
@@ -199,26 +227,56 @@ final class RepairPlan {
   }
 
   /** Returns the rank of the first failure that is retried. */
-  private long planOthers(List<Item> items, Set<String> batches) {
-    // A later call that has succeeded may be a fallback, even if its key looks like the next
-    // item's.
-    Optional<Item> last =
-        items.stream().filter(this::mayBeReaction).max(Comparator.comparingLong(Item::seen));
-    Optional<Item> lastBeyondBatch =
+  private long planOthers(List<Item> items, List<Item> batches, Set<String> fatal) {
+    Comparator<Item> order = Comparator.comparingLong(Item::seen);
+    Predicate<Item> inBatch =
+        item ->
+            isFailure(item.entry())
+                && batches.stream()
+                    .anyMatch(
+                        other -> item.shape().equals(other.shape()) || item.isBatchedWith(other));
+    // A retry loop may sleep once more before it gives up with an exception of its own.
+    List<Item> reactions =
         items.stream()
             .filter(this::mayBeReaction)
+            .filter(item -> !fatal.isEmpty() || !item.is(EntryKind.ENTRY_KIND_SLEEP))
+            .toList();
+    Optional<Item> last = reactions.stream().max(order);
+    // A later call that has succeeded may be a fallback, even if its key looks like the next
+    // item's.
+    Optional<Item> lastBeyondBatch =
+        reactions.stream().filter(item -> !inBatch.test(item) || outline.hasActed(item)).max(order);
+    // The handler may also have given up on a call before it failed.
+    Optional<Item> lastAction =
+        reactions.stream()
+            .filter(item -> !isFailure(item.entry()) && outline.hasActed(item))
+            .max(order);
+    Optional<Item> lastFatal =
+        reactions.stream().filter(item -> fatal.contains(item.key())).max(order);
+    Optional<Item> lastRace =
+        items.stream()
             .filter(
                 item ->
-                    !(batches.contains(item.shape())
-                        && isFailure(item.entry())
-                        && !outline.hasActed(item)))
-            .max(Comparator.comparingLong(Item::seen));
+                    item.entry().getState() == EffectState.EFFECT_STATE_DONE
+                        && (item.is(EntryKind.ENTRY_KIND_SLEEP)
+                            || item.is(EntryKind.ENTRY_KIND_ANY)))
+            .max(Comparator.comparingLong(Item::rank));
     long first = Long.MAX_VALUE;
     for (Item failure : items) {
       if (isFailure(failure.entry()) && !decisions.containsKey(failure.key())) {
+        boolean batched = inBatch.test(failure);
         Optional<Item> later =
-            (batches.contains(failure.shape()) ? lastBeyondBatch : last)
-                .filter(other -> other.seen() >= failure.rank());
+            (batched ? lastBeyondBatch : last)
+                .filter(other -> other.seen() >= failure.rank())
+                .or(() -> lastAction.filter(other -> other.seen() > failure.seen()))
+                .or(() -> lastFatal.filter(other -> !batched && other.seen() > failure.seen()))
+                .or(
+                    () ->
+                        lastRace.filter(
+                            other ->
+                                !batched
+                                    && failure.seen() < other.rank()
+                                    && other.rank() < failure.rank()));
         decide(
             failure,
             later.isPresent() ? Verdict.KEEP_HANDLED : Verdict.RETRY,

@@ -96,7 +96,9 @@ public final class RepairPreviews {
     RepairedEntry.Builder line =
         RepairedEntry.newBuilder().setKey(entry.getKey()).setKind(Entries.kindName(entry));
     return switch (decision.verdict()) {
-      case RETRY -> line.setRunsAgain(true).setReason("it gets new tries");
+      case RETRY ->
+          line.setRunsAgain(true)
+              .setReason(entry.getTimedOut() ? "it waits again" : "it gets new tries");
       case WAIT_AGAIN ->
           line.setRunsAgain(true)
               .setReason(
@@ -116,13 +118,18 @@ public final class RepairPreviews {
           line.setReason(
               "the handler continued after this failure, as far as '"
                   + decision.because()
-                  + "'; it is retried only if it turns out to end the run");
+                  + "'; it is retried if it turns out to end the run, or with --retry "
+                  + entry.getKey());
       case KEEP_ACTED_ON ->
           line.setReason(
               "it ended the run and will do so again, because '"
                   + decision.because()
                   + "' may have acted on it; if that call does not matter, resume with --retry "
                   + entry.getKey());
+      case KEEP_CANCELLED ->
+          line.setReason(
+              "it ended the run and will do so again, because it was cancelled, expired or is"
+                  + " invalid; change the handler or fork the run");
       case KEEP_DELETED ->
           line.setReason(
               "the child has been deleted or compensated, so only a fork can run it again");

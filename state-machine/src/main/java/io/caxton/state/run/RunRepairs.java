@@ -16,6 +16,7 @@ import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
 import io.caxton.state.wait.Waits;
 import io.caxton.v1.EffectState;
+import io.caxton.v1.EntryKind;
 import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.RecordedEffect;
@@ -245,6 +246,16 @@ public final class RunRepairs implements TaskFollower {
                     .setSettled(DiscardEffect.DISCARDED));
       } else if (decision.verdict() == RepairPlan.Verdict.WAIT_AGAIN) {
         rewrite(fleet, entry, RunRepairs::waiting);
+      } else if (plan.retries(entry.getKey()) && entry.getKind() == EntryKind.ENTRY_KIND_SIGNAL) {
+        long now = replica.progress().wallMillis();
+        rewrite(
+            fleet,
+            entry,
+            row ->
+                waiting(row)
+                    .clearTimedOut()
+                    .setDueWallMillis(now + row.getDueWallMillis() - row.getBegunWallMillis())
+                    .setBegunWallMillis(now));
       } else if (decision.verdict() == RepairPlan.Verdict.RETRY) {
         rewrite(
             fleet,

@@ -41,8 +41,6 @@ public final class RunStore implements TaskFollower {
   /** Dead letters and messages may go without a word: so often a run looks for its subject. */
   static final long LOOK_MILLIS = 86_400_000;
 
-  
-
   private final Replica replica;
   private final Waits waits;
   private final TaskStore tasks;

@@ -9,6 +9,7 @@ import io.caxton.state.testing.TestReplica;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.CancelTasksRequest;
+import io.caxton.v1.ChangeFoundTasks;
 import io.caxton.v1.Charge;
 import io.caxton.v1.Command;
 import io.caxton.v1.Compensation;
@@ -24,6 +25,7 @@ import io.caxton.v1.Record;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.SettleEffectRequest;
 import io.caxton.v1.StartChild;
+import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -288,5 +290,20 @@ class RunWaitsTest extends RunFixture {
     assertThat(resumes()).isTrue();
     assertThat(result("pay")).isEqualTo("receipt");
     assertThat(entry("pay").getSpentList()).containsExactly(cents.build());
+  }
+
+  @Test
+  void shouldKeepTheFailedChildOfAPausedRun() {
+    send(child("c", false));
+    Grant child = grantChild();
+    kill(child);
+    replica.apply(
+        TestReplica.command(
+            ChangeFoundTasks.newBuilder()
+                .setChange(TaskChange.TASK_CHANGE_PAUSE)
+                .addStates(TaskState.TASK_STATE_RUNNING)
+                .addTaskIds("t")));
+    replica.pass(30 * 86_400_000L);
+    assertThat(replica.task(child.getTaskId()).getState()).isEqualTo(TaskState.TASK_STATE_DEAD);
   }
 }

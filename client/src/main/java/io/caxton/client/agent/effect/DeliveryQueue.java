@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,9 @@ final class DeliveryQueue {
   private boolean reacting = true;
   int position;
 
+  /** The last signal that was taken. A wait that new code has added can be beyond the position. */
+  int lastSignal;
+
   private long sinceMillis = Threads.millis();
 
   DeliveryQueue(Scope scope) {
@@ -109,6 +113,7 @@ final class DeliveryQueue {
               .setScopeLength(prefix.length())
               .setLagMillis(prompt ? 0 : Math.clamp(Threads.millis() - sinceMillis, 1, 1 << 30))
               .setAfterThreads(own && hasThreads && open.size() == 1)
+              .setSite(own ? 0 : site())
               .build();
       if (!operation.isLocal()
           && known == null
@@ -117,6 +122,23 @@ final class DeliveryQueue {
         addedWaits.add(operation);
       }
     }
+  }
+
+  /** Lets a resume tell the next item of a batch from an undo. */
+  private static int site() {
+    return StackWalker.getInstance()
+            .walk(
+                frames ->
+                    frames
+                        .filter(frame -> !frame.getClassName().startsWith("java."))
+                        .mapToInt(
+                            frame ->
+                                Objects.hash(
+                                    frame.getClassName(),
+                                    frame.getMethodName(),
+                                    frame.getByteCodeIndex()))
+                        .reduce(0, (sum, frame) -> 31 * sum + frame))
+        | 1;
   }
 
   /** The rest of a replay may still cancel an operation, so it must not act before then. */
@@ -294,6 +316,9 @@ final class DeliveryQueue {
       return Status.EARLY;
     }
     expiredWaits.delivering(operation);
+    if (operation.kind == EntryKind.ENTRY_KIND_SIGNAL) {
+      lastSignal = Math.max(lastSignal, operation.number);
+    }
     if (inOrder) {
       pace.delivered(operation);
       heap.remove();

@@ -196,7 +196,7 @@ final class History {
         .anyMatch(
             outer ->
                 settled(outer)
-                    .filter(ended -> ended.getEndedPosition() != 0)
+                    .filter(ended -> ended.getEndedPosition() != 0 && !entry.hasOrigin())
                     .map(ended -> entry.getBegunPosition() <= ended.getEndedPosition())
                     .orElse(true));
   }

@@ -85,7 +85,7 @@ public final class RunEnding {
 
   private int position() {
     synchronized (live.lock) {
-      return live.root.queue().position;
+      return Math.max(live.root.queue().position, live.root.queue().lastSignal);
     }
   }
 }

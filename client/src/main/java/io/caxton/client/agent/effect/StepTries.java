@@ -86,7 +86,7 @@ final class StepTries {
     while (true) {
       tries.admit();
       new TryPauses(live, operation).untilResumed();
-live.drain.pass(operation, policy);
+      live.drain.pass(operation, policy);
       record.setTries(failures + 1);
       Optional<ByteString> kept =
           live.history.find(operation.key).flatMap(entry -> UnusableResult.recover(body, entry));

@@ -130,13 +130,14 @@ record TryPauses(Invocation live, Operation operation) {
   }
 
   /** Waits while an operator has paused the run. */
-void untilResumed() {
-if (live.journal.paused && operation.scope.isRoot() && !operation.mayBeNested) {
-RunItem.Builder item = RunItem.newBuilder().setKey(operation.key).setProceed(true);
-untilAccepted(operation.key, () -> live.holding(0, () -> live.journal.send(item)));
-}}
+  void untilResumed() {
+    if (live.journal.paused && operation.scope.isRoot() && !operation.mayBeNested) {
+      RunItem.Builder item = RunItem.newBuilder().setKey(operation.key).setProceed(true);
+      untilAccepted(operation.key, () -> live.holding(0, () -> live.journal.send(item)));
+    }
+  }
 
-private RunResult withinQuota(Supplier<RunResult> send) {
+  private RunResult withinQuota(Supplier<RunResult> send) {
     while (true) {
       try {
         return send.get();

@@ -84,7 +84,9 @@ record RunTimeline(GetRunResponse history, EntryText format) {
         .line("parent", run.getParentTaskId())
         .line("forked from", run.getForkedFrom())
         .line("forked at", run.getForkedAtKey())
-        .line("redriven from", task.getRedrivenFrom())
+        .line(
+            "redriven from",
+            task.getRedrivenFrom().equals(task.getId()) ? "" : task.getRedrivenFrom())
         .line("redriven to", task.getRedrivenTo())
         .line("submitted", Names.wall(task.getSubmittedWallMillis()))
         .line(

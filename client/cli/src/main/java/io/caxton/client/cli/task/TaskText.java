@@ -60,7 +60,9 @@ public final class TaskText {
                 "continued",
                 task.getContinuations() == 0 ? "" : Text.plural(task.getContinuations(), "time"))
             .line("capability", task.getCapability())
-            .line("redriven from", task.getRedrivenFrom())
+            .line(
+                "redriven from",
+                task.getRedrivenFrom().equals(task.getId()) ? "" : task.getRedrivenFrom())
             .line("redriven to", task.getRedrivenTo())
             .line("saga", task.getSagaId())
             .line("trace", Traceparent.traceId(task.getTraceparent()))

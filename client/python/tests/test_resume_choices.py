@@ -1,0 +1,137 @@
+"""Which failures a resume retries in programs where a wrong choice would pay twice."""
+
+import asyncio
+import itertools
+
+import pytest
+from test_repair import Provider, failed, plan, until
+
+from caxton import ChildFailed, EffectFailed, FinalFailure, Run
+
+
+def test_the_loser_of_a_race_is_not_retried(app):
+    provider, lost = Provider("ship"), asyncio.Event()
+
+    async def card(_):
+        await lost.wait()
+        raise ValueError("declined")
+
+    @app.task
+    async def order(run: Run):
+        await run.any("race", await run.start_effect("card", card), await run.start_sleep("t", 0))
+        await provider(run, "bank")
+        try:
+            await provider(run, "ship")
+        finally:
+            lost.set()
+
+    with app.worker():
+        assert plan(failed(order.submit_sync())) == {"card": False, "ship": True}
+
+
+def test_an_undo_with_a_counted_key_is_no_item_of_a_batch(app):
+    @app.task
+    async def order(run: Run):
+        numbers = itertools.count()
+
+        async def tool(divisor):
+            await run.effect(f"tool-{next(numbers)}", lambda _: 1 / divisor)
+
+        try:
+            await asyncio.gather(tool(1), tool(0))
+        except EffectFailed:
+            await asyncio.gather(tool(1), tool(1))
+            raise
+
+    with app.worker():
+        assert plan(failed(order.submit_sync())) == {"tool-1": False}
+
+
+def test_the_step_of_another_branch_is_not_repeated(app):
+    @app.task
+    async def order(run: Run):
+        paying = asyncio.ensure_future(Provider("pay")(run, "pay"))
+
+        async def describe():
+            await asyncio.wait([paying])
+            await run.step("model", str)
+
+        await asyncio.ensure_future(describe())
+        await paying
+
+    with app.worker():
+        assert plan(failed(order.submit_sync())) == {"pay": True}
+
+
+def test_a_fallback_child_is_not_resumed_beside_its_primary(app):
+    provider = Provider("card", "bank")
+
+    @app.task
+    async def pay(run: Run, method: str):
+        await provider(run, method)
+
+    @app.task
+    async def order(run: Run):
+        try:
+            await run.call("first", pay, "card")
+        except ChildFailed:
+            await run.call("second", pay, "bank")
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        handle.resume_sync(retry=["first"])
+        handle.result_sync(30)
+        failed(pay.handle(handle.history_sync()[1].child_id))
+    assert provider.calls == ["card"]
+
+
+def test_a_retry_loop_that_gave_up_gets_one_more_try(app):
+    provider = Provider("pay-0", "pay-1")
+
+    @app.task
+    async def order(run: Run):
+        for number in range(2):
+            try:
+                return await provider(run, f"pay-{number}")
+            except EffectFailed:
+                await run.sleep(f"wait-{number}", 0)
+        raise FinalFailure("gave up")
+
+    with app.worker():
+        handle = failed(order.submit_sync())
+        provider.down.clear()
+        handle.resume_sync()
+        handle.result_sync(30)
+    assert provider.calls == ["pay-1"]
+
+
+def test_a_signal_that_timed_out_is_awaited_again(app):
+    @app.task(pause_on_failure=True)
+    async def order(run: Run):
+        return await run.signal("settled", timeout=0.01)
+
+    with app.worker():
+        until((handle := order.submit_sync()).paused_sync)
+        handle.signal_sync("settled", 7)
+        handle.resume_sync()
+        assert handle.result_sync(30) == 7
+
+
+@pytest.mark.parametrize("reads", [False, True])
+def test_a_continuation_keeps_a_signal_that_only_a_loser_received(app, reads):
+    @app.task
+    async def agent(run: Run, later: bool):
+        if later:
+            return await run.signal("message")
+        loser = asyncio.ensure_future(run.signal("message"))
+        await run.signal("go")
+        if reads:
+            await loser
+        return run.continue_as_new(True)
+
+    handle = agent.submit_sync(False)
+    for name, payload in [("message", 1), ("go", None), ("message", 2)]:
+        handle.signal_sync(name, payload)
+    with app.worker():
+        assert handle.result_sync(30) == 1 + reads
