@@ -6,7 +6,7 @@ import itertools
 import pytest
 from test_repair import Provider, failed, plan, until
 
-from caxton import ChildFailed, EffectFailed, FinalFailure, Run
+from caxton import ChildFailed, EffectFailed, FinalFailure, KeyedAgent, Run, RunFailed
 
 
 def test_the_loser_of_a_race_is_not_retried(app):
@@ -135,3 +135,58 @@ def test_a_continuation_keeps_a_signal_that_only_a_loser_received(app, reads):
         handle.signal_sync(name, payload)
     with app.worker():
         assert handle.result_sync(30) == 1 + reads
+
+
+def test_an_invalid_signal_is_dropped_on_request(app):
+    @app.task(pause_on_failure=True)
+    async def order(run: Run):
+        return await run.signal("paid", returns=int)
+
+    with app.worker(version=None):
+        (handle := order.submit_sync()).signal_sync("paid", "much")
+        until(handle.paused_sync)
+        handle.signal_sync("paid", 7)
+        assert plan(handle) == {"paid": False}
+        handle.resume_sync(retry=["paid"])
+        assert handle.result_sync(30) == 7
+
+
+@pytest.mark.parametrize("raced", [False, True])
+def test_a_child_that_lost_a_race_is_not_resumed(app, raced):
+    @app.task
+    async def card(run: Run):
+        await run.signal("declined")
+        raise FinalFailure("declined")
+
+    @app.task
+    async def order(run: Run):
+        child = await run.start("card", card)
+        if raced:
+            await run.any("race", child, await run.start_sleep("limit", 0))
+
+    with app.worker():
+        (handle := order.submit_sync()).result_sync(30)
+        (child := card.handle(handle.history_sync()[0].child_id)).signal_sync("declined")
+        assert bool(app.client.runs.resume_sync(id=failed(child).id).rejected) == raced
+
+
+def test_a_payout_is_not_applied_to_a_changed_state(app):
+    provider, wallet = Provider("mail"), KeyedAgent(app, "wallet", 0)
+
+    @wallet.method
+    async def deposit(run: Run, state):
+        state.value += 1
+
+    @wallet.method
+    async def pay_out(run: Run, state):
+        await run.effect("pay", lambda call, amount: None, state.value)
+        await provider(run, "mail")
+        state.value = 0
+
+    with app.worker():
+        handle = failed(pay_out.for_key("a").submit_sync())
+        deposit.for_key("a").call_sync()
+        provider.down.clear()
+        handle.resume_sync()
+        with pytest.raises(RunFailed, match="changed the agent's state"):
+            handle.result_sync(30)

@@ -112,7 +112,7 @@ class App:
         grace: Duration = 10,
         cached_runs: int = CACHED_RUNS_DEFAULT,
         cached_bytes: int = CACHED_BYTES_DEFAULT,
-        version: str = "",
+        version: str | None = None,
     ) -> Worker:
         """Returns a worker to use with `with` or `async with`.
 
@@ -132,7 +132,7 @@ class App:
         grace: Duration = 10,
         cached_runs: int = CACHED_RUNS_DEFAULT,
         cached_bytes: int = CACHED_BYTES_DEFAULT,
-        version: str = "",
+        version: str | None = None,
     ) -> None:
         """Runs a worker until SIGTERM or SIGINT, then drains it. A second signal ends the wait."""
         worker = self.worker(

@@ -49,13 +49,13 @@ class Worker:
         grace: Duration,
         cached_runs: int = CACHED_RUNS_DEFAULT,
         cached_bytes: int = CACHED_BYTES_DEFAULT,
-        version: str = "",
+        version: str | None = None,
     ) -> None:
         self.client = app.client
         self.concurrency = check_concurrency(concurrency)
         self.lease = seconds(lease)
         self.grace = seconds(grace)
-        self.version = version
+        self.version = version or ""
         self._app = app
         self._cache = RunCache(cached_runs, cached_bytes)
         self._stops: list[Callable[[], Awaitable[None]]] = []

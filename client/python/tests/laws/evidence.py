@@ -80,6 +80,12 @@ class Evidence:
             else:
                 # A failure that is retried may lose its race before it has started again.
                 differs = "error" in old[-1] and self._is_first_difference(old[-1], repair)
+            # A signal that is awaited again may time out again.
+            differs |= (
+                was == observation(self.fatal(repair) or {"key": ""})
+                and "SignalTimeout" in was
+                and self._is_first_difference(old[-1], repair)
+            )
             if differs or self._child_ran_again(old[-1], new["at"] if new else math.inf):
                 changed.append(next(e for e in old if observation(e) == was))
         return sorted(changed, key=lambda e: e["at"])

@@ -186,6 +186,13 @@ def no_repeats(run):
 def _was_abandoned(run, node, start):
     """A handler's end stops its steps, and the effects that wait for nested operations."""
     ended = any(pass_of(e) == pass_of(start) for e in run.find("raise"))
+    raced = any(node in each["of"] for _, each in run.having("any"))
+    # The step of a race is stopped too, but its code need not notice that.
+    if ended and raced and node["op"] == "step":
+        return (
+            any(start["at"] < e["at"] < run.end(start)["at"] for e in run.find("raise"))
+            or run.outcome(start) == "stopped"
+        )
     return ended and run.outcome(start) == "stopped" and (node["op"] == "step" or node["of"])
 
 

@@ -80,9 +80,12 @@ async def repair(batch, root, random):
                 failed.append(name)
                 first = re.sub(r"(\.next)+$", "", name)
                 blocks = first == root or "pause_on_failure" in family[first]
+                # An unknown outcome in another branch starts a new attempt without a resume.
+                lost = sum(e.get("outcome") == "lost" for e in batch.events[name])
                 if (
                     blocks
-                    and Counter(e.get("failure") for e in events)[failure] >= SAME_FAILURES_MAX
+                    and Counter(e.get("failure") for e in events)[failure]
+                    >= SAME_FAILURES_MAX + 3 * lost
                 ):
                     batch.ledger.write("failed", run=name, failure=failure)
                     return

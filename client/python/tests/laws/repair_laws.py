@@ -90,6 +90,11 @@ def must_stay_failed(run, family):
     if child and any(must_stay_failed(each, family) for each in child.generations(family)):
         return True
     for key, node in run.having("effect", "child"):
+        # A child that is cancelled after the failure cannot run again.
+        raced = any(each.get("cancel") and node in each["of"] for _, each in run.having("any"))
+        running = run.find("ask", key) and all(e["at"] > fatal["at"] for e in run.find("see", key))
+        if raced and running and node["op"] == "child":
+            return True
         # An operation behind a shared limiter begins some time after it was asked for.
         begun = (run.find("start", key) if "shared" in node else run.find("ask", key))[:1]
         failed = node["op"] == "effect" and any("error" in e for e in run.find("see", key)[-1:])

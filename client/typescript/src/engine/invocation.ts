@@ -277,6 +277,8 @@ export class Invocation {
     this.scheduler.operations.set(key, operation);
     this.history.reached.add(key);
     scope.queue.add(operation);
+    const outer = scope.owner?.origin;
+    if (outer) operation.origin.outerTurn = outer.outerTurn || outer.turn;
     if (kind === pb.EntryKind.EFFECT || kind === pb.EntryKind.CHILD) noteCallSite(operation);
     this.scheduler.advance(scope);
     this.probe?.began(operation, item);

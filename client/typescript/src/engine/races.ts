@@ -34,6 +34,8 @@ class Interest {
 interface Waits {
   last?: [Operation, Interest];
   missed?: [Operation, Interest];
+  /** A losing branch has turned this signal into some other value. */
+  converted?: [Operation, Interest];
 }
 
 const interests = new WeakMap<object, Interest>();
@@ -91,15 +93,18 @@ export function watchSignal(
 
 /** Returns an error if the previous signal with this name went only to the loser of a race. */
 export function findLostSignal(scope: Scope, operation: Operation): Error | undefined {
-  return lostIn(waitsFor(scope, operation));
+  return lostIn(waitsFor(scope, operation).missed);
 }
 
 /** A continuation takes the place of the next wait for every name. */
 export function findAnyLostSignal(scope: Scope): Error | undefined {
-  return Array.from(waits.get(scope)?.values() ?? [], lostIn).find(Boolean);
+  return Array.from(
+    waits.get(scope)?.values() ?? [],
+    (each) => lostIn(each.missed) ?? lostIn(each.converted),
+  ).find(Boolean);
 }
 
-function lostIn({ missed }: Waits): Error | undefined {
+function lostIn(missed?: [Operation, Interest]): Error | undefined {
   const [loser, interest] = missed ?? [];
   if (!loser || !interest?.missed) return undefined;
   return new FinalFailure(
@@ -147,10 +152,12 @@ function trackBranch(scope: Scope, branch: Promise<unknown>): Interest {
   if (call) call.interest = interest;
   const fulfilled = (result: unknown) => {
     const cause = scope.delivering;
-    if (!interest.lost || !cause?.signal || cause.value === undefined) return;
+    if (!interest.lost || !cause?.signal || result === undefined) return;
     const parts: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
-    interest.missed = result === cause.value || parts.includes(cause.value);
-    if (interest.missed) waitsFor(scope, cause).missed = [cause, interest];
+    const same =
+      cause.value !== undefined && (result === cause.value || parts.includes(cause.value));
+    interest.missed = true;
+    waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest];
   };
   branch.then(fulfilled, () => undefined);
   return interest;

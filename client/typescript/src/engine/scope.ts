@@ -131,6 +131,7 @@ export class Operation implements Ticket {
     afterThreads: false,
     site: 0,
     siteIsComplete: false,
+    outerTurn: 0,
     timerMillis: 0,
     repaired: false,
   };

@@ -85,7 +85,9 @@ export class Step {
         !this.started && !operation.scope.queue.marker,
       );
       if (admission) await admission;
-      if (live.journal.paused && !operation.scope.owner) await untilResumed(live, operation);
+      // An eviction would lose the count of tries, so only the first one waits.
+      if (live.journal.paused && !operation.scope.owner && !this.#count)
+        await untilResumed(live, operation);
       live.checkTimeFor(operation);
       try {
         const value = await tries.once(

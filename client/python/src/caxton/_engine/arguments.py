@@ -32,6 +32,8 @@ class ArgumentGuard:
 
     def __init__(self, history: History, task_id: str) -> None:
         self._history, self._task_id = history, task_id
+        # The position at which a keyed agent's state was last written.
+        self.state_revision = 0
         # The recorded digests that this pass did not give to their operations.
         self._displaced: dict[int, str] = {}
 
@@ -44,6 +46,16 @@ class ArgumentGuard:
         digest = operation.origin.arguments_digest = _digest(call)
         recorded = entry.origin.arguments_digest if entry else 0
         if digest and recorded not in (0, digest) and recorded >> 24 == digest >> 24:
+            if (
+                entry
+                and not entry.reused
+                and 0 < entry.begun_position < self.state_revision
+                and entry.state == pb.EFFECT_STATE_DONE
+            ):
+                raise FinalFailure(
+                    f"{_name(operation)} was made with other arguments, because later calls have "
+                    "changed the agent's state. Correct the state with a new call instead"
+                )
             if not self._displaced:
                 message = "a replay of run %s gave %s other arguments. %s"
                 log.warning(message, self._task_id, _name(operation), _ADVICE)

@@ -36,21 +36,21 @@ class UnreadSignals:
     """Finds signals that went to a task which had lost a race, and that nothing has read."""
 
     def __init__(self) -> None:
-        self._tasks: dict[str, tuple[asyncio.Task[Any], Any]] = {}
+        self._tasks: dict[str, asyncio.Task[Any]] = {}
 
-    def received(self, key: str, payload: Any) -> None:
+    def received(self, key: str) -> None:
         task = asyncio.current_task() if asyncio._get_running_loop() else None
         if type(task) is NumberedTask and not getattr(task, "_callbacks", None):
             task.__class__ = _UnreadTask
-            self._tasks[key] = task, payload
+            self._tasks[key] = task
 
     def find(self) -> tuple[list[str], list[str]]:
         """Returns the keys that only waited, and those whose branch may also have acted."""
         bare, wrapped = [], []
-        for key, (task, payload) in self._tasks.items():
+        for key, task in self._tasks.items():
             if type(task) is _UnreadTask and task.done() and not task.cancelled():
                 if getattr(task.get_coro(), "__qualname__", "") == "Run.signal":
                     bare.append(key)
-                elif payload is not None and not task.exception() and task.result() is payload:
+                elif not task.exception() and task.result() is not None:
                     wrapped.append(key)
         return bare, wrapped

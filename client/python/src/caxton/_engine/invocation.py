@@ -310,7 +310,10 @@ class Invocation:
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
                 if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
-                    self.arguments.note(operation, arguments)
+                    try:
+                        self.arguments.note(operation, arguments)
+                    except FinalFailure as outdated:
+                        raise self.fail(outdated) from None
                     if self._is_side_thread():
                         self.substitutions.began(operation)
                 if scope.activity.detours:
@@ -341,6 +344,8 @@ class Invocation:
             if (started := branch_site.get()) or current_scope.get() is not scope:
                 operation.origin.site = call_site()
                 operation.origin.site_is_complete = bool(started)
+            if outer := scope.owner and scope.owner.origin:
+                operation.origin.outer_turn = outer.outer_turn or outer.turn
             if scope.has_joined_threads():
                 operation.origin.after_threads = True
             return operation

@@ -82,7 +82,8 @@ class Step:
         while True:
             if record.tries:
                 await pauses.back_off(live, operation, redriven_tries + record.tries, seconds)
-            if live.journal.paused and not operation.scope.owner:
+            # An eviction would lose the count of tries, so only the first one waits.
+            if live.journal.paused and not operation.scope.owner and not record.tries:
                 await pauses.wait_for_person(live, operation, key=operation.key, proceed=True)
             live.check_time_for(operation)
             try:

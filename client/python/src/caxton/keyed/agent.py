@@ -137,6 +137,7 @@ class KeyedAgent(Generic[S]):
         if not run.ordering_key:
             return await _forward(run, method.for_key(key))
         stored = await run._lease.retry(lambda: run.client.documents.get(self._prefix + key))
+        run._live.arguments.state_revision = stored.revision if stored else 0
         state = State(key, self._codec, stored, run._live)
         result = await handler(run, state)
         run._commit(documents=[await state._write(self._prefix + key)])

@@ -180,7 +180,7 @@ class Run(RunContext):
         """
         pending = self._receive(key, name, returns, timeout)
         payload = await pending._result(sole=True)
-        self._live.unread_signals.received(pending._operation.key, payload)
+        self._live.unread_signals.received(pending._operation.key)
         return payload
 
     async def start_signal(

@@ -30,6 +30,7 @@ public final class KeyedState<S> {
     handlerScope = run.scopeIdentity();
     value = stored.map(agent::decode).orElseGet(agent::initial);
     exists = stored.isPresent();
+    run.stateRevision(stored.map(Document::getRevision).orElse(0L));
   }
 
   /** The key that the caller gave. */

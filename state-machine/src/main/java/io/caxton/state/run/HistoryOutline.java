@@ -96,7 +96,7 @@ final class HistoryOutline {
                 rankByPosition.put(
                     entry.getEndedPosition(),
                     Math.max(rank(entry), rankByPosition.lastEntry().getValue())));
-    Map<String, Long> seenByUnfinishedStep = new HashMap<>();
+
     for (RecordedEffect entry : entries.values()) {
       String scope = scope(entry);
       Origin origin = entry.getOrigin();
@@ -106,15 +106,9 @@ final class HistoryOutline {
                   && origin.getInsertedAt() == 0
               ? origin.getTurn() - 1
               : rankByPosition.lowerEntry(entry.getBegunPosition()).getValue();
-      if (origin.getScopeLength() > scope.length()
-          && origin.getScopeLength() < entry.getKey().length()) {
-        // A step cannot react to what the handler saw after the step had begun.
-        String step = entry.getKey().substring(0, origin.getScopeLength());
-        for (int end = step.indexOf('/'); end >= 0; end = step.indexOf('/', end + 1)) {
-          seen =
-              Math.min(seen, seenByUnfinishedStep.getOrDefault(step.substring(0, end + 1), seen));
-        }
-        seenByUnfinishedStep.put(step, seen);
+      if (scope.isEmpty() && origin.getOuterTurn() > 0) {
+        // An unfinished step cannot react to what the handler saw after beginning it.
+        seen = origin.getOuterTurn() - 1;
       }
       if (!Entries.isInternal(entry)) {
         byScope

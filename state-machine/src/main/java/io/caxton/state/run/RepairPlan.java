@@ -103,8 +103,13 @@ final class RepairPlan {
     List<Item> batches = new ArrayList<>();
     long from = Long.MAX_VALUE;
     for (Item item : items) {
-      if (!isFailure(item.entry())
-          && !(item.is(EntryKind.ENTRY_KIND_SIGNAL) && item.entry().getTimedOut())) {
+      // A payload that the handler rejected is dropped only on request, because new code may accept
+      // it.
+      boolean failedSignal =
+          item.is(EntryKind.ENTRY_KIND_SIGNAL)
+              && (item.entry().getTimedOut()
+                  || (fatal.containsKey(item.key()) && matches(forced, item.key())));
+      if (!isFailure(item.entry()) && !failedSignal) {
         if (fatal.containsKey(item.key()) && Entries.isSettled(item.entry())) {
           decide(item, Verdict.KEEP_CANCELLED, "");
         }
@@ -178,7 +183,9 @@ final class RepairPlan {
                 && earlierBySite.containsKey(other.site())
                 && (other.isBatchedWith(earlierBySite.get(other.site()))
                     || (other.isBatchedWith(other) && earlier.contains(other.shape())))
-                && (numbers.isEmpty() || !other.numbers().equals(numbers));
+                && (numbers.isEmpty()
+                    ? other.isBatchedWith(failure)
+                    : !other.numbers().equals(numbers));
     List<Item> cancelled =
         items.stream()
             .filter(

@@ -48,6 +48,12 @@ public final class RepairPreviews {
       if (TaskPhase.hasFailed(next)) {
         for (RepairPlan.Decision decision : family.plan(next).decisions.values()) {
           RepairedEntry.Builder line = describe(decision).setTaskId(next.getId());
+          if (line.getRunsAgain() && !next.hasPause() && !next.getOrderingKey().isEmpty()) {
+            line.setReason(
+                line.getReason()
+                    + "; later calls with its ordering key may have changed the state that it"
+                    + " read");
+          }
           if (line.getRunsAgain() && decision.entry().getKind() == EntryKind.ENTRY_KIND_CHILD) {
             Task child = family.child(next.getRunId(), decision.entry().getChildId()).orElseThrow();
             open.add(child);
@@ -98,7 +104,10 @@ public final class RepairPreviews {
     return switch (decision.verdict()) {
       case RETRY ->
           line.setRunsAgain(true)
-              .setReason(entry.getTimedOut() ? "it waits again" : "it gets new tries");
+              .setReason(
+                  entry.getKind() == EntryKind.ENTRY_KIND_SIGNAL
+                      ? "it waits again"
+                      : "it gets new tries");
       case WAIT_AGAIN ->
           line.setRunsAgain(true)
               .setReason(
@@ -128,8 +137,10 @@ public final class RepairPreviews {
                   + entry.getKey());
       case KEEP_CANCELLED ->
           line.setReason(
-              "it ended the run and will do so again, because it was cancelled, expired or is"
-                  + " invalid; change the handler or fork the run");
+              "it ended the run and will do so again; change the handler, or "
+                  + (entry.getKind() == EntryKind.ENTRY_KIND_SIGNAL
+                      ? "wait for the next signal with --retry " + entry.getKey()
+                      : "fork the run"));
       case KEEP_DELETED ->
           line.setReason(
               "the child has been deleted or compensated, so only a fork can run it again");

@@ -135,7 +135,9 @@ final class RunFamily {
           child.getReportedToParent()
               || (Entries.isSettled(entry)
                   && entry.getEndedWallMillis() < history.run().getEndedWallMillis());
-      if (entry.getDetached() || RepairPlan.matches(forced, key) || (ended && !reported)) {
+      if (entry.getDetached()
+          || RepairPlan.matches(forced, key)
+          || (ended && !reported && !mayHaveGivenUp(history, entry))) {
         break;
       }
       if (ended || TaskPhase.hasFailed(parent)) {
@@ -161,6 +163,22 @@ final class RunFamily {
       }
     }
     return new Ancestors(reopened, "", Optional.empty());
+  }
+
+  /** A parent that saw another outcome after starting a child may have replaced it. */
+  private static boolean mayHaveGivenUp(RunHistory parent, RecordedEffect child) {
+    byte[] prefix = HistoryKeys.outcomes(child.getRunId()).build();
+    byte[] from =
+        HistoryKeys.outcomes(child.getRunId()).number(child.getOrigin().getTurn()).build();
+    return child.hasOrigin()
+        && parent
+            .effects()
+            .scan(prefix, from, IndexKey.after(prefix), false)
+            .limit(1)
+            .anyMatch(
+                next ->
+                    !next.getCancelled()
+                        && next.getEndedWallMillis() <= parent.run().getEndedWallMillis());
   }
 
   private static Ancestors rejection(

@@ -254,7 +254,13 @@ public final class RunRepairs implements TaskFollower {
             row ->
                 waiting(row)
                     .clearTimedOut()
-                    .setDueWallMillis(now + row.getDueWallMillis() - row.getBegunWallMillis())
+                    .clearResult()
+                    .clearChildId()
+                    .clearSignalIndex()
+                    .setDueWallMillis(
+                        row.getDueWallMillis() == 0
+                            ? 0
+                            : now + row.getDueWallMillis() - row.getBegunWallMillis())
                     .setBegunWallMillis(now));
       } else if (decision.verdict() == RepairPlan.Verdict.RETRY) {
         rewrite(

@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.RecordedEffect;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,9 @@ final class ArgumentGuard {
           + " between threads";
 
   private final Invocation live;
+
+  /** The position at which a keyed agent's state was last written. */
+  volatile long stateRevision;
 
   /** The keys by their recorded digests. This is filled at the first difference. */
   private final ListMultimap<Integer, String> recorded = ArrayListMultimap.create();
@@ -68,6 +72,18 @@ final class ArgumentGuard {
             .orElse(0);
     if (digest == 0 || before == 0 || before == digest) {
       return false;
+    }
+    RecordedEffect made = live.history.entries.get(operation.key);
+    if (History.isDone(made)
+        && !made.getReused()
+        && made.getBegunPosition() > 0
+        && made.getBegunPosition() < stateRevision) {
+      throw live.fail(
+          new FinalFailure(
+              name(operation)
+                  + " was made with other values, because later calls have changed the agent's"
+                  + " state. Correct the state with a new call instead"),
+          operation.scope);
     }
     if (displaced.isEmpty()) {
       live.history.entries.forEach(

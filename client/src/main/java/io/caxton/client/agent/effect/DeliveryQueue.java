@@ -114,6 +114,7 @@ final class DeliveryQueue {
               .setLagMillis(prompt ? 0 : Math.clamp(Threads.millis() - sinceMillis, 1, 1 << 30))
               .setAfterThreads(own && hasThreads && open.size() == 1)
               .setSite(own ? 0 : site())
+              .setOuterTurn(operation.scope.outerTurn)
               .build();
       if (!operation.isLocal()
           && known == null

@@ -156,6 +156,10 @@ public final class LiveRun implements Run {
     live.guardedState = Optional.of(new GuardedState(snapshot, problem));
   }
 
+  public void stateRevision(long revision) {
+    live.arguments.stateRevision = revision;
+  }
+
   public void observe(Observer observer) {
     live.observer = observer;
   }

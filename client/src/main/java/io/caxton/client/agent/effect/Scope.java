@@ -23,6 +23,9 @@ final class Scope {
   /** The operations of this process that have no outcome yet. */
   final Set<Operation> running = new LinkedHashSet<>();
 
+  /** The turn of the outermost step or effect around it, or 0 for the handler. */
+  int outerTurn;
+
   /** Each completes after the callbacks of a future that the code was given. */
   final Set<CompletableFuture<Void>> callbacks = new HashSet<>();
 

@@ -85,7 +85,10 @@ final class StepTries {
     int failures = Math.max(0, live.history.pausedTry(operation.key) - redrivenTries);
     while (true) {
       tries.admit();
-      new TryPauses(live, operation).untilResumed();
+      // An eviction would lose the count of tries, so only the first one waits.
+      if (failures == 0) {
+        new TryPauses(live, operation).untilResumed();
+      }
       live.drain.pass(operation, policy);
       record.setTries(failures + 1);
       Optional<ByteString> kept =

@@ -126,6 +126,8 @@ final class Tries {
         throw new Dropped();
       }
       operation.inner = scope;
+      scope.outerTurn =
+          operation.scope.isRoot() ? operation.origin.getTurn() : operation.scope.outerTurn;
       operation.timed = policy.timeout().isPresent();
       if (speaks) {
         live.output.restart(operation);
