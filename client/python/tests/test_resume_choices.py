@@ -47,6 +47,21 @@ def test_an_undo_with_a_counted_key_is_no_item_of_a_batch(app):
         assert plan(failed(order.submit_sync())) == {"tool-1": False}
 
 
+def test_the_next_turn_of_a_tool_loop_is_no_item_of_a_batch(app):
+    provider = Provider("tool-1")
+
+    @app.task
+    async def agent(run: Run):
+        outcomes = []
+        for turn in ["01", "23"]:
+            calls = [provider(run, f"tool-{number}") for number in turn]
+            outcomes += await asyncio.gather(*calls, return_exceptions=True)
+        raise outcomes[1]
+
+    with app.worker():
+        assert plan(failed(agent.submit_sync())) == {"tool-1": False}
+
+
 def test_the_step_of_another_branch_is_not_repeated(app):
     @app.task
     async def order(run: Run):
@@ -170,8 +185,9 @@ def test_a_child_that_lost_a_race_is_not_resumed(app, raced):
         assert bool(app.client.runs.resume_sync(id=failed(child).id).rejected) == raced
 
 
-def test_a_payout_is_not_applied_to_a_changed_state(app):
-    provider, wallet = Provider("mail"), KeyedAgent(app, "wallet", 0)
+@pytest.mark.parametrize("closure", [False, True])
+def test_a_payout_is_not_applied_to_a_changed_state(app, closure):
+    provider, wallet = Provider("mail"), KeyedAgent(app, "wallet", 3)
 
     @wallet.method
     async def deposit(run: Run, state):
@@ -179,7 +195,10 @@ def test_a_payout_is_not_applied_to_a_changed_state(app):
 
     @wallet.method
     async def pay_out(run: Run, state):
-        await run.effect("pay", lambda call, amount: None, state.value)
+        if closure:
+            await run.effect("pay", lambda _: state.value)
+        else:
+            await run.effect("pay", lambda call, amount: None, state.value)
         await provider(run, "mail")
         state.value = 0
 

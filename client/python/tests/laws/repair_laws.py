@@ -132,6 +132,8 @@ def version_is_kept(run):
         # The first pass after a move may have been granted before it.
         elif (
             earlier
+            # A continuation starts on the current version.
+            and earlier[-1]["at"] > passes[0]["at"]
             and earlier[-1]["version"] != b["version"]
             and any(earlier[-1]["at"] < e["at"] < a["at"] for e in run.find("moved"))
         ):

@@ -2,6 +2,7 @@
 
 import zlib
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import is_dataclass
 from datetime import date
 from decimal import Decimal
@@ -9,6 +10,7 @@ from enum import Enum
 from functools import partial
 from itertools import islice
 from pathlib import PurePath
+from traceback import walk_stack
 from types import FunctionType, MethodType
 from typing import Any
 from uuid import UUID
@@ -32,8 +34,8 @@ class ArgumentGuard:
 
     def __init__(self, history: History, task_id: str) -> None:
         self._history, self._task_id = history, task_id
-        # The position at which a keyed agent's state was last written.
-        self.state_revision = 0
+        # The position at which a keyed agent's state was last written, or -1 for other runs.
+        self.state_revision = -1
         # The recorded digests that this pass did not give to their operations.
         self._displaced: dict[int, str] = {}
 
@@ -43,6 +45,8 @@ class ArgumentGuard:
             task = call[0].child.task
             # Only the turns of a loop can exchange their children.
             call = task.queue, name_of(operation.key), task.ordering_key, zlib.crc32(task.payload)
+        elif self.state_revision >= 0 and isinstance(call[0], FunctionType):
+            call = (*call, *_captured(call[0]))
         digest = operation.origin.arguments_digest = _digest(call)
         recorded = entry.origin.arguments_digest if entry else 0
         if digest and recorded not in (0, digest) and recorded >> 24 == digest >> 24:
@@ -69,6 +73,28 @@ class ArgumentGuard:
                 f"{_name(operation)} would repeat the call that was recorded as '{earlier}', "
                 f"because the handler's order changed in a replay. {_ADVICE}"
             )
+
+
+def _captured(function: FunctionType) -> Iterator[object]:
+    """The scalars that a closure reads from the handler's variables, as in `state.value.cents`."""
+    own = {name for frame, _ in walk_stack(None) for name in frame.f_code.co_cellvars}
+    code = function.__code__
+    for name, cell in zip(code.co_freevars, function.__closure__ or (), strict=True):
+        with suppress(ValueError):  # The variable has no value yet.
+            values = [cell.cell_contents] if name in own else []
+            for part in (*code.co_names, *code.co_consts):
+                values += [_field(each, part) for each in values if each is not None]
+            yield from (
+                each for each in values if each is not None and isinstance(each, (int, *_SCALARS))
+            )
+
+
+def _field(value: Any, name: object) -> object:
+    if isinstance(value, dict):
+        return value.get(name)
+    # The state keeps its value in a slot.
+    slot = getattr(value, "_value", None) if name == "value" else None
+    return getattr(value, "__dict__", {}).get(name, slot)
 
 
 def _name(operation: Operation) -> str:

@@ -11,9 +11,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -126,6 +128,9 @@ final class RepairPlan {
         from = Math.min(from, read);
       } else if (fatal.containsKey(item.key()) && planFatal(item, read, items, batches)) {
         from = Math.min(from, read);
+      } else if (failedSignal && fatal.isEmpty() && item.equals(items.getLast())) {
+        // Java returns a timeout instead of raising it.
+        decide(item, Verdict.KEEP_CANCELLED, "");
       }
     }
     from = Math.min(from, planOthers(items, batches, fatal.keySet()));
@@ -175,11 +180,22 @@ final class RepairPlan {
     items.stream()
         .filter(other -> other.seen() < read)
         .forEachOrdered(other -> earlierBySite.put(other.site(), other));
-    // A failure frees a permit or a thread, with which a concurrent batch takes its next item.
+    NavigableMap<Long, Long> lastRankBegunBy =
+        new TreeMap<>(Map.of(Long.MIN_VALUE, Long.MIN_VALUE));
+    items.stream()
+        .filter(other -> Entries.isCall(other.entry()) || other.is(EntryKind.ENTRY_KIND_CHILD))
+        .sorted(Comparator.comparingLong(Item::seen))
+        .forEachOrdered(
+            other ->
+                lastRankBegunBy.put(
+                    other.seen(), Math.max(other.rank(), lastRankBegunBy.lastEntry().getValue())));
+    // A failure frees a permit or a thread, with which a concurrent batch takes its next item while
+    // others are in flight.
     Predicate<Item> nextItem =
         other ->
             concurrent
                 && other.entry().getTruncated()
+                && lastRankBegunBy.lowerEntry(other.seen()).getValue() > other.seen()
                 && earlierBySite.containsKey(other.site())
                 && (other.isBatchedWith(earlierBySite.get(other.site()))
                     || (other.isBatchedWith(other) && earlier.contains(other.shape())))

@@ -137,7 +137,7 @@ public final class RepairPreviews {
                   + entry.getKey());
       case KEEP_CANCELLED ->
           line.setReason(
-              "it ended the run and will do so again; change the handler, or "
+              "it is kept; if it ended the run, change the handler, or "
                   + (entry.getKind() == EntryKind.ENTRY_KIND_SIGNAL
                       ? "wait for the next signal with --retry " + entry.getKey()
                       : "fork the run"));
