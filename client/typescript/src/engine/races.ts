@@ -42,6 +42,8 @@ const interests = new WeakMap<object, Interest>();
 const waits = new WeakMap<Scope, Map<string, Waits>>();
 /** The steps and effects of handlers, by their promises. */
 export const localCalls = new WeakMap<object, Operation>();
+/** The promises that replace a signal's payload, as in `signal("stop").then(() => -1)`. */
+const tags = new WeakSet<object>();
 let subscribing = false;
 
 export function watchRaces(): void {
@@ -81,6 +83,13 @@ export function watchSignal(
     changed(interest.lost);
   };
   scope.timers!.signal = interest;
+  Reflect.defineProperty(promise, "then", {
+    value(...callbacks: Parameters<Promise<unknown>["then"]>) {
+      const derived = Promise.prototype.then.apply(promise, callbacks);
+      if (callbacks[0]?.length === 0) tags.add(derived);
+      return derived;
+    },
+  });
   // p-timeout uses no race, but calls this method when it gives up.
   Reflect.defineProperty(promise, "cancel", { value: () => interest.giveUp() });
   const named = waitsFor(scope, operation);
@@ -156,8 +165,8 @@ function trackBranch(scope: Scope, branch: Promise<unknown>): Interest {
     const parts: unknown[] = result && typeof result === "object" ? Object.values(result) : [];
     const same =
       cause.value !== undefined && (result === cause.value || parts.includes(cause.value));
-    interest.missed = true;
-    waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest];
+    interest.missed = same || tags.has(branch);
+    if (interest.missed) waitsFor(scope, cause)[same ? "missed" : "converted"] = [cause, interest];
   };
   branch.then(fulfilled, () => undefined);
   return interest;
