@@ -160,14 +160,22 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-      for (Path file : deepestFirst) {
-        Files.deleteIfExists(file);
+        // A background thread of the stopped node may still finish one file operation.
+    for (int tries = 1; Files.exists(directory); tries++) {
+      try (Stream<Path> files = Files.walk(directory)) {
+        List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
+        for (Path file : deepestFirst) {
+          Files.deleteIfExists(file);
+        }
+      } catch (IOException | UncheckedIOException e) {
+        if (tries == 10) {
+          throw new UncheckedIOException(
+              "cannot delete the test cluster's files in " + directory + ": " + e,
+              e instanceof IOException cause ? cause : new IOException(e));
+        }
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot delete the test cluster's files in " + directory, e);
     }
+
   }
 
   /** How a cluster begins. */

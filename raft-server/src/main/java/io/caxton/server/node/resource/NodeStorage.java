@@ -1,5 +1,6 @@
 package io.caxton.server.node.resource;
 
+import java.util.concurrent.TimeUnit;
 import io.caxton.server.apart.Apart;
 import io.caxton.server.backup.LastBackup;
 import io.caxton.server.config.Config;
@@ -316,6 +317,13 @@ public final class NodeStorage implements AutoCloseable {
   public void close() {
     writer.shutdownNow();
     merger.shutdownNow();
+    // Neither may write to the directory after its lock has been released.
+    try {
+      writer.awaitTermination(2, TimeUnit.SECONDS);
+      merger.awaitTermination(2, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     try {
       data.close();
     } catch (IOException e) {
