@@ -160,7 +160,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private static void delete(Path directory) {
-        // A background thread of the stopped node may still finish one file operation.
+    // A background thread of the stopped node may still finish one file operation.
     for (int tries = 1; Files.exists(directory); tries++) {
       try (Stream<Path> files = Files.walk(directory)) {
         List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
@@ -175,7 +175,6 @@ public final class TestCluster implements AutoCloseable {
         }
       }
     }
-
   }
 
   /** How a cluster begins. */

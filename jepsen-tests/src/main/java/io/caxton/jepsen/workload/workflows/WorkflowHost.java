@@ -67,7 +67,8 @@ public final class WorkflowHost {
 
   private void runRounds(String prefix) {
     run.onCancel("undo", cleanup(prefix), id);
-    observe("armed", "undo", 0);
+    // The cleanup is stored before the next step starts, which is the action that it would undo.
+    run.step("arm", () -> observe("armed", "undo", 0));
     for (int round = 0; round < ROUNDS; round++) {
       observe("received", round, raceForSignal(round));
       step(round + "/step");

@@ -1,6 +1,5 @@
 package io.caxton.server.node.resource;
 
-import java.util.concurrent.TimeUnit;
 import io.caxton.server.apart.Apart;
 import io.caxton.server.backup.LastBackup;
 import io.caxton.server.config.Config;
@@ -51,6 +50,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
