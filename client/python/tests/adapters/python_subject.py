@@ -1,0 +1,31 @@
+"""What the subjects in Python share."""
+
+import asyncio
+import gc
+import json
+import sys
+
+import httpx
+
+MODE, URL = sys.argv[1:]
+_http = httpx.AsyncClient(timeout=None, limits=httpx.Limits(max_keepalive_connections=0))
+
+
+class ToolFailed(Exception):
+    pass
+
+
+async def call_tool(job, key=None):
+    response = await _http.post(f"{URL}/tool", json={"job": job, "key": key})
+    if response.status_code == 422:
+        raise ToolFailed(response.text)
+    return response.text
+
+
+def main(plain, app):
+    async def run_plain():
+        for line in sys.stdin:
+            print(json.dumps(await plain(json.loads(line))))
+
+    gc.freeze()
+    asyncio.run(run_plain()) if MODE == "plain" else app.serve()
