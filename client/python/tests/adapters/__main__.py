@@ -1,9 +1,13 @@
 """Compares a framework's agent with and without Caxton. See README.md."""
 
 import argparse
+import os
 import random
 import sys
 import tempfile
+import time
+from contextlib import nullcontext
+from dataclasses import replace
 
 from adapters.driver import compare
 from adapters.subjects import SUBJECTS
@@ -15,7 +19,12 @@ parser.add_argument("--conversations", type=int, default=200)
 parser.add_argument("--seed", type=int, default=random.randrange(1 << 20))
 args = parser.parse_args()
 seeds, failures = range(args.seed, args.seed + args.conversations), 0
-with TestServer.start() as server, tempfile.NamedTemporaryFile(suffix=".log", delete=False) as log:
+running = os.environ.get("CAXTON_TEST_SERVER")
+with (
+    nullcontext(TestServer.attach(running)) if running else TestServer.start() as shared,
+    tempfile.NamedTemporaryFile(suffix=".log", delete=False) as log,
+):
+    server = replace(shared, fleet=f"adapters-{time.time_ns()}")
     print(f"The first seed is {args.seed}, and the subject's log is {log.name}.", flush=True)
     for problem in compare(server, SUBJECTS[args.framework](), seeds, log):
         print(problem, flush=True)

@@ -7,12 +7,14 @@ import sys
 
 import httpx
 
+from caxton.errors import FinalFailure
+
 MODE, URL = sys.argv[1:]
 _http = httpx.AsyncClient(timeout=None, limits=httpx.Limits(max_keepalive_connections=0))
 
 
-class ToolFailed(Exception):
-    pass
+class ToolFailed(FinalFailure):
+    """The tool has declined, which also settles an interrupted call with the same key."""
 
 
 async def call_tool(job, key=None):

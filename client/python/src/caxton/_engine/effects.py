@@ -101,7 +101,9 @@ class Effect:
     async def _after_failure(self, entry: Message) -> None:
         self._retry_after = _failures.read(entry.result, entry.failure).retry_after
         counted = entry.failures if entry.failure else 0
-        final = counted >= self._tries_max() or entry.failure.startswith(_FAILED_BY)
+        final = counted >= self._tries_max() * self.operation.rounds or entry.failure.startswith(
+            _FAILED_BY
+        )
         if (counted and final) or self._key in self.live.handled:
             raise failed(EffectFailed, entry)
         if self.operation.abandoned:

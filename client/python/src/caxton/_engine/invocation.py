@@ -309,6 +309,7 @@ class Invocation:
             else:
                 space.keys.add(key)
                 operation = self.open(scope, key, kind)
+                operation.rounds = space.rounds
                 if kind in _ACTING_KINDS and not scope.owner and not self.framework_keys:
                     try:
                         self.arguments.note(operation, arguments)
@@ -346,6 +347,8 @@ class Invocation:
                 operation.origin.site_is_complete = bool(started)
             if outer := scope.owner and scope.owner.origin:
                 operation.origin.outer_turn = outer.outer_turn or outer.turn
+            elif scope.framework:
+                operation.origin.outer_turn = scope.framework.unseen_failure()
             if scope.has_joined_threads():
                 operation.origin.after_threads = True
             return operation

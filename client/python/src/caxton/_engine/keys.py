@@ -14,6 +14,9 @@ _UNSAFE = re.compile(r"[^A-Za-z0-9._:/-]+")
 class KeySpace:
     """A prefix for keys, the keys that were used with it, and how many bytes its code has said."""
 
+    # How often a framework has run this code. Each round gives a failed effect its tries again.
+    rounds = 1
+
     def __init__(self, prefix: str) -> None:
         self.prefix = prefix
         self.keys: set[str] = set()

@@ -7,6 +7,7 @@ Outside a handler's context they only pass the call on.
 import asyncio
 import math
 import threading
+from concurrent.futures import Executor
 from contextvars import ContextVar
 from functools import partial
 from typing import Any, Protocol
@@ -49,6 +50,8 @@ class Watcher(Threads, Protocol):
 
 
 current_activity: ContextVar[Watcher | None] = ContextVar("caxton_activity", default=None)
+# Replaces the loop's default executor, which all runs share.
+own_executor: ContextVar[Executor | None] = ContextVar("caxton_executor", default=None)
 
 
 def watch(loop: Any) -> None:
@@ -138,6 +141,9 @@ def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
 
 
 def _run_in_executor(loop: Any, plain: Any, executor: Any, func: Any, *args: Any) -> Any:
+    # A library's background task can outlive the run that started it, and that run's executor.
+    if not executor and not getattr(own := own_executor.get(), "_shutdown", True):
+        executor = own
     activity, future = current_activity.get(), plain(executor, func, *args)
     if (
         not activity

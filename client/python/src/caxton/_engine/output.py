@@ -28,6 +28,8 @@ class OutputWriter:
     ) -> None:
         # Set when everything that was said so far has been sent, or never will be.
         self.written: Promise[None] | None = None
+        # Turns text into a record, if the output is a series of records.
+        self.frame: Callable[[bytes], bytes] = bytes
         self._send, self._start, self._lock = send, start, lock
         self._text = bytearray()
         # Where each range starts, and its speaker.
@@ -59,6 +61,9 @@ class OutputWriter:
             return any(self._said.get(each) for each in (prefix, *self._nested.get(prefix, ())))
 
     def say(self, space: KeySpace, data: bytes) -> None:
+        self.write(space, self.frame(data))
+
+    def write(self, space: KeySpace, data: bytes) -> None:
         with self._lock:
             known = self._said.get(space.prefix, b"")[space.said : space.said + len(data)]
             if not data.startswith(known):

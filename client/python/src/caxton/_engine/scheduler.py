@@ -194,7 +194,7 @@ class Scheduler:
                 self._host.wanted()
             return
         if failed and not has_items and not self.holds and not stalls:
-            if all(each.is_idle(True) for each in self.root.running):
+            if not self.root.framework and all(each.is_idle(True) for each in self.root.running):
                 return self.close()
         elif not (has_items or gap or waiting or self.pauses or exchange.stall):
             return

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 from contextvars import ContextVar
 from functools import cached_property
-from typing import Any
+from typing import Any, Protocol
 
 from caxton._engine.activity import Activity
 from caxton._engine.history import History
@@ -23,6 +23,16 @@ from caxton.errors import HandlerExit
 _LOCK_SECONDS_MAX = 60
 
 current_scope: ContextVar[Scope | None] = ContextVar("caxton_scope", default=None)
+
+
+class Framework(Protocol):
+    """Code that records its own progress, and would repeat calls if it were unwound."""
+
+    def is_working(self) -> bool:
+        """Whether any of it does more than wait for the cluster."""
+
+    def unseen_failure(self) -> int:
+        """The outcome number of a failure to which the calling code cannot be reacting, or 0."""
 
 
 class Scope(KeySpace):
@@ -40,6 +50,7 @@ class Scope(KeySpace):
     # When a wait for the cluster last ended inside it.
     waited_until = 0.0
     ticks: Ticks | None = None
+    framework: Framework | None = None
 
     def __init__(
         self, history: History, on_quiet: Callable[[Scope], None], owner: Operation | None = None
@@ -75,6 +86,7 @@ class Scope(KeySpace):
             bool(self.waiters)
             and all(operation.is_idle(writes_stalled) for operation in self.running)
             and not self.activity.active_for()
+            and not (self.framework and self.framework.is_working())
         )
 
     def may_be_ahead(self) -> bool:
@@ -119,6 +131,7 @@ class Operation(Ticket):
     after: Promise[None] | None = None
     # A step that entered a race. The run can end or suspend without its result.
     racing = False
+    rounds = 1
     # The undecided races in which it takes part.
     contests = 0
     # Its caller was cancelled, so nothing will read its outcome.

@@ -67,7 +67,7 @@ class Host:
 
 
 def pin_of(root: Scope, paused: bool) -> Pin:
-    if paused or _has_running_code(root):
+    if paused or root.framework or _has_running_code(root):
         return Pin.CALL
     return Pin.BRANCH if len(root.waiters) > _EXAMINED_MAX or root.outside_wait() else Pin.NOTHING
 

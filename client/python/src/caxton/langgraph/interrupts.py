@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 from langgraph.types import Interrupt
 from pydantic_core import to_jsonable_python
 
 from caxton._approval_text import permits_for, shortened
+from caxton.langgraph._questions import ask_until_valid, preface, validated
+from caxton.langgraph._reviews import is_review, review
 from caxton.run.run import Run
+
+InterruptHandler = Callable[[Run, Interrupt[Any]], Awaitable[Any]]
 
 _CHOICES_MAX = 32
 
@@ -20,18 +25,24 @@ async def ask_person(run: Run, interrupt: Interrupt[Any], **options: Any) -> Any
     Without a `response_schema`, the question is an approval and the value is True or False.
     """
     value = to_jsonable_python(interrupt.value, fallback=str, bytes_mode="base64")
+    schema = interrupt.response_schema
+    if is_review(value, schema):
+        return await review(run, value, schema, options)
     text = value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
     options = {"permits": permits_for(value), **options}
-    schema = interrupt.response_schema
     if not isinstance(schema, dict) or schema.get("type") == "boolean":
-        return await run.approve("answer", shortened(text), **options)
-    if schema.get("type") == "string":
-        if len(choices := schema.get("enum", ())) <= _CHOICES_MAX:
-            options.setdefault("choices", choices)
-        return str(await run.ask("answer", shortened(text), **options))
-    text += f"\nAnswer with JSON that matches this schema: {json.dumps(schema)}"
-    answer = str(await run.ask("answer", shortened(text), **options))
-    try:
-        return json.loads(answer)
-    except ValueError:
-        return answer  # LangGraph validates it, and an invalid answer is asked for again.
+        return await run.approve("answer", shortened(preface.get() + text), **options)
+    is_text = schema.get("type") == "string"
+    if not is_text:
+        text += f"\nAnswer with JSON that matches this schema: {json.dumps(schema)}"
+    elif len(choices := schema.get("enum", ())) <= _CHOICES_MAX:
+        options.setdefault("choices", choices)
+
+    def read(answer: str) -> Any:
+        try:
+            parsed = str(answer) if is_text else json.loads(answer)
+        except ValueError:
+            parsed = str(answer)
+        return validated(parsed, schema)
+
+    return await ask_until_valid(run, "answer", text, read, options)

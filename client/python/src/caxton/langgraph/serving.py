@@ -2,33 +2,34 @@
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass
+import secrets
+from collections.abc import Callable, Sequence
 from typing import Any
-from uuid import uuid4
 
 from langchain_core.runnables import RunnableConfig
-from langgraph.errors import EmptyInputError, GraphRecursionError, is_invalid_resume
+from langgraph.errors import EmptyInputError, GraphRecursionError
+from langgraph.graph.state import CompiledStateGraph
 from langgraph.pregel import Pregel
-from langgraph.types import Command, Interrupt
-from pydantic import ValidationError
 
+from caxton import _failures
+from caxton._log import describe
+from caxton._time import Duration
 from caxton.app import App
-from caxton.errors import FinalFailure
+from caxton.errors import CaxtonError, FinalFailure, RetryAfter
 from caxton.function import Function
-from caxton.langgraph._node_keys import NodeKeys
-from caxton.langgraph.interrupts import ask_person
+from caxton.langgraph._served import hooks
+from caxton.langgraph._served.answers import Answers
+from caxton.langgraph._served.checkpoints import INVOCATION, last_metadata
+from caxton.langgraph._served.execution import BREAKPOINTS, node_keys
+from caxton.langgraph._served.released import ReleasedTurn
+from caxton.langgraph._served.request import parse, stream_modes
+from caxton.langgraph._served.turn import Turn
+from caxton.langgraph.interrupts import InterruptHandler, ask_person
+from caxton.langgraph.results import fitted
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
 Graph = Pregel[Any, Any, Any, Any]
-InterruptHandler = Callable[[Run, Interrupt[Any]], Awaitable[Any]]
-
-# The metadata field that tells a task whether the thread already has its input.
-_INVOCATION = "caxton_invocation"
-# A submitted Command arrives as JSON, which LangGraph would take for new input.
-_COMMAND_FIELDS = {"update", "resume", "goto"}
 
 
 def serve_graph(
@@ -37,118 +38,82 @@ def serve_graph(
     *,
     name: str,
     on_interrupt: InterruptHandler = ask_person,
-    context: Callable[[Run], Any] = lambda _: None,
-    output: Callable[[Any], Any] = lambda state: state,
+    context: Callable[[Run], Any] | None = None,
+    output: Callable[[Any], Any] | None = None,
+    stream: str | Sequence[str] = (),
+    thread_ttl: Duration | None = None,
+    bind_answers: bool = True,
     **options: Any,
 ) -> Function[Any, Any]:
     """Registers a function that invokes the graph and continues it after a crash.
 
     A task's ordering key names its thread, and defaults to the task's id. `context` supplies
-    LangGraph's runtime context, and `output` selects the result from the final state. The other
-    options are those of `App.task`.
+    LangGraph's runtime context, and `output` selects the result from the final state. `stream` is
+    "text" or a list of stream modes. Without `bind_answers`, an answer also applies if the value of
+    its interrupt has changed. The other options are those of `App.task`.
     """
     if not isinstance(graph, Pregel):
         raise TypeError("serve_graph needs a compiled graph. Pass builder.compile()")
+    if graph.checkpointer and thread_ttl is not None:
+        raise ValueError(
+            "the graph has a checkpointer, so use CaxtonSaver(ttl=...), not thread_ttl"
+        )
     saver = graph.checkpointer or CaxtonSaver(app.client, name=name)
     if not isinstance(saver, CaxtonSaver):
         raise ValueError("compile a served graph with a CaxtonSaver or without a checkpointer")
     for each in (graph, *(subgraph for _, subgraph in graph.get_subgraphs(recurse=True))):
         # A checkpoint does not distinguish a breakpoint from a crash, so recovery would skip it.
         if isinstance(each, Pregel) and (each.interrupt_before_nodes or each.interrupt_after_nodes):
-            raise ValueError(
-                "a served graph cannot use interrupt_before or interrupt_after. "
-                "Call interrupt() in the node instead"
-            )
+            raise ValueError(BREAKPOINTS)
+    modes = stream_modes(stream)
+    hooks.install()
 
-    async def invoke(run: Run, graph_input: Any) -> Any:
-        if isinstance(graph_input, dict) and graph_input.keys() >= _COMMAND_FIELDS:
-            raise FinalFailure(
-                "a served graph does not take a Command. Resume it by answering its question, "
-                "and edit its state with update_state"
-            )
-        run._live.framework_keys = NodeKeys()
+    async def final_state(run: Run, graph_input: Any) -> Any:
+        run._live.framework_keys = node_keys
         fenced = saver._fenced(run.client, run)
         # These are recorded, because a fork has a new id.
-        ids: dict[str, str] = await run.step("thread", _new_ids, run)
-        config: RunnableConfig = {
-            "configurable": {"thread_id": ids["thread"], "checkpoint_ns": ""},
-            "metadata": {_INVOCATION: ids["invocation"]},
-        }
-        bound = graph.copy({"checkpointer": fenced})
-        invocation = _Invocation(run, bound, config, context(run), on_interrupt)
+        ids: dict[str, Any] = await run.step("thread", _new_ids, run, fenced)
+        if "keys" not in ids:
+            config = _thread(ids["thread"])
+            config["metadata"] = {INVOCATION: ids["invocation"]}
+            has_begun = (await last_metadata(fenced, config)).get(INVOCATION) == ids["invocation"]
+            bound = graph.copy({"checkpointer": fenced})
+            turn = ReleasedTurn(run, bound, config, context and context(run), on_interrupt)
+            return await turn.finish(graph_input, has_begun)
+        request = parse(graph, graph_input, ids["thread"], modes)
+        if context:
+            if request.context is not None:
+                raise FinalFailure("the input has a context, but serve_graph supplies it")
+            request.context = context(run)
+        answers = Answers(run, saver.serde, on_interrupt, bind_answers)
+        return await Turn(run, graph, fenced, ids, request, answers).finish()
+
+    async def invoke(run: Run, graph_input: Any) -> Any:
         try:
-            return output(await invocation.finish(graph_input, await _has_begun(fenced, config)))
+            state = await final_state(run, graph_input)
         except (GraphRecursionError, EmptyInputError) as error:
             # A retry would give a looping graph its whole recursion limit again.
             raise FinalFailure(f"{type(error).__name__}: {error}") from error
+        except (CaxtonError, FinalFailure, RetryAfter):
+            raise
+        except Exception as error:
+            if delay := _failures.classify(error).retry_after:
+                raise RetryAfter(delay, describe(error)) from error
+            raise
+        if output:
+            return output(state)
+        return fitted(run, state) if isinstance(graph, CompiledStateGraph) else state
 
     return app.task(name=name, **options)(invoke)
 
 
-async def _new_ids(run: Run) -> dict[str, str]:
-    return {"thread": run.ordering_key or run.id, "invocation": str(uuid4())}
+def _thread(id: str) -> RunnableConfig:
+    return {"configurable": {"thread_id": id, "checkpoint_ns": ""}}
 
 
-async def _has_begun(saver: CaxtonSaver, config: RunnableConfig) -> bool:
-    async for head, _ in saver._find(config):
-        metadata = saver._load(head.metadata)
-        if metadata.get("source") not in ("update", "fork"):  # These come from update_state.
-            return bool(metadata.get(_INVOCATION) == config["metadata"][_INVOCATION])
-    return False
-
-
-@dataclass
-class _Invocation:
-    run: Run
-    graph: Graph
-    config: RunnableConfig
-    context: Any
-    on_interrupt: InterruptHandler
-    invalid_answers: int = 0
-
-    async def finish(self, graph_input: Any, has_begun: bool) -> Any:
-        interrupts: Sequence[Interrupt[Any]] = ()
-        if has_begun:
-            graph_input, interrupts = None, await self._saved_interrupts()
-        while True:
-            command = await self._resume(interrupts) if interrupts else graph_input
-            self.run._live.framework_keys = NodeKeys()
-            try:
-                result = await self.graph.ainvoke(
-                    command, self.config, context=self.context, durability="sync", version="v2"
-                )
-            except ValidationError as error:
-                if not interrupts or not is_invalid_resume(error):
-                    raise
-                await self.run.step(
-                    f"invalid-answer/{self.invalid_answers}", str, error, returns=str
-                )
-                self.invalid_answers += 1
-                graph_input, interrupts = None, ()
-                continue
-            if not (interrupts := result.interrupts):
-                return result.value
-
-    async def _saved_interrupts(self) -> Sequence[Interrupt[Any]]:
-        while self._is_recorded(f"invalid-answer/{self.invalid_answers}"):
-            self.invalid_answers += 1
-        interrupts = (await self.graph.aget_state(self.config)).interrupts
-        # An interrupt stays in the checkpoint until its node finishes. If its answer were delivered
-        # twice, LangGraph would use it for the node's next interrupt, which no person has seen.
-        # Running the graph without answers reveals the interrupts that are really open.
-        if any(self._is_recorded(f"{self._key(each)}/delivered") for each in interrupts):
-            return ()
-        return interrupts
-
-    async def _resume(self, interrupts: Sequence[Interrupt[Any]]) -> Command[Any]:
-        by_id = {each.id: each for each in interrupts}
-        scopes = [self.run.scope(self._key(each)) for each in by_id.values()]
-        answers = await asyncio.gather(*map(self.on_interrupt, scopes, by_id.values()))
-        await asyncio.gather(*(scope.now("delivered") for scope in scopes))
-        return Command(resume=dict(zip(by_id, answers, strict=True)))
-
-    def _key(self, interrupt: Interrupt[Any]) -> str:
-        return f"interrupt/{interrupt.id[:16]}.{self.invalid_answers}"
-
-    def _is_recorded(self, key: str) -> bool:
-        return self.run._live.history.settled(key) is not None
+async def _new_ids(run: Run, saver: CaxtonSaver) -> dict[str, Any]:
+    thread = run.ordering_key or run.id
+    last = await anext(saver._find(_thread(thread)), None)
+    after = last[0].id if last else ""
+    # An older SDK expects only strings here, so it fails instead of using other keys.
+    return {"thread": thread, "invocation": secrets.token_hex(8), "after": after, "keys": 2}

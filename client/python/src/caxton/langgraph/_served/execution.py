@@ -1,0 +1,192 @@
+"""Runs the nodes of one pass, so that no node loses its work because of another."""
+
+import asyncio
+import time
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from functools import partial
+from typing import Any
+
+from langgraph.errors import GraphBubbleUp, GraphInterrupt
+
+from caxton._engine.keys import KeySpace
+from caxton._engine.loop_hooks import own_executor
+from caxton._log import describe, log
+from caxton._runtime import is_blocking
+from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
+from caxton.langgraph._served import hooks
+from caxton.langgraph._served.answers import Answers
+from caxton.langgraph._served.checkpoints import Marks
+from caxton.langgraph._served.nodes import Node, current_node
+from caxton.langgraph._served.streaming import Streams
+from caxton.langgraph._served.timeline import Timeline
+
+BREAKPOINTS = (
+    "a served graph cannot use interrupt_before or interrupt_after. "
+    "Call interrupt() in the node instead"
+)
+_THREADS = 32
+_POLL_SECONDS = 0.05
+# How long a failure waits for siblings that work, and for those that wait, perhaps for this node.
+_WORKING_SECONDS, _WAITING_SECONDS = 3600, 30
+
+
+class Execution:
+    def __init__(
+        self, marks: Marks, answers: Answers, timeline: Timeline, streams: Streams
+    ) -> None:
+        self._marks, self._answers, self._timeline, self._streams = (
+            marks,
+            answers,
+            timeline,
+            streams,
+        )
+        self._live, self._root = marks.run._live, Node()
+        # The operations whose failures have ended a node, and have not reached its parent yet.
+        self._fatal: frozenset[str] = frozenset()
+        # A blocking node waits for deeper ones, which would deadlock in a shared pool.
+        self._pools: dict[int, ThreadPoolExecutor] = defaultdict(
+            lambda: ThreadPoolExecutor(_THREADS, "caxton-node")
+        )
+
+    @contextmanager
+    def entered(self) -> Iterator[None]:
+        self._live.root.framework = self
+        host, node = hooks.host.set(self), current_node.set(self._root)
+        try:
+            yield
+        finally:
+            current_node.reset(node)
+            hooks.host.reset(host)
+            self._live.root.framework = None
+            for pool in list(self._pools.values()):
+                pool.shutdown(wait=False)
+
+    def is_working(self) -> bool:
+        return self._any_works(self._root.leaves())
+
+    def unseen_failure(self) -> int:
+        if not self._fatal:
+            return 0
+        entries = self._live.history.entries.values()
+        failed = {each.key: each.outcome for each in entries if each.failure}
+        first = min(failed.get(key, 0) for key in self._fatal)
+        handled = any(number > first and key not in self._fatal for key, number in failed.items())
+        return 0 if handled else int(first)
+
+    def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any:
+        if (node := current_node.get()).is_foreign:
+            return plain(value, response_schema=response_schema)
+        return self._answers.take(node, self._timeline.visit(node), value, response_schema)
+
+    async def run(self, task: hooks.Task) -> Any:
+        parent = current_node.get()
+        node, callers_round = parent.child(task, self._marks.thread), parent.round()
+        parent.children.add(node)
+        own, pool = current_node.set(node), own_executor.set(self._pools[len(node.path)])
+        try:
+            return await self._run(node, task)
+        except GraphInterrupt as stop:
+            if not node.is_foreign:
+                callers_round.raised.update((each.id, each) for each in stop.args[0])
+            raise
+        except (Exception, HandlerExit) as error:
+            node.has_failed = not isinstance(error, GraphBubbleUp)
+            # LangGraph now cancels the other nodes, unless they have threads or a caller to tell.
+            if node.has_failed and not task.is_call and not is_blocking():
+                keys = {error.key} if isinstance(error, OperationFailed) else set()
+                self._fatal |= keys
+                try:
+                    await self._let_finish(parent, f"'{task.name}' failed with {describe(error)}")
+                finally:
+                    self._fatal -= keys
+            raise
+        finally:
+            own_executor.reset(pool)
+            current_node.reset(own)
+            parent.children.discard(node)
+            self._live.scheduler.advance()
+
+    async def _run(self, node: Node, task: hooks.Task) -> Any:
+        live, begun = self._live, time.monotonic()
+        if (
+            saved := self._marks.interrupts.pop(task.id, None)
+        ) and not self._answers.release_a_node(saved):
+            raise GraphInterrupt(saved)
+        if writes := await self._timeline.inherited(node, task):
+            task.writes.extend(writes)
+            return dict(writes).get(hooks.RETURN)
+        if node.parent is self._root:
+            live.check()
+            if live.journal.paused or live._host.stops_at() < begun + 1.5 * live.longest_call:
+                raise live.fail(LeaseLost("the run is paused, or its worker stops", "LEASE_LOST"))
+        elif live.root.closed:
+            live.check()
+        result = await self._execute(node, task)
+        live.longest_call = max(live.longest_call, seconds := time.monotonic() - begun)
+        if not task.is_hidden and not node.is_foreign:
+            self._streams.update(node, task)
+        live.output.finish(node.round())
+        # A later attempt skips a node whose writes were saved, so its output must be stored first.
+        said = live.output.written
+        if not task.is_hidden and not node.is_foreign:
+            await self._timeline.record(node, task, seconds)
+        if said:
+            await said.wait_or(live.scheduler.closed)
+        return result
+
+    async def _execute(self, node: Node, task: hooks.Task) -> Any:
+        try:
+            return await task.execute(partial(self._streams.custom, node))
+        except GraphInterrupt as stop:
+            if node.is_foreign:
+                raise
+            if not stop.args[0]:
+                raise self._live.fail(FinalFailure(BREAKPOINTS)) from None
+            await self._let_tools_finish(node)
+            raised = {each.id: each for each in stop.args[0]} | node.round().raised
+            raise GraphInterrupt(tuple(raised.values())) from None
+        except Exception:
+            await self._let_tools_finish(node)
+            raise
+
+    async def _let_tools_finish(self, node: Node) -> None:
+        """A ToolNode raises the first exception while its other tools still run."""
+        pause = _POLL_SECONDS
+        while node.tool_count and not is_blocking() and not self._live.ended.done:
+            await asyncio.sleep(pause)
+            if not node.has_running_tools():
+                return
+            pause = min(1, 1.2 * pause)
+
+    async def _let_finish(self, parent: Node, failure: str) -> None:
+        begun = worked = time.monotonic()
+        # A node that has just been scheduled is not in the tree yet, so one look is not enough.
+        empty = 0
+        while empty < 2 and not self._live.root.closed:
+            await asyncio.sleep(max(_POLL_SECONDS, len(parent.children) / 1000))
+            others, now = list(parent.leaves()), time.monotonic()
+            empty = 0 if others else empty + 1
+            if self._any_works(others) or any(
+                not o.is_idle(True) for o in [*self._live.root.running]
+            ):
+                worked = now
+            if now > min(begun + _WORKING_SECONDS, worked + _WAITING_SECONDS):
+                return
+            if others and failure:
+                log.warning(
+                    "run %s lets its other nodes finish after %s", self._marks.run.id, failure
+                )
+                failure = ""
+
+    def _any_works(self, nodes: Iterable[Node]) -> bool:
+        with self._live.lock:
+            waits = {o.key.partition("/")[0] + "/" for o in self._live.root.queue.open if o.waiters}
+        return any(node.prefix not in waits for node in nodes)
+
+
+def node_keys() -> KeySpace | None:
+    node = current_node.get(None)
+    return node.round() if node and node.parent else None
