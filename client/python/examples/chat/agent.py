@@ -1,0 +1,64 @@
+"""The worker, which writes the replies."""
+
+from dataclasses import replace
+
+from caxton import App, EffectCall, FinalFailure, Run
+
+from . import model
+from .model import Message, Refund
+from .turns import Turn, turn_key
+
+CONTEXT_TURNS_MAX = 20
+MODEL_CALLS_MAX = 10
+
+app = App()
+
+
+@app.task
+async def chat_reply(run: Run, turn: Turn) -> None:
+    async def ask_model(call: EffectCall, messages: list[Message]) -> Message:
+        response = Message("assistant", "")
+        async for part in model.stream(messages):
+            if isinstance(part, Refund):
+                response.refund = part
+            else:
+                # If this call is repeated, Caxton takes back what it has said.
+                run.say(part)
+                response.text += part
+        return response
+
+    messages = [*await run.step("load", load_history, turn), Message("user", turn.text)]
+    reply = ""
+    for number in range(MODEL_CALLS_MAX):
+        response = await run.effect(f"model-{number}", ask_model, messages, tries=5)
+        reply += response.text
+        if not (refund := response.refund):
+            return await run.step("save", save, replace(turn, reply=reply))
+        outcome = "The refund was declined."
+        if await run.approve(f"approve-{number}", f"Refund order {refund.order}?", permits=refund):
+            outcome = await run.effect(f"refund-{number}", pay, refund)
+        messages = [*messages, response, Message("tool", outcome)]
+    raise FinalFailure(f"The model did not finish in {MODEL_CALLS_MAX} calls.")
+
+
+async def load_history(turn: Turn) -> list[Message]:
+    start = turn_key(turn.chat, max(0, turn.number - CONTEXT_TURNS_MAX))
+    messages = []
+    async for document in app.client.documents.scan("", start=start, end=turn.key):
+        earlier = document.decode(Turn)
+        messages += [Message("user", earlier.text), Message("assistant", earlier.reply or "")]
+    return messages
+
+
+async def save(turn: Turn) -> None:
+    await app.client.documents.put(turn.key, turn)
+
+
+def pay(call: EffectCall, refund: Refund) -> str:
+    # Send this key to your payment provider.
+    print(f"Refunding {refund.order} with idempotency key {call.idempotency_key}", flush=True)
+    return f"Order {refund.order} is refunded."
+
+
+if __name__ == "__main__":
+    app.serve()
