@@ -99,7 +99,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The tests in python/tests/released compile Java programs that use LangChain4j. -->
+      <!-- The tests in python/tests compile Java programs that use LangChain4j. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -113,6 +113,8 @@
               <target>
                 <pathconvert property="libraries" refid="maven.runtime.classpath"/>
                 <echo file="${project.build.directory}/class-path.txt" message="${libraries}"/>
+                <pathconvert property="test.libraries" refid="maven.test.classpath"/>
+                <echo file="${project.build.directory}/test-class-path.txt" message="${test.libraries}"/>
               </target>
             </configuration>
           </execution>

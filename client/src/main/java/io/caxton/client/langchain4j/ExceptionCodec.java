@@ -1,8 +1,13 @@
 package io.caxton.client.langchain4j;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.langchain4j.exception.ToolArgumentsException;
 import dev.langchain4j.exception.ToolErrorVisibleToLlm;
 import dev.langchain4j.internal.Json;
+import io.caxton.client.agent.failure.Classifier;
+import io.caxton.client.agent.failure.Failure;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,6 +17,8 @@ import java.util.stream.Stream;
  * same error handler and gives the model the same text.
  */
 final class ExceptionCodec {
+  private static final String NESTED = "langchain4j";
+
   private record Summary(boolean arguments, boolean visible, String text) {
     static Summary of(Throwable thrown) {
       Throwable cause = Objects.requireNonNullElse(thrown.getCause(), thrown);
@@ -48,11 +55,26 @@ final class ExceptionCodec {
   private ExceptionCodec() {}
 
   static String encode(Exception thrown) {
-    return Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown)));
+    String json = Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown)));
+    if (Classifier.classify(thrown).retryAfter().isEmpty()) {
+      return json;
+    }
+    // The engine reads the delay from its own record. Without a traceback, it lets the adapter
+    // restore the exception.
+    JsonObject record = parse(new String(Failure.record(thrown), StandardCharsets.UTF_8));
+    record.addProperty("traceback", "");
+    record.addProperty(NESTED, json);
+    return record.toString();
+  }
+
+  private static JsonObject parse(String json) {
+    return JsonParser.parseString(json).getAsJsonObject();
   }
 
   static RuntimeException decode(String json) {
-    Stored stored = Json.fromJson(json, Stored.class);
+    JsonObject record = parse(json);
+    Stored stored =
+        Json.fromJson(record.has(NESTED) ? record.get(NESTED).getAsString() : json, Stored.class);
     return PlainValues.decode(stored.serialized())
         .filter(RuntimeException.class::isInstance)
         .map(RuntimeException.class::cast)

@@ -24,6 +24,8 @@ import java.util.function.Supplier;
  * exception, and later attempts get a decoded copy.
  */
 abstract class RecordedCall<T> implements AdapterCall {
+  static final ThreadLocal<EffectCall.Try> CURRENT = new ThreadLocal<>();
+
   private final UUID invocation = CurrentInvocation.invocationId();
   private final Map<ByteString, T> returned = new ConcurrentHashMap<>();
   private final Map<ByteString, RuntimeException> threw = new ConcurrentHashMap<>();
@@ -47,8 +49,15 @@ abstract class RecordedCall<T> implements AdapterCall {
 
   @Override
   public final ByteString call(EffectCall.Try effect) {
-    // A policy with a timeout makes the call on another thread.
-    T result = CurrentInvocation.callWithId(invocation, work);
+    EffectCall.Try enclosing = CURRENT.get();
+    CURRENT.set(effect);
+    T result;
+    try {
+      // A policy with a timeout makes the call on another thread.
+      result = CurrentInvocation.callWithId(invocation, work);
+    } finally {
+      CURRENT.set(enclosing);
+    }
     ByteString stored = ByteString.copyFromUtf8(encode(result, effect));
     returned.put(stored, result);
     return stored;
@@ -77,7 +86,7 @@ abstract class RecordedCall<T> implements AdapterCall {
   }
 
   @Override
-  public final boolean isRejection(Exception thrown) {
+  public boolean isRejection(Exception thrown) {
     return neverStarted(thrown)
         || thrown instanceof ToolErrorVisibleToLlm
         || thrown.getCause() instanceof ToolErrorVisibleToLlm;

@@ -1,5 +1,7 @@
 package io.caxton.client.langchain4j;
 
+import com.google.common.hash.Hashing;
+import dev.langchain4j.exception.InvalidRequestException;
 import dev.langchain4j.exception.ToolArgumentsException;
 import dev.langchain4j.guardrail.OutputGuardrailException;
 import dev.langchain4j.model.ModelProvider;
@@ -11,11 +13,13 @@ import dev.langchain4j.model.chat.request.ChatRequestParameters;
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.output.TokenUsage;
 import dev.langchain4j.service.output.OutputParsingException;
+import io.caxton.client.agent.CallFailures;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +40,7 @@ public final class RecordedModel implements ChatModel {
   private final ChatModel model;
   private final EffectPolicy policy;
   private final CallNumbers numbers;
+  private final Map<Object, SwapGuard> guards = new ConcurrentHashMap<>();
   private volatile boolean originalExceptions;
   private volatile ModelCall last;
 
@@ -91,14 +96,16 @@ public final class RecordedModel implements ChatModel {
         () -> respond(request, () -> RecordedCall.await(model.chatAsync(request, options))));
   }
 
-  private ChatResponse respond(ChatRequest request, Supplier<ChatResponse> ask) {
-    ModelCall call = new ModelCall(ask);
+  ChatResponse respond(ChatRequest request, Supplier<ChatResponse> ask) {
+    SwapGuard guard = guards.computeIfAbsent(numbers.scope(), unseen -> new SwapGuard(run, name));
+    ModelCall call = new ModelCall(ask, guard, request);
     ChatResponse response;
     try {
       response = call.perform(run, name + '/' + numbers.next(name), policy);
     } catch (EffectFailed failed) {
       throw originalExceptions ? RecordedCall.original(failed) : failed;
     }
+    call.origin.ifPresent(origin -> guard.check(call.digest, origin, numbers.isOnOtherThread()));
     response
         .aiMessage()
         .toolExecutionRequests()
@@ -106,28 +113,49 @@ public final class RecordedModel implements ChatModel {
     request.toolSpecifications().forEach(tool -> call.unknownTools.remove(tool.name()));
     last = call;
     return ChatResponse.builder()
-        .aiMessage(CallNumbers.ordered(response.aiMessage()))
+        .aiMessage(numbers.ordered(response.aiMessage(), call.origin))
         .metadata(response.metadata())
         .build();
   }
 
   private final class ModelCall extends RecordedCall<ChatResponse> {
     final Set<String> unknownTools = ConcurrentHashMap.newKeySet();
+    final SwapGuard guard;
+    final String digest;
+    final boolean sharedTools;
     volatile boolean unusable;
 
-    ModelCall(Supplier<ChatResponse> ask) {
+    /** Stays empty if an older client recorded the response. */
+    volatile Optional<CallOrigin> origin = Optional.empty();
+
+    ModelCall(Supplier<ChatResponse> ask, SwapGuard guard, ChatRequest request) {
       super(ask);
+      this.guard = guard;
+      digest = guard.begin(request);
+      sharedTools = CallNumbers.hasSharedTools(request);
     }
 
     @Override
     String encode(ChatResponse response, EffectCall.Try effect) {
       charge(response, effect);
-      return ResponseCodec.encode(response);
+      String id = Hashing.sha256().hashUnencodedChars(effect.idempotencyKey()).toString();
+      CallOrigin own = new CallOrigin(id.substring(0, 12), digest, guard.isShared(), sharedTools);
+      origin = Optional.of(own);
+      return ResponseCodec.encode(response, own);
     }
 
     @Override
     ChatResponse decode(String stored) {
+      origin = ResponseCodec.origin(stored);
       return ResponseCodec.decode(stored);
+    }
+
+    /** An invalid request is final even after a crash, because the lost try was invalid too. */
+    @Override
+    public boolean isRejection(Exception thrown) {
+      return thrown instanceof InvalidRequestException
+          && !CallFailures.isTransient(thrown)
+          && policy.retryIf().filter(test -> test.test(thrown)).isEmpty();
     }
 
     @Override

@@ -44,7 +44,7 @@ record RecordedToolExecutor(
         NOT_IN_KEYS
             .matcher(request.name())
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
-    int number = numbers.next(request, context != null && context.interfaceName() != null);
+    String number = numbers.next(request, context != null && context.interfaceName() != null);
     try {
       return new RecordedToolCall(tool, context, work)
           .perform(run, key + '/' + name + '/' + number, policy);

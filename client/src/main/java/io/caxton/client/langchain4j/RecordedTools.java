@@ -10,6 +10,7 @@ import dev.langchain4j.service.tool.ToolProvider;
 import dev.langchain4j.service.tool.ToolProviderRequest;
 import dev.langchain4j.service.tool.ToolProviderResult;
 import dev.langchain4j.service.tool.ToolService;
+import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import java.util.LinkedHashMap;
@@ -29,6 +30,18 @@ public final class RecordedTools {
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   private RecordedTools() {}
+
+  /**
+   * Returns the idempotency key of the tool call that this thread is running. A call that is
+   * repeated has the same key.
+   */
+  public static String idempotencyKey() {
+    EffectCall.Try current = RecordedCall.CURRENT.get();
+    if (current == null) {
+      throw new IllegalStateException("call idempotencyKey() on the thread of a recorded tool");
+    }
+    return current.idempotencyKey();
+  }
 
   /** Returns the tools of an object for {@code AiServices.tools}, under the key "tool". */
   public static List<AiServiceTool> list(Run run, EffectPolicy policy, Object tools) {
@@ -102,6 +115,7 @@ public final class RecordedTools {
         .map(
             tool ->
                 tool.toBuilder()
+                    .toolSpecification(numbers.register(tool.toolSpecification()))
                     .toolExecutor(
                         new RecordedToolExecutor(run, key, policy, numbers, tool.toolExecutor()))
                     .build())

@@ -19,12 +19,17 @@ import dev.langchain4j.model.chat.response.ChatResponseMetadata;
 import dev.langchain4j.model.output.TokenUsage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Stores a model's response as two JSON values: the message, then the metadata. Older clients write
  * and read only the first, so agents of both versions can continue each other's runs.
  */
 final class ResponseCodec {
+  /** Stops an older client, which would repeat the response's tool calls under other keys. */
+  private static final String MARKER = "caxton-response-1:";
+
+  private static final String ORIGIN = "caxtonOrigin";
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
           .annotationIntrospector(new Builders())
@@ -59,7 +64,7 @@ final class ResponseCodec {
 
   private ResponseCodec() {}
 
-  static String encode(ChatResponse response) {
+  static String encode(ChatResponse response, CallOrigin origin) {
     ObjectNode metadata =
         fields(
             response.metadata(),
@@ -77,7 +82,14 @@ final class ResponseCodec {
               new TokenUsage(
                   usage.inputTokenCount(), usage.outputTokenCount(), usage.totalTokenCount())));
     }
-    return ChatMessageSerializer.messageToJson(response.aiMessage()) + '\n' + metadata;
+    metadata.set(ORIGIN, MAPPER.valueToTree(origin));
+    String json = ChatMessageSerializer.messageToJson(response.aiMessage()) + '\n' + metadata;
+    return origin.sharedTools() ? MARKER + json : json;
+  }
+
+  static Optional<CallOrigin> origin(String stored) {
+    return Optional.ofNullable(values(stored).getLast().get(ORIGIN))
+        .map(fields -> MAPPER.convertValue(fields, CallOrigin.class));
   }
 
   static ChatResponse decode(String stored) {
@@ -98,14 +110,15 @@ final class ResponseCodec {
 
   static boolean isResponse(String stored) {
     try {
-      return MAPPER.readTree(stored).path("type").asText().equals("AI");
+      return stored.startsWith(MARKER) || MAPPER.readTree(stored).path("type").asText().equals("AI");
     } catch (IOException notJson) {
       return false;
     }
   }
 
   private static List<JsonNode> values(String stored) {
-    try (MappingIterator<JsonNode> values = MAPPER.readerFor(JsonNode.class).readValues(stored)) {
+    String json = stored.startsWith(MARKER) ? stored.substring(MARKER.length()) : stored;
+    try (MappingIterator<JsonNode> values = MAPPER.readerFor(JsonNode.class).readValues(json)) {
       return values.readAll();
     } catch (IOException e) {
       throw new IllegalArgumentException("the recorded result is not a model response", e);

@@ -26,19 +26,18 @@ import java.util.function.Function;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
-/** Runs the same programs without the adapter, with it, and in a replay. */
+/**
+ * Runs the same programs without the adapter, with it, and in a replay. These are the kinds of tool
+ * and service that the generated conversations in client/python/tests/adapters do not have.
+ */
 class LangChain4jDifferentialTest extends RunTestBase {
   private static final List<String> SCRIPTS =
       List.of(
-          "=hi",
-          "pay:1 pay:2,pay:1",
-          "inherited",
           "orders nothing leer_ü future",
           "picture",
           "user",
           "pay:\"ten\",pay:10",
           "pay",
-          "visible,pay:1",
           "broken,pay:1",
           "missing");
 

@@ -54,14 +54,7 @@ final class LangChain4jProgram implements ChatModel {
     }
   }
 
-  class BaseTools {
-    @Tool
-    String inherited() {
-      return log("inherited");
-    }
-  }
-
-  final class Tools extends BaseTools {
+  final class Tools {
     @Tool
     String pay(@P(name = "n", value = "cents") int cents) {
       return log("paid " + cents);

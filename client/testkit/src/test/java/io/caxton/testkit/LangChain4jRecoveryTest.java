@@ -13,15 +13,21 @@ import io.caxton.client.agent.Run;
 import io.caxton.client.agent.StatefulAgent;
 import io.caxton.client.agent.state.Step;
 import io.caxton.client.langchain4j.RecordedModel;
+import io.caxton.client.langchain4j.RecordedTools;
 import io.caxton.client.langchain4j.StepMemory;
+import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.NewQuestion;
+import io.caxton.v1.Question;
 import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
+import java.net.http.HttpHeaders;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +86,77 @@ class LangChain4jRecoveryTest extends RunTestBase {
     assertThat(result(submit(retried("q", 2)))).isEqualTo("7");
     assertThat(calls).containsExactly(calls.getFirst(), calls.getFirst());
     assertThat(program.log.getLast()).contains("paid").doesNotContain("unknown");
+  }
+
+  @Test
+  void shouldTellTheModelTheNoteOfAHeldTool() {
+    LangChain4jProgram program = new LangChain4jProgram("custom");
+    program.custom =
+        () -> {
+          called(RecordedTools.idempotencyKey());
+          throw new UncheckedIOException(new SocketTimeoutException());
+        };
+    agent(
+        "q",
+        task -> {
+          Run run = task.recorded();
+          return count(
+              AiServices.builder(LangChain4jProgram.Assistant.class)
+                  .chatModel(new RecordedModel(run, "model", program, EffectPolicy.REPEAT))
+                  .tools(RecordedTools.list(run, EffectPolicy.holdFor("support"), program.tools)));
+        });
+    String id = submit(task("q", ""));
+    Question held = openQuestion();
+
+    client
+        .questions()
+        .answer(
+            AnswerQuestionRequest.newBuilder()
+                .setQuestionId(held.getId())
+                .setAnswer("done")
+                .setNote("receipt 12")
+                .build())
+        .join();
+
+    assertThat(result(id)).isEqualTo("7");
+    assertThat(calls).singleElement().asString().isSubstringOf(held.getAsked().getText());
+    assertThat(program.log.getLast()).contains("receipt 12");
+  }
+
+  /** Has the accessors of a typical HTTP client's exception. */
+  public static final class Throttled extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    public int statusCode() {
+      return 429;
+    }
+
+    public HttpHeaders headers() {
+      return HttpHeaders.of(Map.of("retry-after-ms", List.of("10")), (name, value) -> true);
+    }
+  }
+
+  @Test
+  void shouldFollowAToolsRetryAfterAndReplayItsLastException() {
+    LangChain4jProgram program = new LangChain4jProgram("custom");
+    program.custom =
+        () -> {
+          called("try");
+          throw new Throttled();
+        };
+    agent(
+        "q",
+        task -> {
+          called(
+              LangChain4jProgram.observe(
+                  LangChain4jProgram.strict(program.recorded(task.recorded()))));
+          throw new IOException("replay");
+        });
+
+    ended(submit(retried("q", 2)));
+
+    String threw = "threw " + Throttled.class.getName();
+    assertThat(calls).containsExactly("try", "try", "try", "try", "try", threw, threw);
   }
 
   @Test
