@@ -3,12 +3,15 @@ package io.caxton.client.langchain4j;
 import com.google.protobuf.ByteString;
 import dev.langchain4j.exception.ToolArgumentsException;
 import dev.langchain4j.exception.ToolErrorVisibleToLlm;
+import dev.langchain4j.exception.ToolExecutionException;
 import dev.langchain4j.internal.CurrentInvocation;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.AdapterCall;
+import io.caxton.client.agent.failure.Classifier;
+import io.caxton.client.agent.failure.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,7 +92,10 @@ abstract class RecordedCall<T> implements AdapterCall {
   public boolean isRejection(Exception thrown) {
     return neverStarted(thrown)
         || thrown instanceof ToolErrorVisibleToLlm
-        || thrown.getCause() instanceof ToolErrorVisibleToLlm;
+        || thrown.getCause() instanceof ToolErrorVisibleToLlm
+        // LangChain4j wraps a tool's FinalFailure, which hides it from the engine.
+        || (thrown instanceof ToolExecutionException
+            && Classifier.classify(thrown.getCause()).kind() == Kind.FINAL);
   }
 
   @Override

@@ -123,6 +123,22 @@ class LangChain4jRecoveryTest extends RunTestBase {
     assertThat(program.log.getLast()).contains("receipt 12");
   }
 
+  @Test
+  void shouldLetAFinalFailureSettleAToolThatTimedOut() {
+    LangChain4jProgram program = new LangChain4jProgram("custom");
+    program.custom =
+        () -> {
+          called("try");
+          throw calls.size() == 1
+              ? new UncheckedIOException(new SocketTimeoutException())
+              : new FinalFailure("card declined");
+        };
+    agent("q", task -> count(program.recorded(task.recorded())));
+
+    assertThat(result(submit(retried("q", 2)))).isEqualTo("7");
+    assertThat(program.log.getLast()).contains("card declined");
+  }
+
   /** Has the accessors of a typical HTTP client's exception. */
   public static final class Throttled extends RuntimeException {
     private static final long serialVersionUID = 1;
