@@ -110,7 +110,8 @@ final class ResponseCodec {
 
   static boolean isResponse(String stored) {
     try {
-      return stored.startsWith(MARKER) || MAPPER.readTree(stored).path("type").asText().equals("AI");
+      return stored.startsWith(MARKER)
+          || MAPPER.readTree(stored).path("type").asText().equals("AI");
     } catch (IOException notJson) {
       return false;
     }
