@@ -71,6 +71,8 @@ export class Invocation {
   /** Surrounds the synchronous part of each step and effect. */
   guard?: (key: string, body: () => unknown) => unknown;
   longestCallMillis = 0;
+  /** The handler has not yet waited for anything but microtasks. */
+  isStarting = true;
   #lateCalls = 0;
   #arguments?: ArgumentGuard;
 
@@ -92,6 +94,7 @@ export class Invocation {
     try {
       if (this.history.runId) await this.#load();
       this.check(root);
+      queueMicrotask(() => process.nextTick(() => (this.isStarting = false)));
       this.outcome = await current.run(root, handler);
       if (!this.ended.done) output.finish(root);
     } catch (error) {

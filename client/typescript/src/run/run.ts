@@ -30,6 +30,9 @@ type Input<In, Rest extends unknown[] = []> = undefined extends In
   ? [input?: In, ...Rest]
   : [input: In, ...Rest];
 
+/** @internal Lets a framework adapter find the run whose handler calls it. */
+export const runs = new WeakMap<Invocation, Run>();
+
 /**
  * The durable operations of one run. Each records its outcome under a key that is used once.
  *
@@ -50,6 +53,7 @@ export class Run {
     this.live = live;
     this.grant = live.grant;
     this.#prefix = prefix;
+    if (!prefix) runs.set(live, this);
   }
 
   /** The id of the run's task. It stays the same when the run is resumed or continues. */

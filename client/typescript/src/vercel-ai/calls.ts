@@ -1,0 +1,110 @@
+// Runs a model or a tool as an effect whose failure reaches the AI SDK as the original error.
+import type { EffectCall } from "../engine/effect-call.js";
+import { current, type Scope } from "../engine/scope.js";
+import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
+import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
+import { messageOf } from "../failure/causes.js";
+import { classify, Kind } from "../failure/index.js";
+import { text } from "../failure/responses.js";
+import { pb } from "../protocol/index.js";
+import type { Conversation } from "./conversation.js";
+import type { CallOptions } from "./options.js";
+import { load, store } from "./values.js";
+
+const calls = new WeakMap<Scope, EffectCall>();
+
+/** Returns the try of the tool or model call that is running, or undefined outside one. */
+export function currentCall(): EffectCall | undefined {
+  for (let scope = current.getStore(); scope; scope = scope.owner?.scope)
+    if (calls.has(scope)) return calls.get(scope);
+  return undefined;
+}
+
+/** Ends an effect's tries. Its fields are recorded. */
+class CallFailed extends FinalFailure {
+  /** The symbols by which `isInstance` recognizes the AI SDK's errors. */
+  readonly markers: string[];
+
+  constructor(
+    cause: unknown,
+    readonly aborted: boolean,
+  ) {
+    super(messageOf(cause), { cause });
+    this.name = text(cause, "name") || "Error";
+    this.markers = Object.getOwnPropertySymbols(Object(cause))
+      .filter((symbol) => Reflect.get(cause as object, symbol) === true)
+      .flatMap((symbol) => Symbol.keyFor(symbol) ?? []);
+  }
+}
+
+export async function recordCall(
+  conversation: Conversation,
+  kind: "model" | "tool",
+  name: string,
+  { retryIf, ...options }: CallOptions & { says?: boolean },
+  body: (call: EffectCall, signal: AbortSignal) => Promise<unknown>,
+): Promise<unknown> {
+  const { run, signal } = conversation;
+  const held = options.holdFor !== undefined;
+  const entry = conversation.entry(name);
+  // A resume resets the counts, but not the number of the try.
+  const forgiven = entry ? Math.max(0, entry.tries - entry.failures - entry.unknowns) : 0;
+  const interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
+  const hasFailed = (error: unknown, number: number) => {
+    if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
+      return false;
+    const verdict = classify(error);
+    if (held && verdict.kind >= Kind.SUSPECT) return false;
+    if (signal?.aborted || error instanceof FinalFailure) return true;
+    // An outage does not show that the interrupted try failed, and the model would call again.
+    if (interrupted && !held && verdict.transient) return false;
+    const tries =
+      options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
+    return number - forgiven >= tries || (retryIf !== undefined && !retryIf(error));
+  };
+  let previous: EffectCall | undefined;
+  const once = async (call: EffectCall) => {
+    const refund = () => options.charges?.forEach((charge) => call.spent({ ...charge, amount: 0 }));
+    // The engine abandons a try that times out, so the next one records that failure.
+    const reason: unknown = previous?.signal.reason;
+    if (signal?.aborted || (reason instanceof TimeoutError && hasFailed(reason, call.number - 1))) {
+      refund();
+      throw new CallFailed(signal?.reason ?? reason, Boolean(signal?.aborted));
+    }
+    calls.set(run.live.scope(), (previous = call));
+    let value;
+    try {
+      value = await body(call, signal ? AbortSignal.any([signal, call.signal]) : call.signal);
+    } catch (error) {
+      if (!hasFailed(error, call.number)) throw error;
+      if (classify(error).retryAfter !== undefined) refund();
+      throw new CallFailed(error, Boolean(signal?.aborted));
+    }
+    return store(run, value);
+  };
+  try {
+    const tries = (options.tries ?? TRIES_DEFAULT) + 1;
+    return load(
+      run,
+      await run.effect(conversation.key(name), once, { backoff: 500, ...options, tries }),
+    );
+  } catch (error) {
+    if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
+    const original = originalOf(error, error.cause);
+    if (error.cause.aborted && kind === "model") conversation.controller.abort(original);
+    throw original;
+  }
+}
+
+function originalOf(failure: EffectFailed, recorded: CallFailed): unknown {
+  const { name, message, markers, cause = Object.assign(new Error(), { name }) } = recorded;
+  if (!(cause instanceof Error)) return cause;
+  cause.message = message;
+  for (const marker of markers) Reflect.set(cause, Symbol.for(marker), true);
+  // A resume retries the failures that are among the causes of the handler's error.
+  delete recorded.cause;
+  let last = cause;
+  while (last.cause instanceof Error) last = last.cause;
+  last.cause ??= failure;
+  return cause;
+}

@@ -1,0 +1,58 @@
+import type { Entry } from "../engine/history.js";
+import { escape } from "../engine/keys.js";
+import { current, type Scope } from "../engine/scope.js";
+import { HandlerExit } from "../errors.js";
+import { handled } from "../latch.js";
+import type { Run } from "../run/run.js";
+import { identify, type Request } from "./identity.js";
+import type { DurableOptions } from "./options.js";
+import { digest } from "./values.js";
+
+// Longer keys become digests, which leaves room for the keys of sub-agents.
+const READABLE_CHARACTERS_MAX = 64;
+
+/** One call of `generateText`, `streamText` or an agent. */
+export class Conversation {
+  /** The number of model calls that have begun. */
+  turn = 0;
+  exit?: HandlerExit;
+  /** The AI SDK sees only recorded aborts, so that a replay stops at the same point. */
+  readonly controller = new AbortController();
+  readonly #scope: Scope;
+  #started?: Promise<string>;
+  #id = "";
+
+  constructor(
+    readonly run: Run,
+    readonly options: DurableOptions,
+    readonly signal?: AbortSignal,
+  ) {
+    this.#scope = run.live.scope();
+  }
+
+  start(request: Request): void {
+    this.#started = handled(identify(this.run, this.options.name ?? "agent", request));
+  }
+
+  key(name: string): string {
+    // The engine suspects a lost async context if a nested effect is named like one of the handler.
+    const key = escape(`${this.#id}${this.#scope.owner ? ":" : "/"}${name}`);
+    return this.#scope.prefix.length + key.length > READABLE_CHARACTERS_MAX ? digest(key, 8) : key;
+  }
+
+  entry(name: string): Entry | undefined {
+    return this.run.live.history.entries.get(this.#scope.prefix + this.key(name));
+  }
+
+  /** Runs durable operations in the caller's scope, whichever code is pulling the stream. */
+  async within<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      this.#id = await this.#started!;
+      return await current.run(this.#scope, work);
+    } catch (error) {
+      // The AI SDK would report this to the model as a tool's error, and continue.
+      if (error instanceof HandlerExit) this.controller.abort((this.exit ??= error));
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,100 @@
+// Makes programs for the Vercel AI SDK durable.
+import * as ai from "ai";
+import { currentInvocation } from "../engine/invocation.js";
+import { FinalFailure } from "../errors.js";
+import { type Run, runs } from "../run/run.js";
+import { currentCall } from "./calls.js";
+import { Conversation } from "./conversation.js";
+import { installGuard } from "./guard.js";
+import { checkDurableOptions, type DurableOptions } from "./options.js";
+import { checkSupported, muted, recorded, type Settings } from "./settings.js";
+
+export { ToolDenied } from "./approvals.js";
+export { currentCall } from "./calls.js";
+export type { CallOptions, DurableOptions, MeteredResponse } from "./options.js";
+
+type Invoke = (settings: Settings) => unknown;
+
+/** Returns the run whose handler or tool is running, or undefined outside one. */
+export function currentRun(): Run | undefined {
+  const live = currentInvocation();
+  return live && runs.get(live);
+}
+
+/**
+ * Returns a version of `generateText`, `streamText` or a `ToolLoopAgent` that records its model and
+ * tool calls inside a run, and behaves as usual elsewhere.
+ */
+export function durable<T extends ((settings: never) => unknown) | { version: "agent-v1" }>(
+  target: T,
+  options: DurableOptions = {},
+): T {
+  // The peer dependency admits any version, so that the rest of the SDK installs beside an old one.
+  if (!("registerTelemetry" in ai && "settings" in ai.ToolLoopAgent.prototype))
+    throw new TypeError("caxton-sdk/vercel-ai needs ai 7.1.5 or newer. Run 'npm install ai@7'");
+  checkDurableOptions(options);
+  installGuard();
+  if (
+    ([ai.generateText, ai.streamText, ai.generateObject, ai.streamObject] as unknown[]).includes(
+      target,
+    )
+  ) {
+    const plain = target as Invoke;
+    return intercept(plain, options, (conversation, call) =>
+      plain(recorded(conversation, call)),
+    ) as never;
+  }
+  if (target?.constructor !== ai.ToolLoopAgent || Object.hasOwn(target, "generate"))
+    throw new TypeError(
+      "durable() takes generateText, streamText, generateObject, streamObject or a ToolLoopAgent that is neither subclassed nor already durable. Put other calls in run.effect",
+    );
+  const agent = target as unknown as ai.ToolLoopAgent;
+  const settings = agent.settings as Settings & { prepareCall?: Invoke };
+  const method = (name: "generate" | "stream") =>
+    intercept(
+      (call) => agent[name](call as never),
+      options,
+      (conversation, call) => {
+        const prepareCall = async (base: Settings) =>
+          recorded(conversation, ((await settings.prepareCall?.(base)) ?? base) as Settings);
+        const copy = new ai.ToolLoopAgent({
+          ...muted(conversation, settings),
+          prepareCall,
+        } as never);
+        return copy[name](call as never);
+      },
+    );
+  return Object.assign(new ai.ToolLoopAgent(settings as never), {
+    generate: method("generate"),
+    stream: method("stream"),
+  }) as unknown as T;
+}
+
+function intercept(
+  plain: Invoke,
+  options: DurableOptions,
+  inRun: (conversation: Conversation, call: Settings) => unknown,
+): Invoke {
+  return (call) => {
+    const run = currentRun();
+    if (!run) return plain(call);
+    const says = options.says ?? !currentCall();
+    // A transform may remove text that the reader must not see.
+    if (says && !options.says && call.experimental_transform)
+      throw run.live.fail(
+        new FinalFailure(
+          "live output bypasses experimental_transform. Accept that with 'says: true', or set 'says: false' and pass the transformed text to run.say",
+        ),
+      );
+    const conversation = new Conversation(run, { ...options, says }, call.abortSignal);
+    checkSupported(conversation, call);
+    const result = inRun(conversation, {
+      ...muted(conversation, call),
+      abortSignal: conversation.controller.signal,
+    });
+    if (!(result instanceof Promise)) return result;
+    return result.finally(() => {
+      if (conversation.exit) throw conversation.exit;
+    });
+  };
+}

@@ -1,0 +1,177 @@
+// Records each model call, streams its text and charges its usage.
+import { ReadableStream } from "node:stream/web";
+import { gateway, generateId, type LanguageModel, wrapLanguageModel } from "ai";
+import type { Charge } from "../charge.js";
+import type { EffectCall } from "../engine/effect-call.js";
+import { TRIES_DEFAULT } from "../engine/tries.js";
+import { FinalFailure } from "../errors.js";
+import { isTransient } from "../failure/index.js";
+import { get } from "../failure/responses.js";
+import { describe, warn } from "../failures.js";
+import { markDenials } from "./approvals.js";
+import { recordCall } from "./calls.js";
+import type { Conversation } from "./conversation.js";
+import type { DurableOptions, Generated, MeteredResponse, Model } from "./options.js";
+
+type Params = Parameters<Model["doStream"]>[0];
+type Streamed = Awaited<ReturnType<Model["doStream"]>>;
+type Part = Streamed["stream"] extends ReadableStream<infer T> ? T : never;
+type Reply = Partial<Generated> & { parts?: Part[] };
+
+export interface ModelSettings {
+  maxRetries?: number;
+  runtimeContext?: unknown;
+  include?: { requestBody?: boolean; responseBody?: boolean };
+}
+
+export function resolve(model: LanguageModel): Model {
+  const provider = globalThis.AI_SDK_DEFAULT_PROVIDER ?? gateway;
+  return wrapLanguageModel({
+    model: typeof model === "string" ? provider.languageModel(model) : model,
+    middleware: [],
+  });
+}
+
+export function durableModel(
+  conversation: Conversation,
+  model: Model,
+  settings: ModelSettings,
+): Model {
+  const { run, options } = conversation;
+  const { maxRetries = TRIES_DEFAULT - 1, runtimeContext, include } = settings;
+  const { modelId } = model;
+  const record = async (params: Params, streams: boolean): Promise<Reply> => {
+    const says = streams && options.says;
+    const { charges: given = [], modelOptions } = options;
+    const charges = [
+      ...(typeof given === "function" ? given({ run, modelId, runtimeContext }) : given),
+      ...(modelOptions?.charges ?? []),
+    ];
+    const effect = {
+      backoff: 1000,
+      retryIf: (error: unknown) => get(error, "isRetryable") === true || isTransient(error),
+      tries: maxRetries + 1,
+      ...modelOptions,
+      charges,
+      says,
+    };
+    const name = `model-${++conversation.turn}`;
+    const reply = await recordCall(
+      conversation,
+      "model",
+      name,
+      effect,
+      async (call, abortSignal) => {
+        const request = { ...params, prompt: markDenials(params.prompt), abortSignal };
+        const reply: Reply = streams
+          ? await collect(await model.doStream(request), (text) => says && run.say(text))
+          : await model.doGenerate(request);
+        const { usage, providerMetadata } =
+          reply.parts?.find((part) => part.type === "finish") ?? reply;
+        if (usage) report(call, charges, options.units, { usage, providerMetadata, modelId });
+        return trimmed(reply, include);
+      },
+    );
+    if (conversation.entry(name)?.settled.startsWith("done") && !get(reply, "response.timestamp"))
+      return fromNote(reply);
+    if (streams === Boolean(get(reply, "parts"))) return reply as Reply;
+    throw run.live.fail(
+      new FinalFailure(
+        `'${conversation.key(name)}' was recorded ${streams ? "without" : "with"} streaming. Put the change behind run.version`,
+      ),
+    );
+  };
+  return wrapLanguageModel({
+    model,
+    middleware: {
+      wrapGenerate: ({ params }) =>
+        conversation.within(() => record(params, false)) as Promise<Generated>,
+      async wrapStream({ params }) {
+        const { parts, ...rest } = await conversation.within(() => record(params, true));
+        const { id, timestamp } = rest.response!;
+        // The provider's own metadata follows, and takes precedence.
+        const all = parts!.toSpliced(Number(parts![0]?.type === "stream-start"), 0, {
+          type: "response-metadata",
+          id,
+          timestamp,
+        });
+        return { ...rest, stream: ReadableStream.from(all) };
+      },
+    },
+  });
+}
+
+/** The AI SDK gets a stream only after it is recorded, because it acts on what it reads. */
+async function collect(
+  { stream, ...rest }: Streamed,
+  say: (text: string) => unknown,
+): Promise<Reply> {
+  const parts = [];
+  for await (const part of stream) {
+    if (part.type === "error") throw part.error;
+    if (part.type === "text-delta") say(part.delta);
+    parts.push(part);
+  }
+  return { ...rest, parts };
+}
+
+/** Omits the prompt and credentials, and fixes the values that the AI SDK would make up in each pass. */
+function trimmed({ request, response, ...rest }: Reply, include: ModelSettings["include"]): Reply {
+  const headers = response?.headers && { ...response.headers };
+  delete headers?.["set-cookie"];
+  return {
+    ...rest,
+    request: include?.requestBody ? { body: request?.body } : {},
+    response: {
+      ...response,
+      id: response?.id ?? generateId(),
+      timestamp: response?.timestamp ?? new Date(),
+      headers,
+      body: include?.responseBody ? response?.body : undefined,
+    },
+  };
+}
+
+/** An operator who settles a model call types the text of its reply. */
+function fromNote(note: unknown = ""): Reply {
+  const text = typeof note === "string" ? note : JSON.stringify(note);
+  const id = "settled";
+  const end = {
+    finishReason: { unified: "stop", raw: undefined } as const,
+    usage: { inputTokens: {}, outputTokens: {} } as Generated["usage"],
+  };
+  return {
+    ...end,
+    warnings: [],
+    response: { id, timestamp: new Date(0) },
+    content: [{ type: "text", text }],
+    parts: [
+      { type: "text-start", id },
+      { type: "text-delta", id, delta: text },
+      { type: "text-end", id },
+      { type: "finish", ...end },
+    ],
+  };
+}
+
+function report(
+  call: EffectCall,
+  charges: Charge[],
+  units: DurableOptions["units"],
+  response: MeteredResponse,
+): void {
+  for (const charge of charges) {
+    try {
+      const input = response.usage.inputTokens.total ?? 0;
+      const output = response.usage.outputTokens.total ?? 0;
+      const tokens = { tokens: input + output, input_tokens: input, output_tokens: output };
+      if (!tokens.tokens) return;
+      const amount =
+        units?.[charge.unit]?.(response) ?? (get(tokens, charge.unit) as number | undefined);
+      if (amount !== undefined) call.spent({ ...charge, amount: Math.ceil(amount) });
+    } catch (error) {
+      // Failing the call would discard a response that has been paid for.
+      warn(`cannot compute '${charge.unit}', so its reservation is charged: ${describe(error)}`);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+// Replaces the settings of one call with ones that record its work.
+import type { LanguageModel, TelemetryOptions } from "ai";
+import { FinalFailure } from "../errors.js";
+import { attempt } from "../failure/responses.js";
+import { checkInteger } from "../options.js";
+import type { Conversation } from "./conversation.js";
+import { withoutGuard } from "./guard.js";
+import { durableModel, type ModelSettings, resolve } from "./models.js";
+import { Tools, type ToolSettings } from "./tools.js";
+import { digest, mapValues } from "./values.js";
+
+interface Step {
+  model?: LanguageModel;
+  runtimeContext?: unknown;
+}
+
+export interface Settings extends ModelSettings, ToolSettings, Record<string, unknown> {
+  model: LanguageModel;
+  abortSignal?: AbortSignal;
+  telemetry?: TelemetryOptions;
+  experimental_telemetry?: TelemetryOptions;
+  experimental_include?: ModelSettings["include"];
+  prepareStep?: (step: Step) => Step | undefined | Promise<Step | undefined>;
+}
+
+const UNSUPPORTED = {
+  timeout: "Set timeout in modelOptions or toolOptions, or pass an abortSignal",
+  experimental_steering: "Add messages in prepareStep, for example from run.signal",
+  experimental_toolCallers: "Let the model call the tools directly",
+};
+
+export function checkSupported({ run }: Conversation, settings: Settings): void {
+  for (const [name, advice] of Object.entries(UNSUPPORTED))
+    if (settings[name] !== undefined)
+      throw run.live.fail(
+        new FinalFailure(`the AI SDK's option '${name}' cannot be replayed. ${advice}`),
+      );
+}
+
+/** Keeps callbacks from seeing the errors with which a waiting handler is unwound. */
+export function muted(conversation: Conversation, settings: Settings): Settings {
+  return mapValues(settings, (value, name) =>
+    typeof value === "function" && /^(experimental_)?on[A-Z]/.test(name)
+      ? (...args: unknown[]): unknown =>
+          conversation.exit ? undefined : Reflect.apply(value, undefined, args)
+      : value,
+  ) as Settings;
+}
+
+export function recorded(conversation: Conversation, settings: Settings): Settings {
+  checkSupported(conversation, settings);
+  const { prepareStep, maxRetries, include = settings.experimental_include } = settings;
+  checkInteger("maxRetries", maxRetries ?? 0, 0);
+  const model = resolve(settings.model);
+  const tools = new Tools(conversation, settings).settings();
+  conversation.start({
+    prompt: digest(settings.prompt ?? settings.messages),
+    setup: digest([
+      model.modelId,
+      settings.instructions ?? settings.system,
+      Object.keys(settings.tools ?? {}),
+      // A context may hold a client with circular references.
+      attempt(() => digest([settings.runtimeContext, settings.toolsContext, settings.options])),
+    ]),
+  });
+  const wrap = (step: Step) =>
+    durableModel(conversation, resolve(step.model ?? model), {
+      maxRetries,
+      include,
+      runtimeContext: step.runtimeContext,
+    });
+  return {
+    ...settings,
+    ...tools,
+    model: wrap(settings),
+    // The effect has the tries, so that its pauses are durable.
+    maxRetries: 0,
+    telemetry: withoutGuard(settings.telemetry ?? settings.experimental_telemetry),
+    prepareStep:
+      prepareStep &&
+      (async (step) => {
+        const prepared = await prepareStep({ ...step, model });
+        const runtimeContext = prepared?.runtimeContext ?? step.runtimeContext;
+        return { ...prepared, model: wrap({ model: prepared?.model, runtimeContext }) };
+      }),
+  };
+}

@@ -1,0 +1,156 @@
+// Records tool calls and the decisions of approval policies. The AI SDK consults the policies one at
+// a time, so questions are asked in `execute`, where they do not delay each other or other tools.
+import type { ToolApprovalStatus } from "ai";
+import { FinalFailure } from "../errors.js";
+import { approve } from "./approvals.js";
+import { recordCall } from "./calls.js";
+import type { Conversation } from "./conversation.js";
+import { type CallOptions, checkCallOptions } from "./options.js";
+import { digest, mapValues, pack, unpack } from "./values.js";
+
+interface Call {
+  toolName: string;
+  toolCallId: string;
+  input: unknown;
+}
+
+interface Decision {
+  status: { type: string; reason?: string };
+  /** What the person is asked about. A schema may generate other defaults in a replay. */
+  input?: unknown;
+}
+
+type Hook<T> = (input: unknown, context: { toolCallId: string; abortSignal?: AbortSignal }) => T;
+
+interface Tool {
+  execute?: Hook<unknown>;
+  needsApproval?: boolean | Hook<unknown>;
+  metadata?: { caxton?: CallOptions };
+}
+
+export interface ToolSettings {
+  tools?: Record<string, Tool>;
+  toolApproval?:
+    ((request: { toolCall: Call }) => unknown) | Record<string, ToolApprovalStatus | Hook<unknown>>;
+}
+
+export class Tools {
+  readonly #names = new Set<string>();
+  readonly #pending: (Call & { name: string; turn: number; question?: Decision })[] = [];
+
+  constructor(
+    private readonly conversation: Conversation,
+    private readonly given: ToolSettings,
+  ) {}
+
+  settings(): ToolSettings {
+    const { tools, toolApproval: policy } = this.given;
+    return {
+      tools: tools && mapValues(tools, (tool, name) => this.#wrap(tool, name)),
+      toolApproval:
+        typeof policy === "function"
+          ? (request) => this.#decide(request.toolCall, policy, request)
+          : policy && mapValues(policy, (each, name) => each && this.#hook(name, each)),
+    };
+  }
+
+  #hook(toolName: string, policy: unknown): Hook<Promise<Decision["status"]>> {
+    return (input, context) =>
+      this.#decide({ toolName, toolCallId: context.toolCallId, input }, policy, input, context);
+  }
+
+  #wrap(tool: Tool, toolName: string): Tool {
+    if (!tool?.execute) return tool;
+    const { conversation } = this;
+    const { needsApproval: needs } = tool;
+    const options = {
+      ...conversation.options.toolOptions,
+      ...checkCallOptions(tool.metadata?.caxton),
+    };
+    const statusOf = (needed: unknown) => (needed ? "user-approval" : undefined);
+    const decide = this.#hook(
+      toolName,
+      typeof needs === "function"
+        ? async (...args: Parameters<typeof needs>) => statusOf(await needs.apply(tool, args))
+        : statusOf(needs),
+    );
+    const execute: Hook<unknown> = (input, context) =>
+      conversation.within(async () => {
+        const { name, question } = this.#take({ toolName, toolCallId: context.toolCallId, input });
+        if (question) {
+          const asked = unpack(question.input);
+          if (digest(asked) !== digest(input)) input = asked;
+          await approve(conversation, name, toolName, asked, question.status.reason);
+        }
+        return recordCall(conversation, "tool", name, options, async (_, abortSignal) => {
+          let result = tool.execute!(input, { ...context, abortSignal });
+          if (Symbol.asyncIterator in Object(result)) {
+            const outputs = result as AsyncIterable<unknown>;
+            result = undefined;
+            for await (const output of outputs) result = output;
+          }
+          return result;
+        });
+      });
+    const needsApproval: Hook<unknown> = async (...args) =>
+      (await decide(...args)).type === "user-approval";
+    // A tool may be an instance of a class.
+    return Object.setPrototypeOf({ ...tool, execute, needsApproval }, tool) as Tool;
+  }
+
+  #decide(call: Call, policy: unknown, ...args: unknown[]): Promise<Decision["status"]> {
+    const { conversation } = this;
+    const { run, turn, options } = conversation;
+    const name = this.#name(call);
+    const evaluate = async (): Promise<Decision> => {
+      const given = (
+        typeof policy === "function" ? await Reflect.apply(policy, undefined, args) : policy
+      ) as ToolApprovalStatus;
+      const status = typeof given === "object" ? given : { type: given ?? "not-applicable" };
+      return status.type === "user-approval" ? { status, input: pack(call.input) } : { status };
+    };
+    return conversation.within(async () => {
+      const none = { type: "not-applicable" };
+      // A policy that new code has added or removed does not change what was decided.
+      const decision =
+        conversation.entry(`${name}.policy`) || (policy && !conversation.entry(name))
+          ? await run.step(conversation.key(`${name}.policy`), evaluate)
+          : { status: none };
+      // Before the first model call, the caller's messages contain the person's answer.
+      const asks =
+        decision.status.type === "user-approval" &&
+        turn > 0 &&
+        options.approvalOptions !== false &&
+        this.given.tools?.[call.toolName]?.execute;
+      this.#pending.push({ ...call, name, turn, question: asks ? decision : undefined });
+      return asks ? none : decision.status;
+    });
+  }
+
+  /** Some providers give several calls the same id. */
+  #name({ toolName, toolCallId }: Call): string {
+    for (let count = 0; ; count++) {
+      const name = `${toolName}-${this.conversation.turn}.${digest([toolCallId, count], 5)}`;
+      if (this.#names.has(name)) continue;
+      this.#names.add(name);
+      return name;
+    }
+  }
+
+  #take({ toolName, toolCallId, input }: Call) {
+    const { run, turn } = this.conversation;
+    const index = this.#pending.findIndex(
+      (each) =>
+        each.turn === turn &&
+        each.toolName === toolName &&
+        each.toolCallId === toolCallId &&
+        Object.is(each.input, input),
+    );
+    if (index >= 0) return this.#pending.splice(index, 1)[0]!;
+    throw run.live.fail(
+      new FinalFailure(
+        `tool '${toolName}' was called without a check of its approval policy. Let the model call it directly`,
+      ),
+    );
+  }
+}

@@ -1,0 +1,418 @@
+import assert from "node:assert/strict";
+import { randomBytes, randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import * as ai from "ai";
+import { App, type Handle } from "caxton-sdk";
+import { testServer } from "caxton-sdk/testing";
+import { currentCall, durable } from "caxton-sdk/vercel-ai";
+import { z } from "zod";
+import { action, httpError, loop, scripted } from "./scripted-ai.js";
+import { cases, gate, replay, untilSuspended } from "./serving.js";
+import { until } from "./until.js";
+
+const generate = durable(ai.generateText);
+const stream = durable(ai.streamText);
+const never = () => new Promise(() => undefined);
+const io = () => readFile("package.json");
+const timedOut = () => Promise.reject(new DOMException("late", "TimeoutError"));
+
+async function output(handle: Handle) {
+  let all = "";
+  for await (const { text, replaces } of handle.follow()) all = replaces ? text : all + text;
+  return all;
+}
+
+async function questions(handle: Handle, count: number) {
+  const keys = async () => (await handle.history()).filter(({ kind }) => kind === "question");
+  await until(async () => (await keys()).length === count);
+  const asked = await Promise.all((await keys()).map(({ key }) => handle.question(key)));
+  return asked.sort((a, b) => a.text.localeCompare(b.text));
+}
+
+test("outside a run nothing changes, and bad options are rejected", async () => {
+  assert.equal((await generate({ model: scripted(), prompt: "hi" })).text, "hi");
+  assert.throws(() => durable(ai.embed), /run\.effect/);
+  assert.throws(() => durable(durable(new ai.ToolLoopAgent({ model: scripted() }))), /already/);
+  assert.throws(() => durable(ai.generateText, { toolOptions: { tries: 0 } }), /tries/);
+  assert.throws(() => durable(ai.generateText, { charge: [] } as object), /charge/);
+});
+
+cases(0, {
+  async "approvals delay neither each other nor other tools, and unwinding stays hidden"({
+    submit,
+    server,
+  }) {
+    const done: number[] = [];
+    const seen: string[] = [];
+    const work = action(({ n }) => (done.push(n), "ok"));
+    const model = scripted(["pay", "pay", "work"]);
+    let checks = 0;
+    const handle = await submit(
+      () =>
+        stream({
+          ...loop,
+          model,
+          tools: { work, pay: work },
+          toolApproval: {
+            pay: () => (++checks > 2 ? "approved" : { type: "user-approval", reason: "Big." }),
+          },
+          onToolExecutionEnd: ({ toolOutput }) => void seen.push(JSON.stringify(toolOutput)),
+        }).text,
+    );
+    const [first, second] = await questions(handle, 2);
+    assert.equal(second!.text, 'Allow pay({"n":1})? Big.');
+    await untilSuspended(server, handle);
+    await handle.answer(second!, true);
+    await until(() => done.length === 2);
+    await handle.answer(first!, false, { note: "Too much." });
+    assert.equal(await output(handle), "go text:ok,text:ok,execution-denied:Too much.");
+    assert.deepEqual([done, checks, model.doStreamCalls.length], [[2, 1], 2, 2]);
+    assert.doesNotMatch(seen.join(), /HandlerExit/);
+  },
+
+  async "a tool gets the input that was approved"({ submit, server }) {
+    const inputSchema = z.object({ n: z.number().transform(() => randomUUID()) });
+    const pay = action(({ n }) => n, { inputSchema, needsApproval: true });
+    const handle = await submit(
+      async () => (await generate({ ...loop, model: scripted(["pay"]), tools: { pay } })).text,
+    );
+    const question = await handle.question();
+    await untilSuspended(server, handle);
+    await handle.answer(question, true);
+    assert(question.permits.includes(String(await handle.result()).slice(5)));
+  },
+
+  async "agents that start in another order keep their answers"({ call }) {
+    const model = scripted();
+    const writer = durable(new ai.ToolLoopAgent({ model }));
+    const letters = await call(async (run) => {
+      const texts = await Promise.all(
+        ["ann", "bob"].map(async (prompt, index) => {
+          if (index === run.attempt - 1) await io();
+          return (await writer.generate({ prompt })).text;
+        }),
+      );
+      replay(run);
+      return texts;
+    });
+    assert.deepEqual([letters, model.doGenerateCalls.length], [["ann", "bob"], 2]);
+  },
+
+  async "an edited prompt, prepareStep's model and structured output replay"({ call }) {
+    const model = scripted();
+    const ids = new Set();
+    const result = await call(async (run) => {
+      const { output, response, usage } = await generate({
+        model: scripted([], never),
+        prepareStep: () => ({ model }),
+        prompt: `{"n":${run.attempt}}`,
+        output: ai.Output.object({ schema: z.object({ n: z.number() }) }),
+      });
+      ids.add(response.id + response.timestamp.getTime());
+      replay(run);
+      return [output.n, usage.totalTokens];
+    });
+    assert.deepEqual([result, model.doGenerateCalls.length, ids.size], [[1, 10], 1, 1]);
+  },
+
+  async "tool results keep their types, also above 1 MiB"({ call }) {
+    const value = [new Date(5), new Map([[1n, undefined]]), { $caxton: "parts" }, NaN, null];
+    const image = new Uint8Array(randomBytes(900_000));
+    let count = 0;
+    const read = action(() => (count++, { value, image }), {
+      toModelOutput: () => ({ type: "text", value: "" }),
+    });
+    await call(async (run) => {
+      const { toolResults } = await generate({
+        ...loop,
+        model: scripted(["read"]),
+        tools: { read },
+      });
+      assert.deepEqual(toolResults[0]!.output, { value, image });
+      replay(run);
+    }, 2);
+    assert.equal(count, 1);
+  },
+
+  async "the model sees a tool's errors as it does without Caxton"({ call }) {
+    const errors = [new RangeError("x".repeat(5000)), "text", { code: 7 }, httpError(502)];
+    let count = 0;
+    const tools = {
+      fail: action(({ n }) => {
+        count++;
+        throw errors[n] as Error;
+      }),
+      slow: action(timedOut),
+    };
+    const model = scripted([...errors.map(() => "fail"), "slow"]);
+    const ask = async () => (await generate({ ...loop, model, tools })).text;
+    assert.equal(await call((run) => ask().finally(() => replay(run))), await ask());
+    assert.equal(count, 2 * errors.length);
+  },
+
+  async "an operator's note is the result of a held call"({ submit }) {
+    const pay = action(timedOut, { metadata: { caxton: { holdFor: "support" } } });
+    const held = durable(ai.streamText, { modelOptions: { holdFor: "support" } });
+    for (const [ask, expected] of [
+      [() => stream({ ...loop, model: scripted(["pay"]), tools: { pay } }).text, "go text:paid"],
+      [() => held({ ...loop, model: scripted([], timedOut) }).text, "paid"],
+    ] as const) {
+      const handle = await submit(ask);
+      await handle.answer(await handle.question(), "done", { note: "paid" });
+      assert.equal(await output(handle), expected);
+      assert.match(String(await handle.result()), /paid$/);
+    }
+  },
+
+  async "a model's timeouts use up its tries and can be caught"({ call }) {
+    const quick = durable(ai.generateText, { modelOptions: { timeout: 20, backoff: 0 } });
+    for (const model of [scripted([], never), scripted([], timedOut)]) {
+      const name = await call((run) =>
+        quick({ ...loop, model, maxRetries: 1 }).catch((error: Error) => (replay(run), error.name)),
+      );
+      assert.deepEqual([name, model.doGenerateCalls.length], ["TimeoutError", 2]);
+    }
+  },
+
+  async "Retry-After and budgets are durable waits, and usage is charged once"({ submit, server }) {
+    let count = 0;
+    const model = scripted(
+      [],
+      () => count++ || Promise.reject(httpError(429, { "retry-after": "600" })),
+    );
+    const units = ["tokens", "cents"];
+    const metered = durable(ai.streamText, {
+      charges: () => units.map((unit) => ({ budget: "ai", unit, amount: 100 })),
+      units: { cents: ({ usage }) => usage.outputTokens.total! / 2 },
+    });
+    const handle = await submit(
+      async (run) => (await metered({ ...loop, model }).text, replay(run)),
+    );
+    await untilSuspended(server, handle);
+    for (const unit of units)
+      await server.http("budgets/put", { limit: { key: "ai", unit, amount: 500 } });
+    await until(() => count);
+    await server.advance("9m");
+    assert.equal(count, 1);
+    await server.advance("2m");
+    await handle.result();
+    assert.match(JSON.stringify(await server.http("budgets/list")), /"spent":"2".*"spent":"10"/);
+  },
+
+  async "an abort stops a replay at the same point"({ call }) {
+    const model = scripted(["stop"]);
+    const name = await call((run) => {
+      const controller = new AbortController();
+      const tools = { stop: action(() => controller.abort()) };
+      return generate({ ...loop, model, tools, abortSignal: controller.signal }).catch(
+        (error: Error) => (replay(run), error.name),
+      );
+    });
+    assert.deepEqual([name, model.doGenerateCalls.length], ["AbortError", 1]);
+  },
+
+  async "what cannot be replayed fails before it is paid for"({ call }) {
+    const settings = { ...loop, model: scripted() };
+    await assert.rejects(
+      call(() => ai.generateText(settings).catch(() => "")),
+      /durable\(\)/,
+    );
+    await assert.rejects(
+      call(() => ai.streamText(settings).text),
+      /durable\(\)/,
+    );
+    await assert.rejects(
+      call(() => generate({ ...settings, timeout: 5 })),
+      /modelOptions/,
+    );
+    await assert.rejects(
+      call(() => stream({ ...settings, experimental_transform: ai.smoothStream() })),
+      /says/,
+    );
+    assert.deepEqual([settings.model.doGenerateCalls, settings.model.doStreamCalls], [[], []]);
+    await call((run) => run.effect("own", async () => (await ai.generateText(settings)).text));
+  },
+
+  async "long: a resume repeats only the model call that failed"({ submit }) {
+    for (const ask of [generate, stream]) {
+      let [broken, count] = [true, 0];
+      const model = scripted(
+        ["fail"],
+        ({ prompt }) => broken && prompt[1] && Promise.reject(httpError(401)),
+      );
+      const tools = { fail: action(() => Promise.reject(new Error(`no ${++count}`))) };
+      const handle = await submit(async () => {
+        const result = await ask({ ...loop, model, tools });
+        if ("fullStream" in result)
+          for await (const part of result.fullStream) if (part.type === "error") throw part.error;
+        return result.text;
+      }, 2);
+      await assert.rejects(handle.result(), /AI_APICallError: scripted/);
+      broken = false;
+      await handle.resume();
+      assert.equal(await handle.result(), "error-text:Error: no 1");
+    }
+  },
+
+  async "long: a stream that failed at its start can be resumed"({ submit }) {
+    let broken = true;
+    const model = scripted([], () => broken && Promise.reject(httpError(401)));
+    const handle = await submit(() => stream({ ...loop, model }).text, 1);
+    await assert.rejects(handle.result());
+    broken = false;
+    await handle.resume();
+    assert.equal(await handle.result(), "go ");
+  },
+
+  async "long: text is live, and a broken stream is taken back"({ submit }) {
+    const model = scripted();
+    const { doStream } = model;
+    const heard = gate();
+    model.doStream = () => {
+      model.doStream = doStream;
+      const draft = new ReadableStream({
+        async start(controller) {
+          controller.enqueue({ type: "text-delta", id: "t", delta: "draft" });
+          await heard.opened;
+          controller.enqueue({ type: "error", error: httpError(500) });
+        },
+      });
+      return Promise.resolve({ stream: draft });
+    };
+    const agent = durable(new ai.ToolLoopAgent({ model }));
+    const handle = await submit(async () => (await agent.stream({ prompt: "final" })).text);
+    for await (const { text } of handle.follow()) if (text === "draft") heard.open();
+    assert.deepEqual([await output(handle), await handle.result()], ["final", "final"]);
+  },
+
+  async "long: five levels of sub-agents wait for an approval without starting again"({
+    submit,
+    server,
+  }) {
+    let starts = 0;
+    const level = async (depth: number): Promise<string> => {
+      starts++;
+      const delegate = action(() => (depth ? level(depth - 1) : "paid"), { needsApproval: !depth });
+      return stream({ ...loop, model: scripted(["delegate"]), tools: { delegate } }).text;
+    };
+    const handle = await submit(() => level(5));
+    const question = await handle.question();
+    await untilSuspended(server, handle);
+    await handle.answer(question, true);
+    assert.deepEqual([await output(handle), starts], [`go ${"text:".repeat(6)}paid`, 6]);
+  },
+
+  async "long: a prompt that cannot be matched is not paid for again"({ call }) {
+    const model = scripted();
+    const result = call(async (run) => {
+      await run.step("outer", async () => {
+        await generate({ model, prompt: randomUUID() });
+        replay(run);
+      });
+    });
+    await assert.rejects(result, /another prompt/);
+    assert.equal(model.doGenerateCalls.length, 1);
+  },
+
+  async "long: an agent that had not started does not take its sibling's record"({ call }) {
+    const model = scripted();
+    const ids = await call(async (run) => {
+      const ask = async (instructions: string) => (
+        await io(),
+        (await generate({ ...loop, model, instructions })).response.id
+      );
+      const german = run.attempt > 1 && ask("German");
+      const french = await io().then(() => ask("French"));
+      assert.equal(await run.step("seen", () => french), french);
+      replay(run);
+      return [await german, french];
+    }, 2);
+    assert.deepEqual([new Set(ids as string[]).size, model.doGenerateCalls.length], [2, 2]);
+  },
+
+  async "long: instructions may change after unrecorded I/O"({ call }) {
+    const model = scripted(["work"]);
+    await call(async (run) => {
+      await io();
+      await generate({
+        ...loop,
+        model,
+        tools: { work: action(() => 1) },
+        instructions: randomUUID(),
+      });
+      await generate({ model, prompt: randomUUID() });
+      assert.equal(run.attempt, 3);
+    });
+    assert.equal(model.doGenerateCalls.length, 3);
+  },
+
+  async "long: the caller can handle approvals, smooth a stream and generate objects"({ call }) {
+    let paid = 0;
+    const model = scripted(["pay"]);
+    const json = { model: scripted(), prompt: '{"n":1}', schema: z.object({ n: z.number() }) };
+    const settings = {
+      model,
+      tools: { pay: action(() => `paid ${++paid} time`, { needsApproval: true }) },
+    };
+    const result = await call(async (run) => {
+      const first = await durable(ai.generateText, { approvalOptions: false })({
+        ...settings,
+        ...loop,
+      });
+      const { approvalId } = first.content.find((part) => part.type === "tool-approval-request")!;
+      const text = await durable(ai.streamText, { says: true })({
+        ...settings,
+        experimental_transform: ai.smoothStream(),
+        messages: [
+          ...first.responseMessages,
+          {
+            role: "tool",
+            content: [{ type: "tool-approval-response", approvalId, approved: true }],
+          },
+        ],
+      }).text;
+      const objects: unknown[] = [(await durable(ai.generateObject)(json)).object];
+      for await (const each of durable(ai.streamObject)(json).partialObjectStream)
+        objects[1] = each;
+      replay(run);
+      return [text, ...objects];
+    });
+    assert.deepEqual(result, ["text:paid 1 time", { n: 1 }, { n: 1 }]);
+    assert.deepEqual([json.model.doGenerateCalls.length, json.model.doStreamCalls.length], [1, 1]);
+  },
+
+  async "long: an outage after an interruption is not reported as the tool's failure"({ server }) {
+    const keys: string[] = [];
+    const pay = action(() => {
+      const count = keys.push(currentCall()!.idempotencyKey);
+      return count === 1 ? never() : count === 2 ? Promise.reject(httpError(503)) : "paid";
+    });
+    const app = new App();
+    const task = app.task(
+      "interrupted",
+      async () => (await generate({ ...loop, model: scripted(["pay"]), tools: { pay } })).text,
+    );
+    const worker = await server.serve(app, { grace: 0 });
+    const handle = await task.submit();
+    await until(() => keys.length);
+    await worker.stop();
+    await server.serve(app);
+    assert.deepEqual([await handle.result(), new Set(keys).size], ["text:paid", 1]);
+  },
+});
+
+test("concurrent agents pass server.check", { skip: !process.env.CAXTON_LONG_TESTS }, async (t) => {
+  const keys = new Set();
+  const pay = action(() => (keys.add(currentCall()!.idempotencyKey), "paid"));
+  const ask = async (tool: typeof pay) =>
+    (await generate({ ...loop, model: scripted(["tool"]), tools: { tool } })).text;
+  const task = new App().task("both", () => Promise.all([ask(pay), ask(action(() => ask(pay)))]));
+  await (
+    await testServer(t)
+  ).check(task, undefined, {
+    setup: () => keys.clear(),
+    invariant: (result) =>
+      assert.deepEqual([result, keys.size], [["text:paid", "text:text:paid"], 2]),
+  });
+});
