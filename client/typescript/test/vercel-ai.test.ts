@@ -382,11 +382,11 @@ cases(0, {
     assert.deepEqual([json.model.doGenerateCalls.length, json.model.doStreamCalls.length], [1, 1]);
   },
 
-  async "long: an outage after an interruption is not reported as the tool's failure"({ server }) {
+  async "long: an error after an interruption is not reported as the tool's failure"({ server }) {
     const keys: string[] = [];
     const pay = action(() => {
       const count = keys.push(currentCall()!.idempotencyKey);
-      return count === 1 ? never() : count === 2 ? Promise.reject(httpError(503)) : "paid";
+      return count === 1 ? never() : count === 2 ? Promise.reject(httpError(409)) : "paid";
     });
     const app = new App();
     const task = app.task(

@@ -56,8 +56,8 @@ export async function recordCall(
     const verdict = classify(error);
     if (held && verdict.kind >= Kind.SUSPECT) return false;
     if (signal?.aborted || error instanceof FinalFailure) return true;
-    // An outage does not show that the interrupted try failed, and the model would call again.
-    if (interrupted && !held && verdict.transient) return false;
+    // This error does not show that the interrupted try failed, and the model would call again.
+    if (interrupted && !held) return false;
     const tries =
       options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
     return number - forgiven >= tries || (retryIf !== undefined && !retryIf(error));
