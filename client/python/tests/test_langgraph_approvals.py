@@ -1,6 +1,7 @@
 import asyncio
 import itertools
 import json
+from datetime import datetime
 from functools import partial
 from typing import Literal
 
@@ -46,7 +47,7 @@ def test_approve_edit_and_reject(app, mode):
     served = serve_graph(app, agent, name="g", stream="text", attempts=1)
     answers = {
         "ann": [("approve", "")],
-        "bob": [("edit", "less"), ("edit", '{"cents": 5}')],
+        "bob": [("edit", '{"cent": 5}'), ("edit", '{"cents": 5}')],
         "eve": [("reject", "A fraud.")],
     }
     with app.worker(cached_runs=0):
@@ -58,7 +59,7 @@ def test_approve_edit_and_reject(app, mode):
         assert "A fraud." in str(handle.result_sync()) or mode == "deep"
     assert sorted(paid) == [("ann", 9), ("bob", 5)]
     assert min(texts).startswith('Allow pay({"to": "ann", "cents": 9})?')
-    assert max(texts).startswith("The last answer was invalid: edit needs a JSON object")
+    assert max(texts).startswith("The last answer was invalid: the call has no 'cent'")
     assert "".join(map(str, handle.follow_sync())) == "Let me see. All done."
 
 
@@ -172,3 +173,33 @@ def test_a_fork_asks_again_and_leaves_the_thread_alone(app):
             assert handle.result_sync() == {"items": [*before, True]}
             answer(fork := handle.fork_sync(question.key), "no")
             assert fork.result_sync() == {"items": [*before, False]}
+
+
+def test_a_shrinking_work_list_with_timestamps_asks_once_for_each_item(app):
+    due = list("abcde")
+
+    def node(_):
+        for item in list(due):
+            interrupt([item, datetime.now()])
+            due.remove(item)
+
+    served = serve_graph(app, parallel(a=node).compile(), name="g")
+    with app.worker():
+        handle = served.submit_sync({"items": []})
+        assert [answer(handle, "yes").text[2] for _ in range(5)] == list("abcde")
+        handle.result_sync()
+
+
+def test_a_rejected_review_is_false(app):
+    async def decide(run, interrupt):
+        return {
+            "decisions": [{"type": "approve" if await ask_person(run, interrupt) else "reject"}]
+        }
+
+    paid, middleware = [], HumanInTheLoopMiddleware({"pay": True})
+    agent = create_agent(ScriptedChat(), [paying(paid)], middleware=[middleware])
+    served = serve_graph(app, agent, name="g", on_interrupt=decide)
+    with app.worker():
+        answer(handle := served.submit_sync(calling(("pay", {"to": "a", "cents": 9}))), "reject")
+        handle.result_sync()
+    assert paid == []

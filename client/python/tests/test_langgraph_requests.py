@@ -67,7 +67,7 @@ def test_each_run_has_its_own_configuration(app):
         assert served.call_sync(input) == {"items": ["s", "eu", "u"]}
         for wrong, problem in [
             ({"config": {"configurable": {"thread_id": "x"}}}, "ordering key"),
-            ({"config": {"recursion": 1}}, "recursion"),
+            ({"config": {"tags": [], "recursion": 1}}, "recursion"),
             ({"config": {"stream": "tokens"}}, "stream is 'tokens'"),
             ({"context": {"usr": "u"}}, "usr"),
         ]:

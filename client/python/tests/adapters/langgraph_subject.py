@@ -7,7 +7,7 @@ from langchain.agents.middleware import (
     wrap_model_call,
     wrap_tool_call,
 )
-from langchain_core.messages import AIMessage, AIMessageChunk, ToolMessage
+from langchain_core.messages import AIMessage, ToolMessage
 from langchain_openai import ChatOpenAI
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.types import Command
@@ -84,7 +84,7 @@ async def plain(request):
     mode = "messages" if request["stream"] else "custom"
     while True:
         async for chunk, _ in graph.astream(input, config, stream_mode=mode):
-            text += chunk.text if isinstance(chunk, AIMessageChunk) else ""
+            text += chunk.text if isinstance(chunk, AIMessage) else ""
         state = await graph.aget_state(config)
         if not state.interrupts:
             return result(state.values) | {"text": text}

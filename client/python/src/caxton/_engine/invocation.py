@@ -317,6 +317,11 @@ class Invocation:
                         raise self.fail(outdated) from None
                     if self._is_side_thread():
                         self.substitutions.began(operation)
+                elif kind in _ACTING_KINDS and scope.framework:
+                    try:
+                        scope.framework.check(operation)
+                    except FinalFailure as moved:
+                        raise self.fail(moved) from None
                 if scope.activity.detours:
                     scope.activity.detours.began(key)
                 if self.observer:

@@ -31,6 +31,9 @@ class Framework(Protocol):
     def is_working(self) -> bool:
         """Whether any of it does more than wait for the cluster."""
 
+    def check(self, operation: Operation) -> None:
+        """Raises FinalFailure if this effect or child must not begin."""
+
     def unseen_failure(self) -> int:
         """The outcome number of a failure to which the calling code cannot be reacting, or 0."""
 

@@ -10,9 +10,11 @@ from caxton.langgraph.interrupts import ask_person
 from caxton.langgraph.results import last_turn
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.langgraph.serving import serve_graph
+from caxton.langgraph.store import CaxtonStore
 
 __all__ = [
     "CaxtonSaver",
+    "CaxtonStore",
     "GraphEvent",
     "ask_person",
     "follow_events",

@@ -18,6 +18,13 @@ _HINTS = {
 _SYNONYMS = {"yes": "approve", "no": "reject"}
 
 
+class _Decisions(dict[str, Any]):
+    """Code may use `ask_person` as a condition, so a rejection must be false."""
+
+    def __bool__(self) -> bool:
+        return all(each["type"] == "approve" for each in self["decisions"])
+
+
 def is_review(value: Any, schema: Any) -> bool:
     if not isinstance(value, dict):
         return False
@@ -44,7 +51,7 @@ async def review(run: Run, value: Any, schema: Any, options: dict[str, Any]) -> 
         )
 
     calls = enumerate(value["action_requests"], 1)
-    return {"decisions": await asyncio.gather(*(decide(*each) for each in calls))}
+    return _Decisions(decisions=await asyncio.gather(*(decide(*each) for each in calls)))
 
 
 def _decisions(schema: Any) -> list[str]:
@@ -84,6 +91,10 @@ async def _decide(
 
 def _edited(call: Any, note: str) -> Any:
     try:
-        return call["args"] | json.loads(note)
+        edited = call["args"] | (changes := json.loads(note))
     except (ValueError, TypeError):
         raise ValueError("edit needs a JSON object of the changed arguments as the note") from None
+    # A misspelt name would be ignored, and leave the original value in force.
+    if (unknown := changes.keys() - call["args"].keys()) and edited != changes:
+        raise ValueError(f"the call has no '{min(unknown)}'. To add it, give all the arguments")
+    return edited

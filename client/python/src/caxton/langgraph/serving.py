@@ -58,7 +58,7 @@ def serve_graph(
         raise ValueError(
             "the graph has a checkpointer, so use CaxtonSaver(ttl=...), not thread_ttl"
         )
-    saver = graph.checkpointer or CaxtonSaver(app.client, name=name)
+    saver = graph.checkpointer or CaxtonSaver(app.client, name=name, ttl=thread_ttl)
     if not isinstance(saver, CaxtonSaver):
         raise ValueError("compile a served graph with a CaxtonSaver or without a checkpointer")
     for each in (graph, *(subgraph for _, subgraph in graph.get_subgraphs(recurse=True))):

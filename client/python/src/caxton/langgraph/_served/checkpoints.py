@@ -18,14 +18,17 @@ from langgraph.types import Interrupt
 from caxton._runtime import blocking
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import hooks
+from caxton.langgraph._served.calls import Calls, Notes
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.unanswered import close_tool_calls
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
 INVOCATION, _STEP = "caxton_invocation", "caxton_step"
+_NOTES = "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
 _EDITS = ("update", "fork")
+_STOPS = (hooks.INTERRUPT, hooks.ERROR)
 
 
 @dataclass
@@ -34,10 +37,22 @@ class Marks:
     thread: str
     invocation: str
     is_fork: bool
+    saver: CaxtonSaver
     # The interrupts at which tasks had stopped, by task id.
     interrupts: dict[str, list[Interrupt[Any]]] = field(default_factory=dict)
+    notes: dict[str, dict[int, Notes]] = field(default_factory=dict)
     # The channels that were changed while they were loaded, by namespace.
     repaired: dict[str, list[str]] = field(default_factory=dict)
+
+    def calls(self, task: hooks.Task) -> Calls:
+        """Its notes are pending writes of the node's checkpoint, which LangGraph ignores."""
+
+        async def save(number: int, notes: Notes) -> None:
+            if task.is_saved and task.thread == self.thread:
+                config: RunnableConfig = {"configurable": task.place()}
+                await self.saver.aput_writes(config, [(_NOTES, notes)], f"{task.id}+{number}")
+
+        return Calls(self.notes.pop(task.id, {}), save)
 
     def owner(self, node: Node) -> str:
         return self.invocation + node.key[:12]
@@ -45,8 +60,16 @@ class Marks:
 
 async def last_metadata(saver: CaxtonSaver, config: RunnableConfig) -> dict[str, Any]:
     """Returns the metadata of the newest checkpoint that a graph has written."""
-    async for head, _ in saver._find(config):
+    async for head, writes in saver._find(config):
         if (metadata := saver._load(head.metadata)).get("source") not in _EDITS:
+            stopped = {each.task_id for each in writes if each.channel in _STOPS}
+            if (
+                _STEP in metadata
+                and stopped
+                and stopped <= {w.task_id for w in writes if w.position >= 0}
+            ):
+                # An edit with as_node has finished this step, so a next visit needs other keys.
+                metadata[_STEP] += 1
             return dict(metadata)
     return {}
 
@@ -75,8 +98,8 @@ class _MarkingSaver(CaxtonSaver):
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         found, marks = await super().aget_tuple(config), self._marks
         node, namespace = self._caller(config)
-        if node:
-            node.subgraph(namespace)
+        if node and node.parent:
+            await node.owner.calls.flush()
         # After loading an older checkpoint, LangGraph also looks at the newest one.
         if not node or not found or "" in node.first_steps:
             return found
@@ -88,6 +111,9 @@ class _MarkingSaver(CaxtonSaver):
             for task_id, channel, value in found.pending_writes or ():
                 if channel == hooks.INTERRUPT:
                     marks.interrupts[task_id] = list(value)
+                elif channel == _NOTES:
+                    owner, _, number = task_id.partition("+")
+                    marks.notes.setdefault(owner, {})[int(number)] = value
             return found
         if namespace and marks.is_fork:
             problem = "a fork cannot rewind a subgraph that has checkpointer=True"

@@ -3,7 +3,7 @@
 import asyncio
 import time
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
@@ -13,13 +13,16 @@ from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
 from caxton._engine.keys import KeySpace
 from caxton._engine.loop_hooks import own_executor
+from caxton._engine.scope import Operation
 from caxton._log import describe, log
 from caxton._runtime import is_blocking
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
+from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
 from caxton.langgraph._served.nodes import Node, current_node
+from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.timeline import Timeline
 
@@ -35,14 +38,15 @@ _WORKING_SECONDS, _WAITING_SECONDS = 3600, 30
 
 class Execution:
     def __init__(
-        self, marks: Marks, answers: Answers, timeline: Timeline, streams: Streams
+        self,
+        marks: Marks,
+        answers: Answers,
+        timeline: Timeline,
+        streams: Streams,
+        restarts: Restarts,
     ) -> None:
-        self._marks, self._answers, self._timeline, self._streams = (
-            marks,
-            answers,
-            timeline,
-            streams,
-        )
+        self._marks, self._answers, self._timeline = marks, answers, timeline
+        self._streams, self._restarts = streams, restarts
         self._live, self._root = marks.run._live, Node()
         # The operations whose failures have ended a node, and have not reached its parent yet.
         self._fatal: frozenset[str] = frozenset()
@@ -79,29 +83,82 @@ class Execution:
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any:
         if (node := current_node.get()).is_foreign:
             return plain(value, response_schema=response_schema)
-        return self._answers.take(node, self._timeline.visit(node), value, response_schema)
+        node.owner.calls.keep_failures()
+        return self._answers.take(node, self._timeline.visit(node.owner), value, response_schema)
+
+    def check(self, operation: Operation) -> None:
+        if (node := current_node.get(None)) and node.parent:
+            self._restarts.check(node, operation)
+
+    def number(self, kind: str, name: object, input: Any) -> int:
+        return self._claim(kind, name, input).number
+
+    def _claim(self, kind: str, name: object, input: Any) -> Slot:
+        try:
+            return current_node.get().claim(kind, name, input)
+        except FinalFailure as swapped:
+            raise self._live.fail(swapped) from None
 
     async def run(self, task: hooks.Task) -> Any:
         parent = current_node.get()
-        node, callers_round = parent.child(task, self._marks.thread), parent.round()
+        node = parent.child(task, self._marks.thread)
+        node.calls = self._marks.calls(task)
+        with self._running(parent, node):
+            try:
+                if task.is_call:
+                    await parent.owner.calls.flush()
+                    parent.owner.calls.raise_kept_failure(task.position[0])
+                return await self._run(node, task)
+            except GraphBubbleUp:
+                raise
+            except (Exception, HandlerExit) as error:
+                node.has_failed = True
+                if task.is_call and isinstance(error, Exception):
+                    parent.owner.calls.errors[task.position[0]] = error
+                handled = task.is_call or (task.has_error_handler and isinstance(error, Exception))
+                # LangGraph now cancels the other nodes, unless they have threads of their own.
+                if not handled and not is_blocking():
+                    keys = {error.key} if isinstance(error, OperationFailed) else set()
+                    self._fatal |= keys
+                    try:
+                        await self._let_finish(
+                            parent, f"'{task.name}' failed with {describe(error)}"
+                        )
+                    finally:
+                        self._fatal -= keys
+                raise
+
+    async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any:
+        parent, slot = (
+            current_node.get(),
+            self._claim("tool", [call["name"], call["args"]], call["id"]),
+        )
+        node, calls = parent.tool(slot, call), parent.owner.calls
+        parent.tool_count += 1
+        if (key := f"tool/{node.key}/{slot.input}") in calls.notes:
+            return calls.notes[key]
+        with self._running(parent, node):
+            if slot.place:
+                await calls.flush()
+            result = await execute()
+            await self._store_output(node)
+            # The result of a sole tool is saved with its node, and may be retried with it.
+            if parent.tool_count > 1 or is_blocking():
+                calls.note(key, result)
+            if len(parent.children) > 1:
+                await calls.flush()
+            return result
+
+    @contextmanager
+    def _running(self, parent: Node, node: Node) -> Iterator[None]:
+        callers_round = parent.round()
         parent.children.add(node)
         own, pool = current_node.set(node), own_executor.set(self._pools[len(node.path)])
         try:
-            return await self._run(node, task)
+            yield
         except GraphInterrupt as stop:
             if not node.is_foreign:
                 callers_round.raised.update((each.id, each) for each in stop.args[0])
-            raise
-        except (Exception, HandlerExit) as error:
-            node.has_failed = not isinstance(error, GraphBubbleUp)
-            # LangGraph now cancels the other nodes, unless they have threads or a caller to tell.
-            if node.has_failed and not task.is_call and not is_blocking():
-                keys = {error.key} if isinstance(error, OperationFailed) else set()
-                self._fatal |= keys
-                try:
-                    await self._let_finish(parent, f"'{task.name}' failed with {describe(error)}")
-                finally:
-                    self._fatal -= keys
             raise
         finally:
             own_executor.reset(pool)
@@ -125,17 +182,19 @@ class Execution:
         elif live.root.closed:
             live.check()
         result = await self._execute(node, task)
-        live.longest_call = max(live.longest_call, seconds := time.monotonic() - begun)
+        now = time.monotonic()
+        live.longest_call = max(live.longest_call, now - max(begun, live.root.waited_until))
         if not task.is_hidden and not node.is_foreign:
             self._streams.update(node, task)
-        live.output.finish(node.round())
-        # A later attempt skips a node whose writes were saved, so its output must be stored first.
-        said = live.output.written
-        if not task.is_hidden and not node.is_foreign:
-            await self._timeline.record(node, task, seconds)
-        if said:
-            await said.wait_or(live.scheduler.closed)
+            await self._timeline.record(node, task, now - begun)
+        await self._store_output(node)
         return result
+
+    async def _store_output(self, node: Node) -> None:
+        """A later attempt skips a node whose result was saved, so this must come first."""
+        self._live.output.finish(node.round())
+        if written := self._live.output.written:
+            await written.wait_or(self._live.scheduler.closed)
 
     async def _execute(self, node: Node, task: hooks.Task) -> Any:
         try:
@@ -145,19 +204,26 @@ class Execution:
                 raise
             if not stop.args[0]:
                 raise self._live.fail(FinalFailure(BREAKPOINTS)) from None
-            await self._let_tools_finish(node)
+            await self._let_calls_finish(node)
+            await node.calls.flush()
             raised = {each.id: each for each in stop.args[0]} | node.round().raised
             raise GraphInterrupt(tuple(raised.values())) from None
-        except Exception:
-            await self._let_tools_finish(node)
+        except (Exception, HandlerExit) as error:
+            if node.tool_count:
+                await self._let_calls_finish(node)
+            node.calls.release_failures(error)
+            if not self._live.root.closed:
+                await node.calls.flush()
             raise
 
-    async def _let_tools_finish(self, node: Node) -> None:
-        """A ToolNode raises the first exception while its other tools still run."""
+    async def _let_calls_finish(self, node: Node) -> None:
+        """`gather` raises the first exception while the other calls still run."""
         pause = _POLL_SECONDS
-        while node.tool_count and not is_blocking() and not self._live.ended.done:
+        while (node.tool_count or node.calls.slots) and not (
+            is_blocking() or self._live.root.closed
+        ):
             await asyncio.sleep(pause)
-            if not node.has_running_tools():
+            if not node.children and (self._live.ended.done or not node.has_running_calls()):
                 return
             pause = min(1, 1.2 * pause)
 

@@ -4,9 +4,11 @@ LangGraph has no extension point around the nodes of dynamic subgraphs, or insid
 Outside a served graph, the wrappers only pass the call on.
 """
 
+import asyncio
 from collections.abc import Awaitable, Callable, Sequence
+from concurrent.futures import Future
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, partial
 from importlib import import_module
 from importlib.metadata import version
@@ -21,7 +23,7 @@ from langgraph.types import interrupt
 from caxton._runtime import blocking
 
 INTERRUPT, RETURN, ERROR = "__interrupt__", "__return__", "__error__"
-_RUNTIME = "__pregel_runtime"
+_RUNTIME, _CALL, _SCRATCHPAD = "__pregel_runtime", "__pregel_call", "__pregel_scratchpad"
 
 
 @dataclass
@@ -36,17 +38,27 @@ class Task:
     namespace: str
     checkpoint_id: str
     step: int
-    # Its number among the Sends of its step, or among the calls of its parent.
-    index: int | None
+    # The indexes of its Send and the node whose error it handles, or the number of its call.
+    position: list[Any]
+    has_error_handler: bool
     is_call: bool
     is_hidden: bool
     is_saved: bool
     # Takes the writer of custom events, and includes the tries of a RetryPolicy.
     execute: Callable[[Callable[[Any], None]], Awaitable[Any]]
 
+    def place(self) -> dict[str, str]:
+        return {
+            "thread_id": self.thread,
+            "checkpoint_ns": self.namespace,
+            "checkpoint_id": self.checkpoint_id,
+        }
+
 
 class Host(Protocol):
     async def run(self, task: Task) -> Any: ...
+    async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any: ...
+    def number(self, kind: str, name: object, input: Any) -> int: ...
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
 
 
@@ -57,7 +69,16 @@ host: ContextVar[Host | None] = ContextVar("caxton_graph", default=None)
 def install() -> None:
     try:
         runner: Any = import_module("langgraph.pregel._runner")
-        run_async, run_sync = runner.arun_with_retry, runner.run_with_retry
+        tools: Any = import_module("langgraph.prebuilt").ToolNode
+        loop: Any = import_module("langgraph.pregel._loop").PregelLoop
+        hooks: list[tuple[Any, str, Any]] = [
+            (runner, "arun_with_retry", _run),
+            (runner, "run_with_retry", _on_thread(_run)),
+            (tools, "_arun_one", _run_tool),
+            (tools, "_run_one", _on_thread(_run_tool)),
+            (loop, "__init__", _start_graph),
+        ]
+        wrappers = [(owner, name, _wrap(getattr(owner, name), hook)) for owner, name, hook in hooks]
         plain: Any = interrupt
         if plain.__kwdefaults__.keys() != {"response_schema"}:
             raise AttributeError("interrupt has other parameters")
@@ -67,16 +88,49 @@ def install() -> None:
             "Upgrade caxton-sdk, or install 'langgraph~=1.3.6'"
         ) from error
 
-    async def on_thread(*args: Any, **options: Any) -> Any:
-        return run_sync(*args, **options)
-
-    def hooked_sync(*args: Any, **options: Any) -> Any:
-        return (blocking(partial(_run, on_thread)) if host.get() else run_sync)(*args, **options)
-
-    runner.arun_with_retry, runner.run_with_retry = partial(_run, run_async), hooked_sync
+    for owner, name, wrapper in wrappers:
+        setattr(owner, name, wrapper)
     # Programs have already imported `interrupt` by name, so the function object itself must change.
     hook = partial(_interrupt, FunctionType(plain.__code__, plain.__globals__))
     plain.__kwdefaults__["_hook"], plain.__code__ = hook, _forward.__code__
+
+
+def _wrap(plain: Callable[..., Any], hook: Callable[..., Any]) -> Callable[..., Any]:
+    def wrapper(*args: Any, **options: Any) -> Any:
+        served = host.get()
+        return hook(served, plain, *args, **options) if served else plain(*args, **options)
+
+    return wrapper
+
+
+def _on_thread(hook: Callable[..., Awaitable[Any]]) -> Callable[..., Any]:
+    async def call(served: Host, plain: Callable[..., Any], *args: Any, **options: Any) -> Any:
+        async def awaitable(*args: Any, **options: Any) -> Any:
+            return plain(*args, **options)
+
+        return await hook(served, awaitable, *args, **options)
+
+    return blocking(call)
+
+
+async def _run_tool(
+    served: Host, plain: Callable[..., Any], node: Any, call: Any, *args: Any
+) -> Any:
+    return await served.run_tool(call, lambda: plain(node, call, *args))
+
+
+def _start_graph(
+    served: Host, plain: Any, loop: Any, input: Any, *, config: Any, **options: Any
+) -> None:
+    if scratchpad := config["configurable"].get(_SCRATCHPAD):
+        number = served.number("graph", None, [sorted(options["nodes"]), input])
+        changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
+        config = {**config, "configurable": config["configurable"] | changes}
+    plain(loop, input, config=config, **options)
+    if not options["checkpointer"]:
+        # With durability="sync", LangGraph waits for this even if it saves nothing.
+        loop._put_checkpoint_fut = asyncio.Future() if hasattr(loop, "__aenter__") else Future()
+        loop._put_checkpoint_fut.set_result(None)
 
 
 def _forward(value: Any, *, response_schema: Any, _hook: Any) -> Any:
@@ -90,18 +144,33 @@ def _interrupt(plain: Callable[..., Any], value: Any, schema: Any) -> Any:
     )
 
 
-async def _run(plain: Callable[..., Any], task: Any, *args: Any, **options: Any) -> Any:
-    if not (served := host.get()):
-        return await plain(task, *args, **options)
+async def _run(
+    served: Host, plain: Callable[..., Any], task: Any, *args: Any, **options: Any
+) -> Any:
     configurable, is_call = task.config["configurable"], task.path[-1] is True
     runtime = configurable[_RUNTIME]
+    plain_call = options["configurable"][_CALL]
+    schedule = plain_call.keywords["schedule_task"]
+    # A task inherits the numbered scheduler of its own call.
+    schedule = schedule.args[0] if isinstance(schedule, partial) else schedule
+    loop = schedule.__self__
+    node = None if is_call else loop.nodes.get(task.name)
+
+    def call(function: Any, input: Any, **options: Any) -> Any:
+        number = served.number("task", getattr(function, "__name__", ""), input)
+        numbered = partial(_schedule, schedule, number)
+        return plain_call(function, input, schedule_task=numbered, **options)
 
     async def execute(writer: Callable[[Any], None]) -> Any:
         def write(value: Any) -> None:
             writer(value)
             runtime.stream_writer(value)
 
-        changes = {**options.pop("configurable"), _RUNTIME: runtime.override(stream_writer=write)}
+        changes = {
+            **options.pop("configurable"),
+            _CALL: call,
+            _RUNTIME: runtime.override(stream_writer=write),
+        }
         return await plain(task, *args, configurable=changes, **options)
 
     return await served.run(
@@ -114,13 +183,22 @@ async def _run(plain: Callable[..., Any], task: Any, *args: Any, **options: Any)
             namespace=configurable["checkpoint_ns"].rpartition("|")[0],
             checkpoint_id=runtime.execution_info.checkpoint_id,
             step=task.config["metadata"]["langgraph_step"],
-            index=next((each for each in task.path if type(each) is int), None),
+            position=[
+                each
+                for each in task.path
+                if type(each) is int or (not is_call and each in loop.nodes)
+            ],
+            has_error_handler=bool(node and node.error_handler_node),
             is_call=is_call,
             is_hidden=TAG_HIDDEN in (task.config.get("tags") or ()),
-            is_saved=bool(configurable.get("__pregel_checkpointer")),
+            is_saved=bool(loop.checkpointer),
             execute=execute,
         )
     )
+
+
+def _schedule(plain: Callable[..., Any], number: int, parent: Any, _: int, call: Any) -> Any:
+    return plain(parent, number, call)
 
 
 def subgraph_number(namespace: str) -> int:

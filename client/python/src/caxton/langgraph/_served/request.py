@@ -7,6 +7,7 @@ from langgraph.graph.state import CompiledStateGraph
 from langgraph.pregel import Pregel
 from pydantic import BaseModel, ConfigDict, Field, TypeAdapter, ValidationError
 
+from caxton._log import log
 from caxton.errors import FinalFailure
 
 _INPUT = "__input__"
@@ -50,7 +51,14 @@ def parse(graph: Pregel[Any, Any, Any, Any], input: Any, thread: str, stream: li
         fields, input = input, input.pop(_INPUT)
     elif isinstance(input, dict) and has_state and "__root__" not in graph.channels:
         names = {"config", "context"} - graph.channels.keys()
-        fields = {name: input.pop(name) for name in names & input.keys()}
+        for name in names & input.keys():
+            value = input[name]
+            if isinstance(value, dict) and (
+                name == "context" or not value or value.keys() & _Config.model_fields
+            ):
+                fields[name] = input.pop(name)
+            else:
+                log.warning("the graph ignores its input's '%s', which is not LangGraph's", name)
     if isinstance(input, dict) and input.keys() >= _COMMAND_FIELDS:
         raise FinalFailure(
             "a served graph does not take a Command. Resume it by answering its question, "

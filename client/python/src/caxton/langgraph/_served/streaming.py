@@ -2,13 +2,13 @@
 
 import asyncio
 import json
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
 from langchain_core.callbacks import BaseCallbackHandler
-from langchain_core.messages import BaseMessage
+from langchain_core.messages import AIMessage, BaseMessage
 from langchain_core.outputs import LLMResult
 from langgraph.constants import TAG_NOSTREAM
 from pydantic_core import to_json
@@ -45,6 +45,17 @@ class Streams(BaseCallbackHandler):
             self._live.output.write(space, _line("custom", node, value))
 
     def update(self, node: Node, task: hooks.Task) -> None:
+        if self._has_tokens_of(node) and not self._has_streamed(node) and not node.calls.slots:
+            # A node or a middleware has written these replies itself.
+            fields = (
+                task.input
+                if isinstance(task.input, dict)
+                else getattr(task.input, "__dict__", {0: task.input})
+            )
+            given = {each.id or id(each) for each in _replies(fields.values())}
+            for reply in _replies(value for _, value in hooks.state_writes(task.writes)):
+                if (reply.id or id(reply)) not in given and not task.is_call:
+                    self._write(_Response(node, node.round(), 0), reply)
         if "updates" in self._modes:
             writes = hooks.state_writes(task.writes)
             update: Any = dict(writes) or None
@@ -57,9 +68,7 @@ class Streams(BaseCallbackHandler):
         self, *_: Any, run_id: UUID, tags: Sequence[str] | None = None, **__: Any
     ) -> None:
         node = current_node.get(None)
-        if not node or not self.has_tokens or TAG_NOSTREAM in (tags or ()):
-            return
-        if "messages" in self._modes or not node.is_in_tool():
+        if node and self._has_tokens_of(node) and TAG_NOSTREAM not in (tags or ()):
             space = self._live.key_space()
             self._responses[run_id] = _Response(node, space, space.said)
 
@@ -69,7 +78,9 @@ class Streams(BaseCallbackHandler):
             self._write(response, chunk.message)
 
     def on_llm_end(self, response: LLMResult, *, run_id: UUID, **_: Any) -> None:
-        if (own := self._responses.pop(run_id, None)) and not own.has_chunks:
+        if own := self._responses.pop(run_id, None):
+            own.node.has_response = True
+        if own and not own.has_chunks:
             first: Any = response.generations[0][0]
             self._write(own, first.message)
 
@@ -92,6 +103,24 @@ class Streams(BaseCallbackHandler):
 
     on_tool_error = on_tool_end
 
+    def on_chain_start(self, *_: Any, run_id: UUID, **__: Any) -> None:
+        if (node := current_node.get(None)) and asyncio._get_running_loop():
+            node.graphs[run_id] = asyncio.current_task()
+
+    def on_chain_end(self, *_: Any, run_id: UUID, **__: Any) -> None:
+        if node := current_node.get(None):
+            node.graphs.pop(run_id, None)
+
+    on_chain_error = on_chain_end
+
+    def _has_streamed(self, node: Node) -> bool:
+        # A replay skips a model inside an effect, but keeps its text.
+        output = self._live.output
+        return node.has_response or any(output.has_text(f"{key}/") for key in node.round().keys)
+
+    def _has_tokens_of(self, node: Node) -> bool:
+        return "messages" in self._modes or (self.has_tokens and not node.is_in_tool())
+
     def _write(self, response: _Response, message: BaseMessage) -> None:
         data = message.text.encode(errors="replace")
         if "messages" in self._modes:
@@ -100,6 +129,11 @@ class Streams(BaseCallbackHandler):
         response.written += len(data)
         if not self._live.root.closed:
             self._live.output.write(response.space, data)
+
+
+def _replies(values: Iterable[Any]) -> list[AIMessage]:
+    items = (each for value in values for each in (value if isinstance(value, list) else [value]))
+    return [each for each in items if isinstance(each, AIMessage)]
 
 
 def _line(mode: str, node: Node, data: Any) -> bytes:

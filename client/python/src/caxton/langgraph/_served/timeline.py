@@ -29,14 +29,9 @@ class Timeline:
         live, key = self._live, _key(node)
         with live.lock:
             full = max(len(live.history.entries), len(self._places)) >= _ENTRIES_MAX
-            if full or key in self._places:
+            if full or not task.is_saved or key in self._places:
                 return
-            self._places[key] = place = {
-                "thread_id": task.thread,
-                "checkpoint_ns": task.namespace,
-                "checkpoint_id": task.checkpoint_id,
-                "task_id": task.id,
-            }
+            self._places[key] = place = {**task.place(), "task_id": task.id}
             step = {"result": json.dumps(place).encode(), "duration_millis": int(1000 * seconds)}
             # With a site, a resume does not take the step for a reaction that it should repeat.
             unseen = live.root.framework.unseen_failure() if live.root.framework else 0
@@ -55,7 +50,7 @@ class Timeline:
     async def inherited(self, node: Node, task: hooks.Task) -> list[tuple[str, Any]]:
         """Returns the writes of a node that the original of this fork had finished."""
         place = self._places.get(_key(node))
-        if not place or place["thread_id"] == task.thread or not task.is_saved:
+        if not place or place["thread_id"] == task.thread:
             return []
         saved = await self._saver.aget_tuple({"configurable": place})
         writes = [

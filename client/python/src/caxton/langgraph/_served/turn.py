@@ -13,6 +13,7 @@ from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata, marking
 from caxton.langgraph._served.execution import Execution
 from caxton.langgraph._served.request import Request
+from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.streaming import Streams
 from caxton.langgraph._served.timeline import Timeline
 from caxton.langgraph.saver import CaxtonSaver
@@ -31,11 +32,12 @@ class Turn:
     ) -> None:
         self._saver, self._ids, self._request, self._answers = saver, ids, request, answers
         if run._live.history.entries["thread"].reused:
-            self._marks = Marks(run, run.id, run.id, is_fork=True)
+            self._marks = Marks(run, run.id, run.id, is_fork=True, saver=saver)
         else:
-            self._marks = Marks(run, ids["thread"], ids["invocation"], is_fork=False)
+            self._marks = Marks(run, ids["thread"], ids["invocation"], is_fork=False, saver=saver)
         self._graph = graph.copy({"checkpointer": marking(saver, self._marks)})
         self._timeline, self._streams = Timeline(run, saver), Streams(run._live, request.stream)
+        self._restarts = Restarts(run)
         self._asking: dict[str, asyncio.Task[None]] = {}
 
     async def finish(self) -> Any:
@@ -44,6 +46,7 @@ class Turn:
         last = await last_metadata(self._saver, self._config())
         if last.get(INVOCATION) != self._marks.invocation:
             input, place = self._request.input, await self._starting_point()
+            await self._restarts.note_start()
         try:
             while True:
                 delivered = len(self._answers.known)
@@ -80,7 +83,9 @@ class Turn:
 
     async def _pass(self, input: Any, config: RunnableConfig) -> tuple[Any, list[Interrupt[Any]]]:
         value, interrupts = None, {}
-        with Execution(self._marks, self._answers, self._timeline, self._streams).entered():
+        with Execution(
+            self._marks, self._answers, self._timeline, self._streams, self._restarts
+        ).entered():
             async for part in self._graph.astream(
                 input,
                 config,

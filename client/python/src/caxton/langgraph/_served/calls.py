@@ -1,0 +1,125 @@
+"""Remembers the tasks, subgraphs and tools that an unfinished node has called.
+
+LangGraph numbers calls in the order in which they start, so concurrent ones could swap results when
+the node runs again. It also forgets finished tools and handled failures.
+"""
+
+import asyncio
+import threading
+from collections import Counter, defaultdict
+from collections.abc import Awaitable, Callable
+from typing import Any, NamedTuple
+
+from caxton import _failures
+from caxton._log import describe
+from caxton._runtime import Job, start_io
+from caxton.errors import FinalFailure, OperationFailed
+
+Notes = dict[str, Any]
+
+
+class Slot(NamedTuple):
+    kind: str
+    name: str
+    # Its place among the calls with that name, from which its keys derive.
+    place: int
+    # LangGraph's number, under which it saves the call's progress.
+    number: int
+    input: str
+    caller: int
+
+
+class Calls:
+    def __init__(
+        self, saved: dict[int, Notes], save: Callable[[int, Notes], Awaitable[None]]
+    ) -> None:
+        self.notes = {
+            key: value for number in sorted(saved) for key, value in saved[number].items()
+        }
+        self.slots: dict[tuple[str, int], Slot] = {}
+        # The failures of tasks in this execution, by number.
+        self.errors: dict[int, Exception] = {}
+        self._save, self._batches, self._lock = save, max(saved, default=0), threading.RLock()
+        self._unsaved: Notes = {}
+        self._round = 0
+        self._saving: Job[None] | None = None
+
+    def note(self, key: str, value: Any) -> None:
+        with self._lock:
+            self.notes[key] = self._unsaved[key] = value
+
+    async def flush(self) -> None:
+        """Returns when all notes so far are saved."""
+        with self._lock:
+            if self._unsaved:
+                self._batches += 1
+                self._saving = start_io(self._write(self._saving, self._batches, self._unsaved))
+                self._unsaved = {}
+            saving = self._saving
+        if saving:
+            await saving.wait()
+            saving.result()
+
+    async def _write(self, before: Job[None] | None, number: int, batch: Notes) -> None:
+        if before:
+            await before.wait()
+        await self._save(number, batch)
+
+    def claim(self, round: int, kind: str, name: str, input: str) -> Slot:
+        """Prefers the recorded call with the same input. An input may also contain the time."""
+        with self._lock:
+            if round != self._round:
+                self._begin(round)
+            own = asyncio.current_task() if asyncio._get_running_loop() else threading.get_ident()
+            caller = self._callers.setdefault(own, len(self._callers))
+            free = self._free[name]
+            slot = next((each for each in free if each.input == input), None)
+            if not slot and (name, input) in self._lent and self._lent[name, input] != caller:
+                raise FinalFailure(
+                    "a node made its concurrent calls in another order when it ran again. "
+                    "Start them in a fixed order, or give each its own node with Send"
+                )
+            if not slot and (slot := next((s for s in free if s.caller == caller), None)):
+                self._lent[name, slot.input] = caller
+            if slot:
+                free.remove(slot)
+            # A RetryPolicy runs the calls again, but they keep their keys.
+            if not slot or round > 1:
+                place = slot.place if slot else self._next[name]
+                self._add(slot := Slot(kind, name, place, self._next[kind], input, caller))
+                self.note(f"call/{name}/{place}", list(slot))
+            self.keep_failures()
+            return slot
+
+    def keep_failures(self) -> None:
+        """The node has continued after these, for example with a fallback."""
+        for number, error in list(self.errors.items()):
+            # A failed step or effect is already in the history.
+            if not isinstance(error, OperationFailed) and not self.notes.get(f"failure/{number}"):
+                self.note(f"failure/{number}", [describe(error), _failures.record(error)])
+
+    def release_failures(self, fatal: BaseException) -> None:
+        """Lets the next attempt retry the tasks whose failures have ended the node."""
+        causes = (fatal, fatal.__cause__, *getattr(fatal, "exceptions", ()))
+        for number, error in list(self.errors.items()):
+            if error in causes and self.notes.get(f"failure/{number}"):
+                self.note(f"failure/{number}", None)
+
+    def raise_kept_failure(self, number: int) -> None:
+        if kept := self.notes.get(f"failure/{number}"):
+            raise _failures.read(kept[1], kept[0]).cause
+
+    def _begin(self, round: int) -> None:
+        self._round = round
+        self._callers: dict[object, int] = {}
+        self._lent: dict[tuple[str, str], int] = {}
+        self._next: Counter[str] = Counter()
+        self._free: dict[str, list[Slot]] = defaultdict(list)
+        for slot in sorted(Slot(*v) for key, v in self.notes.items() if key.startswith("call/")):
+            self._add(slot)
+            self._free[slot.name].append(slot)
+
+    def _add(self, slot: Slot) -> None:
+        self.slots[slot.kind, slot.number] = slot
+        self._next[slot.kind] = max(self._next[slot.kind], slot.number + 1)
+        self._next[slot.name] = max(self._next[slot.name], slot.place + 1)

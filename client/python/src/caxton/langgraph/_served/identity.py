@@ -1,0 +1,65 @@
+"""Describes values in a way that is the same in each process."""
+
+import json
+import re
+import time
+from contextlib import suppress
+from dataclasses import is_dataclass
+from datetime import datetime
+from typing import Any
+
+from langchain_core.messages import BaseMessage
+from pydantic import BaseModel
+from pydantic_core import to_jsonable_python
+
+from caxton.langgraph._records import digest
+
+_TIME = re.compile(r"\d{4}-\d\d-\d\d[T ][\d:.]{7,}\d(Z|[+-]\d\d:\d\d)?|\b\d{10}(\d{3}|\.\d+)?\b")
+_NOW_SECONDS = 5
+
+
+def fingerprint(*parts: object) -> str:
+    try:
+        return digest(canonical(parts).encode())
+    except (ValueError, RecursionError):  # A task's argument can be any object.
+        return ""
+
+
+def canonical(value: Any) -> str:
+    """Omits addresses, the order of sets and the ids of messages, and consumes no iterator."""
+    if isinstance(value, str | int | float | None):
+        return json.dumps(value)
+    if isinstance(value, BaseMessage):
+        value = {name: part for name, part in value if part and name != "id"}
+    elif isinstance(value, BaseModel):
+        value = dict(value)
+    elif is_dataclass(value):
+        value = {name: getattr(value, name, None) for name in value.__dataclass_fields__}
+    if isinstance(value, dict):
+        return "{" + ",".join(sorted(map(canonical, value.items()))) + "}"
+    if isinstance(value, list | tuple | set | frozenset):
+        parts = [*map(canonical, value)]
+        return "[" + ",".join(parts if isinstance(value, list | tuple) else sorted(parts)) + "]"
+    if hasattr(value, "__next__"):
+        return _text(value)
+    return json.dumps(to_jsonable_python(value, fallback=_text, bytes_mode="base64"))
+
+
+def without_now(text: str) -> str:
+    """Replaces the timestamps that say what time it is now."""
+
+    def replace(match: re.Match[str]) -> str:
+        with suppress(ValueError, OverflowError):
+            if ":" in (found := match[0]):
+                seconds = datetime.fromisoformat(found).timestamp()
+            else:
+                seconds = int(found[:10])
+            if abs(seconds - time.time()) < _NOW_SECONDS:
+                return "\0"
+        return match[0]
+
+    return _TIME.sub(replace, text)
+
+
+def _text(value: object) -> str:
+    return re.sub(" at 0x[0-9a-f]+", "", str(value))
