@@ -4,6 +4,9 @@
     checkpoints/THREAD/NAMESPACE/ID/TASK/     the task's pending Writes
     values/THREAD/NAMESPACE/CHANNEL/VERSION/  a channel's value, shared by checkpoints
     runs/RUN/THREAD/, threads/THREAD/RUN/     the index for delete_for_runs, and its inverse
+    values/THREAD/%-p/NAME                    a piece of values and writes; see _pieces
+    values/THREAD/%-settings, ...             see _threads
+    due/TIME/THREAD/                          the index of threads that expire
 
 A descending scan therefore meets the newest checkpoint first, preceded by its pending writes.
 """
@@ -21,6 +24,13 @@ CHECKPOINTS = "checkpoints/"
 VALUES = "values/"
 RUNS = "runs/"
 THREADS = "threads/"
+DUE = "due/"
+# These follow VALUES and a thread, where every release's delete_thread finds them. No result of
+# `path` begins with "%-".
+PIECES = "%-p/"
+SETTINGS = "%-settings"
+EPOCH = "%-epoch"
+WRITTEN = "%-written"
 
 _PART_BYTES = 150
 _ANCESTORS_PER_READ = 32

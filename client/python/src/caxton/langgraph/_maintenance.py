@@ -2,21 +2,32 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from dataclasses import replace
+
+from caxton.errors import NotFound, RevisionMismatch
 from caxton.langgraph._layout import (
     CHECKPOINTS,
+    EPOCH,
+    PIECES,
     RUNS,
     THREADS,
     VALUES,
     Head,
+    Write,
     checkpoints,
     head_key,
     path,
 )
+from caxton.langgraph._pieces import fetch, piece_key
 from caxton.langgraph._records import Record, Records
+from caxton.langgraph._threads import Thread, Threads
 
 
-async def copy_thread(records: Records, source: str, target: str) -> None:
-    old, new = path(source), path(target)
+async def copy_thread(threads: Threads, source: str, target: str) -> None:
+    records, old, new = threads.records, path(source), path(target)
+    expiring = (await threads.open(old)).settings.ttl
+    await threads.open(new)
     # The checkpoints are read first, so that all their values exist even if the thread is running.
     copies: dict[str, Record] = {}
     async for key, record in records.descending(CHECKPOINTS + old, first_page=1000):
@@ -25,11 +36,25 @@ async def copy_thread(records: Records, source: str, target: str) -> None:
         else:
             copies[CHECKPOINTS + new + key.removeprefix(CHECKPOINTS + old)] = record
     await _protect_target(records, target, copies)
-    keys = await records.keys(VALUES + old)
-    for start in range(0, len(keys), 32):
-        values = (await records.get(keys[start : start + 32])).items()
-        await records.put({VALUES + new + k.removeprefix(VALUES + old): v for k, v in values})
-    await records.put(dict(reversed(copies.items())))
+
+    async def write(guarded: Records, _: Thread) -> None:
+        for keys, step in zip(await _contents(records, old), (64, 500), strict=True):
+            for start in range(0, len(keys), step):
+                read = (await records.get(keys[start : start + step])).items()
+                await guarded.put({VALUES + new + k.removeprefix(VALUES + old): v for k, v in read})
+        if expiring and not (await threads.open(old)).written:
+            raise NotFound(f"thread {source!r} expired while it was being copied")
+        await guarded.put(dict(reversed(copies.items())))
+
+    if copies:
+        await threads.write(new, write)
+
+
+async def _contents(records: Records, part: str) -> tuple[list[str], list[str]]:
+    """Returns the keys of a thread's values and those of its pieces."""
+    keys = await records.keys(VALUES + part)
+    pieces = [key for key in keys if key.startswith(VALUES + part + PIECES)]
+    return [key for key in keys if key.endswith("/")], pieces
 
 
 async def _protect_target(records: Records, target: str, copies: dict[str, Record]) -> None:
@@ -52,26 +77,46 @@ async def _protect_target(records: Records, target: str, copies: dict[str, Recor
             copies[head.key] = list(head)
 
 
-async def delete_thread(records: Records, thread: str) -> None:
-    part = path(thread)
-    await records.delete(CHECKPOINTS + part)
-    await records.delete(VALUES + part)
-    inverse = await records.keys(THREADS + part)
-    index = [RUNS + key.removeprefix(THREADS + part) + part for key in inverse]
-    await records.delete_keys(index + inverse)
+async def delete_thread(threads: Threads, thread: str) -> None:
+    await threads.delete(path(thread))
 
 
-async def delete_run(records: Records, run: str) -> None:
+async def delete_run(threads: Threads, run: str) -> None:
+    records = threads.records
     for key in await records.keys(RUNS + path(run)):
         part = key.removeprefix(RUNS + path(run))
         heads = [head async for head, _ in checkpoints(records, CHECKPOINTS + part)]
         await _keep_only(records, part, heads, [h for h in heads if h.run != run and not h.hidden])
+        await _free_pieces(threads, part)
 
 
-async def keep_latest(records: Records, thread: str) -> None:
+async def keep_latest(threads: Threads, thread: str) -> None:
+    records = threads.records
     heads = [head async for head, _ in checkpoints(records, CHECKPOINTS + path(thread))]
     latest = {head.namespace: head for head in reversed(heads) if not head.hidden}
     await _keep_only(records, path(thread), heads, [*latest.values()])
+    await _free_pieces(threads, path(thread))
+
+
+async def _free_pieces(threads: Threads, part: str) -> None:
+    """Deletes unused pieces. A concurrent write may use them again, and leaves them for later."""
+    thread = await threads.open(part)
+    if not thread.written:
+        return
+    records = replace(
+        threads.records, guard=lambda batch: thread.if_idle(batch).delete(thread.key(EPOCH))
+    )
+    keys, pieces = await _contents(records, part)
+    values, empty = [*(await records.get(keys)).values()], not keys
+    async for key, record in records.descending(CHECKPOINTS + part, first_page=1000):
+        empty = False
+        if key != head_key(key):
+            values.extend(Write(*write).value for write in record)
+    used = {piece_key(part, name) for name in await fetch(records, part, values, {}, data=False)}
+    with suppress(RevisionMismatch):
+        await records.delete_keys(key for key in pieces if key not in used)
+        if empty:
+            await records.send(thread.if_unchanged(thread.removal()))
 
 
 def _needed_ancestors(heads: list[Head], visible: list[Head], values: set[str]) -> set[str]:

@@ -1,4 +1,4 @@
-"""MessagePack records of any size, stored in documents below a prefix.
+"""Compressed MessagePack records of any size, stored in documents below a prefix.
 
 A record that exceeds one document is split into `chunks/KEY/DIGEST/N`. Its own document is written
 last and names the digest, so a reader sees either the old record or the complete new one.
@@ -7,6 +7,7 @@ last and names the digest, so a reader sees either the old record or the complet
 from __future__ import annotations
 
 import hashlib
+import zlib
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -18,8 +19,26 @@ from caxton.errors import NotFound, RevisionMismatch
 
 _CHUNKS = "chunks/"
 _CHUNK_BYTES = 950_000
-_BATCH_BYTES = 2_000_000
-_BATCH_KEYS = 1000
+BATCH_BYTES = 2_000_000
+BATCH_KEYS = 990  # A guard adds a few.
+TTL_SECONDS_MAX = 3650 * 86400
+
+# No MessagePack value begins with 0xC1, so a saver that does not know this format fails on it.
+_FORMAT = b"\xc1\x01"
+# Most records are too short to compress without a dictionary. Changing it needs a new _FORMAT.
+_WORDS = (
+    "counters_since_delta_snapshot __interrupt__ __no_writes__ langgraph.types Send token_usage "
+    "completion_tokens prompt_tokens model_provider model_name system_fingerprint finish_reason "
+    "input_tokens output_tokens total_tokens input_token_details output_token_details role user "
+    "langchain_core.messages.tool ToolMessage tool_call_id artifact status success args "
+    "langchain_core.messages.human HumanMessage langchain_core.messages.ai AIMessage content "
+    "additional_kwargs response_metadata type name id lc_run-- tool_calls invalid_tool_calls "
+    "usage_metadata model_validate_json ~__pregel_pull ~__pregel_push __pregel_tasks +00:00 "
+    "channel_values channel_versions versions_seen __input__ __start__ updated_channels source "
+    "loop step parents ls_integration langchain_create_agent run_id caxton_invocation caxton_step "
+    "branch:to:tools branch:to:model messages null msgpack 000000000"
+)
+_DICTIONARY = ormsgpack.packb(_WORDS.split())
 
 Record = list[Any]
 
@@ -29,24 +48,29 @@ class Records:
     documents: Documents
     root: str
     fenced_by: Attempt | None
+    # Adds conditions or writes to every batch.
+    guard: Callable[[DocumentBatch], object] = lambda _: None
 
     async def put(self, records: Mapping[str, Record]) -> None:
         """Writes the records in order, in one request if they fit."""
         parts = (part for key, record in records.items() for part in _split(key, record))
-        await self._send(await self._last_batch(parts))
+        await self.send(await self._last_batch(parts))
 
-    async def merge(self, key: str, merged: Callable[[Record], Record]) -> None:
-        """Replaces a record atomically. Creating it, from an empty list, takes one request."""
+    async def merge(
+        self, key: str, merged: Callable[[Record], Record], first: Mapping[str, Record]
+    ) -> None:
+        """Puts `first`, and replaces a record atomically. Creating it takes one request."""
         old: Document | None = None
         while True:
-            batch = await self._last_batch(
-                _split(key, merged(await self._load(old) if old else []))
-            )
+            records = {**first, key: merged(await self._load(old) if old else [])}
+            batch = await self._last_batch(p for each in records.items() for p in _split(*each))
             try:
-                await self._send(batch.if_revision(self.root + key, old.revision if old else 0))
+                await self.send(batch.if_revision(self.root + key, old.revision if old else 0))
                 return
             except RevisionMismatch:
-                old = await self.documents.get(self.root + key)
+                expected, old = old, await self.documents.get(self.root + key)
+                if old == expected:  # The guard has failed.
+                    raise
 
     async def get(self, keys: Iterable[str]) -> dict[str, Record]:
         found = await self.documents.get_many(self.root + key for key in keys)
@@ -65,7 +89,7 @@ class Records:
                 yield end.removeprefix(self.root), await self._load(document)
             if count < size:
                 return
-            size = min(size * 8, _BATCH_KEYS)
+            size = min(size * 8, BATCH_KEYS)
 
     async def keys(self, prefix: str) -> list[str]:
         return [k.removeprefix(self.root) async for k in self.documents.keys(self.root + prefix)]
@@ -79,7 +103,7 @@ class Records:
         await self.delete_keys(keys)
 
     async def delete_keys(self, keys: Iterable[str]) -> None:
-        await self._send(await self._last_batch((key, None) for key in keys))
+        await self.send(await self._last_batch((key, None) for key in keys))
 
     async def _last_batch(self, parts: Iterable[tuple[str, bytes | None]]) -> DocumentBatch:
         """Sends the batches that fill up and returns the remainder. None deletes a key."""
@@ -87,25 +111,42 @@ class Records:
         for relative, data in parts:
             key = self.root + relative
             size = len(key.encode()) + len(data or b"")
-            if len(batch) == _BATCH_KEYS or total + size > _BATCH_BYTES:
-                await self._send(batch)
+            if len(batch) == BATCH_KEYS or total + size > BATCH_BYTES:
+                await self.send(batch)
                 batch, total = DocumentBatch(), 0
             batch = batch.delete(key) if data is None else batch.put(key, data)
             total += size
         return batch
 
-    async def _send(self, batch: DocumentBatch) -> None:
-        await self.documents.write(batch, fenced_by=self.fenced_by)
+    async def send(self, batch: DocumentBatch) -> int:
+        if batch:
+            self.guard(batch)
+        return await self.documents.write(batch, fenced_by=self.fenced_by)
 
     async def _load(self, document: Document) -> Record:
-        record: Record | str = ormsgpack.unpackb(document.data)
+        record: Record | str = unpack(document.data)
         if not isinstance(record, str):
             return record
         prefix = f"{self.root}{_CHUNKS}{document.key.removeprefix(self.root)}/{record}/"
         data = b"".join([chunk.data async for chunk in self.documents.scan(prefix)])
         if digest(data) != record:
             raise NotFound(f"part of document {document.key!r} has been deleted")
-        return list(ormsgpack.unpackb(data))
+        return list(unpack(data))
+
+
+def pack(record: Record) -> bytes:
+    data = ormsgpack.packb(record)
+    # Large records are mostly media, which would block the event loop for little gain.
+    deflate = zlib.compressobj(6 if len(data) < 32_768 else 0, wbits=-15, zdict=_DICTIONARY)
+    return _FORMAT + deflate.compress(data) + deflate.flush()
+
+
+def unpack(data: bytes) -> Any:
+    if data.startswith(_FORMAT):
+        data = zlib.decompressobj(-15, _DICTIONARY).decompress(data[len(_FORMAT) :])
+    elif data.startswith(_FORMAT[:1]):
+        raise ValueError("a newer version of Caxton's SDK stored this data. Upgrade the SDK")
+    return ormsgpack.unpackb(data)
 
 
 def digest(data: bytes) -> str:
@@ -113,7 +154,7 @@ def digest(data: bytes) -> str:
 
 
 def _split(key: str, record: Record) -> Iterator[tuple[str, bytes]]:
-    data = ormsgpack.packb(record)
+    data = pack(record)
     if len(data) > _CHUNK_BYTES:
         name = digest(data)
         for number, start in enumerate(range(0, len(data), _CHUNK_BYTES)):
