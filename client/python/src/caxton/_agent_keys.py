@@ -1,0 +1,198 @@
+"""Keys for the calls of a framework's agents, whatever order their runs and calls start in.
+
+Each agent run records digests of its input and its branch, by which a replay finds its number.
+Neither is enough alone: a prompt may contain the time, and new code may move a branch.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, field, is_dataclass
+from datetime import date
+from decimal import Decimal
+from enum import Enum
+from itertools import islice
+from pathlib import PurePath
+from typing import NamedTuple
+from uuid import UUID
+from weakref import WeakKeyDictionary
+
+from caxton._engine.call_sites import branch_site
+from caxton._engine.invocation import Invocation, current_invocation
+from caxton._engine.keys import KeySpace
+from caxton._engine.places import place
+from caxton._protocol import pb
+from caxton.errors import FinalFailure
+from caxton.run.run import Run
+
+# Keys have at most 100 characters, and nested agents and steps need some of them.
+_READABLE_MAX = 64
+_DEPTH_MAX, _ITEMS_MAX = 6, 1000
+_SCALARS = (str, bytes, int, float, Decimal, UUID, date, Enum, PurePath)
+
+
+@dataclass(frozen=True)
+class AgentRun:
+    prefix: str
+    # Release 0.2.0 began it, and recorded no start.
+    legacy: bool = False
+
+    def key(self, name: str, *identity: object) -> str:
+        """Calls that may overlap must differ in name or identity. Equal ones are numbered."""
+        suffix = f"-{_digest(repr(identity))}" if identity else ""
+        return _fitted(numbered(f"{self.prefix}/{_readable(name)}{suffix}"))
+
+    def keep_handled_failure(self, key: str) -> None:
+        """Keeps a redrive from repeating a failed call if a `key("model")` has succeeded since."""
+        live, numbering = _current()
+        model, prefix = f"{self.prefix}/model", live.key_space().prefix
+        entry = live.history.settled(prefix + key)
+        if entry and entry.state == pb.EFFECT_STATE_FAILED:
+            number = numbering.counts[model] + 1
+            while later := live.history.settled(prefix + _fitted(f"{model}.{number}")):
+                if later.state == pb.EFFECT_STATE_DONE:
+                    return live.handled.add(entry.key)
+                number += 1
+
+
+async def begin_agent_run(name: str, input: object, branch: str | None = None) -> AgentRun:
+    """`input` has the prompt and whatever else tells runs apart. Only its plain data counts.
+
+    In a task that the framework has started, pass the `current_branch()` of the agent's caller.
+    """
+    (live, numbering), name = _current(), _readable(name)
+    start = _Start(_digest(ascii(_plain(input))), current_branch() if branch is None else branch)
+    with live.lock:
+        runs = numbering.runs[name] = numbering.runs.get(name) or _Runs(live, name)
+        number = runs.claim(live, start)
+    if number > runs.legacy:
+        await Run(live, live.grant)._value(f"{runs.stem}{number}/run", lambda: json.dumps(start))
+    return AgentRun(f"{name}.{number}", number <= runs.legacy)
+
+
+def current_branch() -> str:
+    """Is empty in a handler's or step's own task, and in a graph, whose tasks vary on a resume."""
+    live, _ = _current()
+    is_branch = branch_site.get() and live.key_space() is live.scope()
+    return _digest(place.get().after) if is_branch else ""
+
+
+def numbered(name: str) -> str:
+    live, numbering = _current()
+    with live.lock:
+        numbering.counts[name] += 1
+        return f"{name}.{numbering.counts[name]}"
+
+
+class _Start(NamedTuple):
+    input: str
+    branch: str
+
+
+class _Runs:
+    """Matches one agent's runs in this pass with the recorded ones."""
+
+    def __init__(self, live: Invocation, name: str) -> None:
+        prefix, entries = live.key_space().prefix, live.history.entries
+        self.stem = f"{name if len(prefix + name) <= _READABLE_MAX else _digest(name)[:6]}."
+        self._name = name
+        self._unclaimed: dict[int, _Start | None] = {}
+        # The runs that began after something that the history does not order.
+        self._lagged: set[int] = set()
+        self._inputs: set[str] = set()
+        # The recorded starts and inputs whose numbers went to runs that differ from them.
+        self._lent: set[_Start | str] = set()
+        starts, used = {}, set()
+        pattern = re.compile(re.escape(prefix + self.stem) + r"(\d+)/(run$)?")
+        for match in filter(None, map(pattern.match, entries)):
+            used.add(number := int(match[1]))
+            if match[2] and (entry := entries[match.string]).result:
+                starts[number] = _Start(*json.loads(entry.result))
+                if entry.origin.lag_millis:
+                    self._lagged.add(number)
+        # A run that failed before its first call leaves a gap, and long keys are only digests.
+        self.legacy = number = 0
+        while (number := number + 1) <= self.legacy + 32 and number not in starts:
+            if number in used or prefix + _fitted(f"{name}.{number}/model.1") in entries:
+                self.legacy = number
+        self._unclaimed.update(dict.fromkeys(range(1, self.legacy + 1)))
+        self._unclaimed.update(sorted(starts.items()))
+        self._last = max(self._unclaimed, default=0)
+
+    def claim(self, live: Invocation, start: _Start) -> int:
+        # Equal inputs say nothing about the order. A replay skips the tools that changed them.
+        repeated = start.input in self._inputs
+        self._inputs.add(start.input)
+        ordered = live.scope().queue.reacting
+
+        def likeness(number: int) -> int:
+            if not (recorded := self._unclaimed[number]):
+                return 4
+            same_input = recorded.input == start.input
+            if recorded.branch == start.branch:
+                return 6 if same_input else 3
+            if same_input:
+                return 2 if repeated else 5
+            return int(ordered and number not in self._lagged)
+
+        number = max(self._unclaimed, key=likeness, default=0)
+        if self._unclaimed.get(number) != start and self._lent & {start, start.input}:
+            problem = (
+                f"a replay started the runs of agent '{self._name}' in another order, and cannot "
+                "tell them apart. Give each run its own step, as in run.step(item.id, ask, item)"
+            )
+            raise live.fail(FinalFailure(problem))
+        if not number or not likeness(number):
+            self._last += 1
+            return self._last
+        if (recorded := self._unclaimed.pop(number)) and recorded != start and not repeated:
+            self._lent.add(recorded if recorded.input == start.input else recorded.input)
+        return number
+
+
+@dataclass
+class _Numbering:
+    """Belongs to one try of a handler, step or tool, because a replay skips finished ones."""
+
+    counts: Counter[str] = field(default_factory=Counter)
+    runs: dict[str, _Runs] = field(default_factory=dict)
+
+
+_numberings: WeakKeyDictionary[KeySpace, _Numbering] = WeakKeyDictionary()
+
+
+def _current() -> tuple[Invocation, _Numbering]:
+    live = current_invocation.get()
+    assert live is not None
+    return live, _numberings.setdefault(live.key_space(), _Numbering())
+
+
+def _plain(value: object, depth: int = 0) -> object:
+    """Leaves out objects such as clients, which differ in each process."""
+    if isinstance(value, _SCALARS):
+        return value
+    if is_dataclass(value) or hasattr(type(value), "model_fields"):
+        names = getattr(value, "__dataclass_fields__", None) or getattr(value, "__dict__", ())
+        value = [getattr(value, name, None) for name in names]
+    elif isinstance(value, Mapping):
+        value = list(islice(value.items(), _ITEMS_MAX))
+    if isinstance(value, list | tuple) and depth < _DEPTH_MAX:
+        return [_plain(each, depth + 1) for each in value[-_ITEMS_MAX:]]
+    return None
+
+
+def _fitted(key: str) -> str:
+    return key if len(_current()[0].key_space().prefix + key) <= _READABLE_MAX else _digest(key)
+
+
+def _readable(name: str) -> str:
+    clean = re.sub(r"[^A-Za-z0-9_-]", "_", name)[:24]
+    return name if clean == name else f"{clean[:13]}-{_digest(name)}"
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:10]
