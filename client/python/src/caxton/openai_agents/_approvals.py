@@ -1,0 +1,59 @@
+"""Asks a person before a tool runs, while the other calls of the turn continue."""
+
+import json
+from typing import Any
+
+from agents import FunctionTool, MCPToolApprovalFunctionResult, MCPToolApprovalRequest
+
+from caxton._approval_text import permits_for, shortened
+from caxton.openai_agents._calls import Record, record_with_context, resolved
+from caxton.openai_agents._state import State
+from caxton.run.questions import QuestionOptions
+
+
+async def is_needed(state: State, tool: FunctionTool, wrapper: Any, args: str, id: str) -> bool:
+    """Records the decision, so that a changed policy cannot run a call that was denied."""
+    policy = tool.needs_approval
+    if not callable(policy):
+        return policy is not False
+
+    async def decide(own: Any) -> Record:
+        # Like the framework, ask if the policy would not see the values that the tool gets.
+        prepare = getattr(tool.on_invoke_tool, "prepare_arguments", None)
+        prepared, parsed = prepare and prepare(args, tool.name), _parsed(args)
+        unclear = not isinstance(parsed, dict) or (prepared and not prepared.unchanged)
+        return {"needed": bool(unclear or await resolved(policy(own, parsed, id)))}
+
+    key = await state.key("needs-approval", id)
+    return bool((await record_with_context(state, key, wrapper, decide, {}))["needed"])
+
+
+async def denial(state: State, name: str, args: str, id: str, needed: bool = True) -> str | None:
+    """Returns the message for the model, unless the call is allowed."""
+    key, live = await state.key("approve", id), state.run._live
+    # A question still counts after a deployment has removed `needs_approval`.
+    if not needed and live.key_space().prefix + key not in live.history.entries:
+        return None
+    options = (state.settings.approval_options or QuestionOptions()).copy()
+    options["permits"] = permits_for({"tool": name, "args": _parsed(args)})
+    if options.get("timeout") is not None:
+        options.setdefault("default", "no")
+    text = shortened(f"Allow {name}({args})?")
+    answer = await state.run.ask(key, text, choices=("yes", "no"), **options)
+    return None if answer.lower() == "yes" else f"The call was denied. {answer.note}".strip()
+
+
+async def ask_hosted(
+    state: State, request: MCPToolApprovalRequest
+) -> MCPToolApprovalFunctionResult:
+    call = request.data
+    reason = await denial(state, f"{call.server_label}.{call.name}", call.arguments, call.id)
+    return {"approve": False, "reason": reason} if reason else {"approve": True}
+
+
+def _parsed(args: str) -> Any:
+    try:
+        # `int` rejects NaN, which would pass a policy such as `amount > 100`.
+        return json.loads(args, parse_constant=int)
+    except ValueError:
+        return args

@@ -1,0 +1,155 @@
+"""Runs a model, tool or guardrail as an effect, with failures that the framework can handle."""
+
+import asyncio
+import copy
+import inspect
+import json
+from collections.abc import Awaitable, Callable
+from contextvars import ContextVar
+from typing import Any
+
+from agents import RunContextWrapper, Usage
+from pydantic import TypeAdapter
+
+from caxton._engine.effect_call import EffectCall
+from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
+from caxton._failures import Kind, classify
+from caxton._log import describe
+from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError
+from caxton.openai_agents._changes import Change
+from caxton.openai_agents._context import ContextLog
+from caxton.openai_agents._state import Options, State, current, rejection, setting
+from caxton.run.options import EffectOptions, tries_for
+
+USAGE = TypeAdapter(Usage)
+_OPTIONS = ("tries", "backoff", "timeout", "retry_if", "hold_for", "charges")
+# Tells a recorded outcome from an operator's note.
+_FORMAT = "caxton_format"
+
+_call: ContextVar[EffectCall | None] = ContextVar("caxton_call", default=None)
+
+Record = dict[str, Any]
+Recover = Callable[[Exception], Awaitable[Record | None]]
+
+
+class CallFailed(FinalFailure):
+    """Its cause ended the last try."""
+
+
+def current_call() -> EffectCall:
+    """Returns the running tool's call, which has its idempotency key."""
+    if (call := _call.get()) is None:
+        raise RuntimeError("current_call() works only in a recorded tool, inside a task")
+    return call
+
+
+def check(options: Options) -> None:
+    if unknown := set(options).difference(_OPTIONS):
+        raise TypeError(f"unknown option '{min(unknown)}'; use {', '.join(_OPTIONS)}")
+    tries_for(check, (), options, EffectOptions)
+
+
+async def resolved(value: Any) -> Any:
+    return await value if inspect.isawaitable(value) else value
+
+
+async def record(
+    state: State,
+    key: str,
+    body: Callable[[], Awaitable[Record]],
+    options: Options,
+    recover: Recover | None = None,
+) -> Record:
+    """Returns what `body` or `recover` returned, or an operator's result as `note`."""
+    tries = options.get("tries") or (TRIES_DEFAULT if options.get("retry_if") else 1)
+    policy = tries_for(body, (), options, EffectOptions)
+
+    def is_last(call: EffectCall, error: Exception) -> bool:
+        held = options.get("hold_for") is not None and classify(error).kind >= Kind.SUSPECT
+        if held or asks_for_later(error) or isinstance(error, EffectUnknown):
+            return False
+        # The numbers continue after a redrive.
+        return call.number % tries == 0 or policy.is_final(error)
+
+    async def call_once(call: EffectCall) -> Record:
+        with setting(_call, call), setting(current, None):
+            try:
+                outcome: Record | None = await asyncio.wait_for(body(), policy._limit)
+            except Exception as error:
+                if not is_last(call, error):
+                    raise
+                if (outcome := await recover(error) if recover else None) is None:
+                    raise CallFailed(describe(error)) from error
+        return {_FORMAT: 1, **(outcome or {})}
+
+    effect: Options = {**options, "tries": tries, "timeout": None}
+    try:
+        outcome = await state.run.effect(key, call_once, returns=Any, **effect)
+    except EffectFailed as failure:
+        error = _as_original(failure)
+        raise error from error.__cause__
+    if isinstance(outcome, dict) and _FORMAT in outcome:
+        return outcome
+    note = "The call succeeded." if outcome is None else outcome
+    return {"note": note if isinstance(note, str) else json.dumps(note, ensure_ascii=False)}
+
+
+async def record_with_context(
+    state: State,
+    key: str,
+    wrapper: RunContextWrapper[Any],
+    body: Callable[[Any], Awaitable[Record]],
+    options: Options,
+    recover: Recover | None = None,
+) -> Record:
+    """Also records what the user's code does to the context and adds to the usage."""
+    log, own = ContextLog.of(state.run, wrapper.context), copy.copy(wrapper)
+    own.usage = usage = _CallUsage(wrapper.usage)
+    changes: list[Change] = []
+
+    async def watched(work: Awaitable[Record | None]) -> Any:
+        if outcome := await log.watch(work, changes):
+            if changes:
+                outcome["context"] = list(map(list, changes))
+            if usage.added != Usage():
+                outcome["usage"] = USAGE.dump_python(usage.added, mode="json")
+        return outcome
+
+    recover_watched = (lambda error: watched(recover(error))) if recover else None
+    outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
+    if "usage" in outcome:
+        wrapper.usage.add(USAGE.validate_python(outcome["usage"]))
+    try:
+        log.restore(outcome.get("context", []))
+    except PayloadError as error:
+        advice = "Store only data there, and create clients before the agent runs"
+        raise rejection(f"'{key}' changed the agent's context, but {error}. {advice}") from None
+    return outcome
+
+
+class _CallUsage(Usage):
+    def __init__(self, so_far: Usage) -> None:
+        vars(self).update(vars(so_far), request_usage_entries=[*so_far.request_usage_entries])
+        self.added = Usage()
+
+    def add(self, other: Usage) -> None:
+        super().add(other)
+        self.added.add(other)
+
+
+def _as_original(failure: EffectFailed) -> Exception:
+    """Matches `except BadRequestError`, and still dead-letters the task if nothing catches it."""
+    cause = failure.__cause__
+    cause = cause.__cause__ if isinstance(cause, CallFailed) else cause
+    if cause is None:
+        return failure
+    name, text = type(cause).__name__, str(cause)
+    try:
+        cls: Any = type(name, (type(cause), EffectFailed), {"__str__": lambda _: text})
+        error: Exception = cls.__new__(cls)
+    except TypeError:
+        return failure
+    vars(error).update(vars(failure), type=name, status=classify(cause).status)
+    vars(error).update(vars(cause))
+    error.args, error.__cause__ = cause.args, cause
+    return error

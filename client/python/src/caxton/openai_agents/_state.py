@@ -1,0 +1,70 @@
+"""The agent run that the calling code belongs to."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from agents import ModelResponse, RunContextWrapper
+
+from caxton._agent_keys import AgentRun
+from caxton.charge import Charge
+from caxton.errors import FinalFailure, HandlerExit
+from caxton.run.questions import QuestionOptions
+from caxton.run.run import Run, current_run
+
+Options = Mapping[str, Any]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Settings:
+    charges: Sequence[Charge] | Callable[[RunContextWrapper[Any]], Sequence[Charge]] = ()
+    units: Mapping[str, Callable[[ModelResponse], int]] = field(default_factory=dict)
+    model_options: Options = field(default_factory=dict)
+    tool_options: Options = field(default_factory=dict)
+    approval_options: QuestionOptions | Literal[False] | None = None
+    says: bool = True
+
+
+@dataclass
+class State:
+    run: Run
+    settings: Settings
+    # `run_streamed` returns before the start is recorded.
+    keys: AgentRun | asyncio.Future[AgentRun]
+    parent: State | None = None
+    wrapper: RunContextWrapper[Any] | None = None
+
+    async def key(self, name: str, *identity: object) -> str:
+        key = (await self._begun()).key(name, *identity)
+        state: State | None = self
+        while state:
+            (await state._begun()).keep_handled_failure(key)
+            state = state.parent
+        return key
+
+    async def _begun(self) -> AgentRun:
+        return self.keys if isinstance(self.keys, AgentRun) else await asyncio.shield(self.keys)
+
+
+current: ContextVar[State | None] = ContextVar("caxton_openai_agents", default=None)
+
+
+@contextmanager
+def setting(variable: ContextVar[Any], value: object) -> Iterator[None]:
+    token = variable.set(value)
+    try:
+        yield
+    finally:
+        variable.reset(token)
+
+
+def rejection(problem: str) -> HandlerExit:
+    """Fails the task. The framework would turn an ordinary exception into a tool's result."""
+    run = current_run()
+    assert run
+    return run._fail(FinalFailure(problem))

@@ -1,0 +1,173 @@
+"""Gives the framework copies of an agent's tools that ask for approval and record their calls."""
+
+import copy
+import json
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+import agents
+from agents import FunctionTool, Tool, ToolGuardrailFunctionOutput
+from agents import tool as framework
+from agents.tool_context import ToolContext
+
+from caxton._agent_keys import AgentRun
+from caxton._log import describe, log
+from caxton.errors import EffectFailed, PayloadError
+from caxton.openai_agents import _approvals
+from caxton.openai_agents._calls import Record, check, record_with_context, resolved
+from caxton.openai_agents._guardrails import recorded_guardrails
+from caxton.openai_agents._state import State, current, rejection, setting
+from caxton.openai_agents._values import freeze, thaw
+
+# Attributes of a tool, which its copies keep.
+SUB_AGENT, _OPTIONS = "caxton_sub_agent", "caxton_options"
+# The provider runs these inside a model call.
+_HOSTED = (
+    agents.CodeInterpreterTool,
+    agents.FileSearchTool,
+    agents.HostedMCPTool,
+    agents.ImageGenerationTool,
+    agents.ProgrammaticToolCallingTool,
+    agents.ToolSearchTool,
+    agents.WebSearchTool,
+)
+
+
+def with_options(*, record: bool = True, **options: Any) -> Callable[[FunctionTool], FunctionTool]:
+    """Overrides the runner's `tool_options`. Without `record`, the tool runs in every replay."""
+    check(options)
+    if options and not record:
+        raise TypeError(f"'{min(options)}' has no effect with record=False")
+
+    def decorate(tool: FunctionTool) -> FunctionTool:
+        if not isinstance(tool, FunctionTool) or hasattr(tool, SUB_AGENT):
+            raise TypeError("put @with_options above @function_tool")
+        setattr(tool := copy.copy(tool), _OPTIONS, options if record else None)
+        return tool
+
+    return decorate
+
+
+def recorded_tool(state: State, tool: Tool) -> Tool:
+    asks = state.settings.approval_options is not False
+    if isinstance(tool, agents.HostedMCPTool) and asks and not tool.on_approval_request:
+        return replace(tool, on_approval_request=partial(_approvals.ask_hosted, state))
+    if isinstance(tool, _HOSTED) or (isinstance(tool, agents.ShellTool) and not tool.executor):
+        return tool
+    if not isinstance(tool, FunctionTool):
+        raise rejection(
+            f"the calls of a {type(tool).__name__} cannot be recorded. Use a function tool"
+        )
+    origin = framework.get_function_tool_origin(tool)
+    if origin and origin.agent_name and not hasattr(tool, SUB_AGENT):
+        raise rejection(unrecorded_agent(origin.agent_name))
+
+    # A run that resumes from a RunState may use the tools of the earlier run.
+    async def needs_approval(wrapper: Any, args: dict[str, Any], id: str) -> bool:
+        return await _approvals.is_needed(
+            current.get() or state, tool, wrapper, json.dumps(args), id
+        )
+
+    async def invoke(context: ToolContext[Any], arguments: str) -> Any:
+        return await _invoke(current.get() or state, tool, context, arguments)
+
+    outer = copy.copy(tool)
+    outer.on_invoke_tool, outer.timeout_seconds = invoke, None
+    outer.tool_input_guardrails = recorded_guardrails(tool.tool_input_guardrails)
+    outer.tool_output_guardrails = recorded_guardrails(tool.tool_output_guardrails)
+    if asks and tool.needs_approval is not False:
+        gate = partial(_gate, state, tool, [*outer.tool_input_guardrails])
+        outer.tool_input_guardrails.insert(0, agents.ToolInputGuardrail(gate, "caxton_approval"))
+        outer.needs_approval = False
+    elif callable(tool.needs_approval):
+        outer.needs_approval = needs_approval
+    return outer
+
+
+def unrecorded_agent(name: str) -> str:
+    return f"agent '{name}' would not be recorded. Import Agent from caxton.openai_agents"
+
+
+async def _gate(state: State, tool: FunctionTool, guardrails: list[Any], data: Any) -> Any:
+    args, id = data.context.tool_arguments, data.context.tool_call_id
+    needed = await _approvals.is_needed(state, tool, data.context, args, id)
+    execution = data.context.run_config.tool_execution
+    if needed and execution and execution.pre_approval_tool_input_guardrails:
+        for guardrail in guardrails:
+            if (output := await guardrail.run(data)).behavior["type"] != "allow":
+                return output
+    if message := await _approvals.denial(state, tool.qualified_name, args, id, needed):
+        return ToolGuardrailFunctionOutput.reject_content(message)
+    return ToolGuardrailFunctionOutput.allow()
+
+
+async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str) -> Any:
+    id, options = context.tool_call_id, getattr(tool, _OPTIONS, {})
+    if tool.needs_approval is False and (
+        message := await _approvals.denial(state, tool.qualified_name, arguments, id, needed=False)
+    ):
+        return message
+    # The framework repeats this check only for the original tool.
+    if callable(tool.is_enabled) and not await resolved(tool.is_enabled(context, context.agent)):
+        raise agents.ModelBehaviorError(f"the model called '{tool.name}', which is now disabled")
+    key = await state.key(tool.name, "tool", id)
+    if hasattr(tool, SUB_AGENT) or options is None:
+        inner = None if options is None else State(state.run, state.settings, AgentRun(key), state)
+        with setting(current, inner):
+            return await framework.invoke_function_tool(
+                function_tool=tool, context=context, arguments=arguments
+            )
+    return await _record(state, key, tool, context, arguments)
+
+
+async def _record(state: State, key: str, tool: FunctionTool, context: Any, arguments: str) -> Any:
+    options = {**state.settings.tool_options, **getattr(tool, _OPTIONS, {})}
+    # Retries and holds need the exception, which the tool would turn into a message.
+    raising = framework.set_function_tool_failure_error_function(copy.copy(tool), None)
+    handles_errors = type(raising.on_invoke_tool).__module__.startswith("agents.")
+    if options.get("hold_for") is not None:
+        raising.timeout_behavior = "raise_exception"
+
+    async def call(own: Any) -> Record:
+        result = await framework.invoke_function_tool(
+            function_tool=raising, context=own, arguments=arguments
+        )
+        return {"result": _stored(tool, result)}
+
+    async def message_for(error: Exception) -> str | None:
+        return await framework.maybe_invoke_function_tool_failure_error_function(
+            function_tool=tool, context=context, error=error
+        )
+
+    async def recover(error: Exception) -> Record | None:
+        if not handles_errors or isinstance(error, agents.ToolTimeoutError):
+            return None
+        log.warning("tool '%s' failed: %s", key, describe(error))
+        message = await message_for(error)
+        return None if message is None else {"result": freeze(message), "error": describe(error)}
+
+    try:
+        outcome = await record_with_context(state, key, context, call, options, recover)
+    except EffectFailed as failure:
+        # Only an operator's verdict has no traceback.
+        if failure.traceback or (message := await message_for(failure)) is None:
+            raise
+        return message
+    if "error" in outcome and tool.output_json_schema:
+        # Tells the framework, in a replay too, that the message need not match the schema.
+        await message_for(RuntimeError(outcome["error"]))
+    try:
+        return outcome["note"] if "note" in outcome else thaw(outcome["result"])
+    except PayloadError as error:
+        raise rejection(f"in the result of '{key}', {error}. Restore the class") from None
+
+
+def _stored(tool: FunctionTool, result: Any) -> Any:
+    with suppress(Exception):
+        thaw(frozen := freeze(result, strict=True))
+        return frozen
+    log.warning("the result of '%s' is not plain data, so it is recorded as text", tool.name)
+    return str(result)
