@@ -20,7 +20,7 @@ os.environ.update(
     LANGSMITH_TRACING="false",
     LANGCHAIN_TRACING_V2="false",
     OPENAI_AGENTS_DISABLE_TRACING="1",
-    OPENAI_BASE_URL="http://127.0.0.1:9/v1",
+    OPENAI_BASE_URL="http://127.0.0.1:0/v1",
     PYDANTIC_AI_NO_VERSION_CHECK="1",
     PYDANTIC_AI_NO_BANNER="1",
 )

@@ -7,9 +7,9 @@ import pytest
 DOCS = Path(__file__).resolve().parents[3] / "docs/python"
 
 
-@pytest.mark.parametrize("page", ["langgraph", "pydantic-ai"])
+@pytest.mark.parametrize("page", ["langgraph", "pydantic-ai", "openai-agents"])
 def test_examples_print_what_their_comments_say(caxton_server, tmp_path, capsys, page):
-    pytest.importorskip(page.replace("-", "_"))
+    pytest.importorskip(page.removeprefix("openai-").replace("-", "_"))
     examples = re.findall(r"```python\n(.*?)```", (DOCS / f"{page}.md").read_text(), re.S)
     assert examples
     for number, example in enumerate(examples):

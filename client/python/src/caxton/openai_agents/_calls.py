@@ -15,9 +15,10 @@ from caxton._engine.effect_call import EffectCall
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
 from caxton._failures import Kind, classify
 from caxton._log import describe
+from caxton._protocol import pb
 from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError
-from caxton.openai_agents._changes import Change
 from caxton.openai_agents._context import ContextLog
+from caxton.openai_agents._parts import joined, split
 from caxton.openai_agents._state import Options, State, current, rejection, setting
 from caxton.run.options import EffectOptions, tries_for
 
@@ -63,10 +64,14 @@ async def record(
     """Returns what `body` or `recover` returned, or an operator's result as `note`."""
     tries = options.get("tries") or (TRIES_DEFAULT if options.get("retry_if") else 1)
     policy = tries_for(body, (), options, EffectOptions)
+    interrupted = recover is not None and _was_interrupted(state, key)
 
     def is_last(call: EffectCall, error: Exception) -> bool:
         held = options.get("hold_for") is not None and classify(error).kind >= Kind.SUSPECT
         if held or asks_for_later(error) or isinstance(error, EffectUnknown):
+            return False
+        # An outage says nothing about the interrupted try, which the model might then repeat.
+        if interrupted and classify(error).transient:
             return False
         # The numbers continue after a redrive.
         return call.number % tries == 0 or policy.is_final(error)
@@ -80,7 +85,7 @@ async def record(
                     raise
                 if (outcome := await recover(error) if recover else None) is None:
                     raise CallFailed(describe(error)) from error
-        return {_FORMAT: 1, **(outcome or {})}
+        return {_FORMAT: 1, **await split(state.run, outcome or {})}
 
     effect: Options = {**options, "tries": tries, "timeout": None}
     try:
@@ -89,7 +94,7 @@ async def record(
         error = _as_original(failure)
         raise error from error.__cause__
     if isinstance(outcome, dict) and _FORMAT in outcome:
-        return outcome
+        return joined(state.run, outcome)
     note = "The call succeeded." if outcome is None else outcome
     return {"note": note if isinstance(note, str) else json.dumps(note, ensure_ascii=False)}
 
@@ -105,7 +110,6 @@ async def record_with_context(
     """Also records what the user's code does to the context and adds to the usage."""
     log, own = ContextLog.of(state.run, wrapper.context), copy.copy(wrapper)
     own.usage = usage = _CallUsage(wrapper.usage)
-    changes: list[Change] = []
 
     async def watched(work: Awaitable[Record | None]) -> Any:
         if outcome := await log.watch(work, changes):
@@ -116,14 +120,15 @@ async def record_with_context(
         return outcome
 
     recover_watched = (lambda error: watched(recover(error))) if recover else None
-    outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
+    with log.call() as changes:
+        outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
+        try:
+            log.restore(outcome.get("context", []), changes)
+        except PayloadError as error:
+            advice = "Store only data there, and create clients before the agent runs"
+            raise rejection(f"'{key}' changed the context, but {error}. {advice}") from None
     if "usage" in outcome:
         wrapper.usage.add(USAGE.validate_python(outcome["usage"]))
-    try:
-        log.restore(outcome.get("context", []))
-    except PayloadError as error:
-        advice = "Store only data there, and create clients before the agent runs"
-        raise rejection(f"'{key}' changed the agent's context, but {error}. {advice}") from None
     return outcome
 
 
@@ -135,6 +140,14 @@ class _CallUsage(Usage):
     def add(self, other: Usage) -> None:
         super().add(other)
         self.added.add(other)
+
+
+def _was_interrupted(state: State, key: str) -> bool:
+    live = state.run._live
+    entry = live.history.entries.get(live.key_space().prefix + key)
+    if not entry or entry.state != pb.EFFECT_STATE_UNKNOWN:
+        return False
+    return bool(live.history.paused_tries.get(entry.key) != entry.tries)
 
 
 def _as_original(failure: EffectFailed) -> Exception:

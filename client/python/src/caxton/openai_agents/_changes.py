@@ -1,6 +1,5 @@
 """Differences between frozen values, which can be applied to a value that has changed since."""
 
-import hashlib
 import json
 from collections import deque
 from collections.abc import Iterator
@@ -16,7 +15,6 @@ class Change(NamedTuple):
     # False if it happened beside the call, in a thread or in a hook that a replay runs again.
     own: bool
     path: list[str]
-    before: str
     kind: str
     value: Any
 
@@ -96,10 +94,6 @@ def patch(target: Any, old: Any, new: Any) -> Any:
     else:
         return thaw(new)
     return target
-
-
-def digest(tree: Any) -> str:
-    return hashlib.sha256(json.dumps(tree).encode()).hexdigest()[:12]
 
 
 def _kind(tree: Any) -> str:

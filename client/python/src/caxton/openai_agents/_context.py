@@ -7,14 +7,16 @@ call made a change, so that a call that is repeated after a crash does not make 
 from __future__ import annotations
 
 import types
-from collections.abc import Awaitable, Generator
+from collections.abc import Awaitable, Generator, Iterator
+from contextlib import contextmanager
 from contextvars import ContextVar
 from itertools import count
 from typing import Any
 from weakref import WeakKeyDictionary
 
 from caxton.openai_agents import _changes
-from caxton.openai_agents._changes import Change, at, digest
+from caxton.openai_agents._changes import Change
+from caxton.openai_agents._state import setting
 from caxton.openai_agents._values import freeze
 from caxton.run.run import Run
 
@@ -30,36 +32,53 @@ class ContextLog:
         # What has happened since the base, which may arrive out of order in a replay.
         self._changes: list[Change] = []
         self._known: set[tuple[int, ...]] = set()
-        self._running: dict[int, list[Change]] = {}
-        self._changed_by_handler: set[tuple[str, ...]] = set()
+        self._open: dict[int, list[Change]] = {}
+        # Counts the starts and ends of overlapping calls, which have one order in every pass.
+        self._epoch = 0
 
     @staticmethod
     def of(run: Run, context: object) -> ContextLog:
         logs = _logs.setdefault(run._live, {})
         return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run.fence))
 
-    async def watch(self, call: Awaitable[Any], changes: list[Change]) -> Any:
+    @contextmanager
+    def call(self) -> Iterator[list[Change]]:
+        """Collects a call's own changes, and those meanwhile whose origin cannot be seen."""
         self._compare(own=False)
-        self._running[id(changes)] = changes
-        token = _owners.set((*_owners.get(), (self, changes)))
+        if not self._open:
+            self._base, self._changes, self._epoch = self._seen, [], 0
+        changes: list[Change] = []
+        self._open[id(changes)] = changes
+        self._epoch += not self._callers()
         try:
-            return await self._stepped(call.__await__())
+            yield changes
         finally:
-            del self._running[id(changes)]
-            _owners.reset(token)
+            self._compare(own=False)
+            self._epoch += not self._callers()
+            del self._open[id(changes)]
 
-    def restore(self, recorded: list[Any]) -> None:
+    async def watch(self, work: Awaitable[Any], changes: list[Change]) -> Any:
+        self._compare(own=False)
+        with setting(_owners, (*_owners.get(), (self, changes))):
+            return await self._stepped(work.__await__())
+
+    def restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
         changes = [Change(*each) for each in recorded if tuple(each[0]) not in self._known]
         if not changes:
             return
         self._compare(own=False)
+        # What a hook has done again in this pass is in the record already.
+        beside = [(each.order[0], each.path) for each in changes if not each.own]
+        redone = [each for each in meanwhile if (each.order[0], each.path) in beside]
+        for log in (self._changes, *self._open.values()):
+            log[:] = [each for each in log if each not in redone]
+        callers = self._callers()
         for change in changes:
-            self._add(change, self._callers())
+            self._known.add(tuple(change.order))
+            self._add(change._replace(order=self._now()) if callers else change, callers)
         tree = self._base
         for change in sorted(self._changes):
-            redone = not change.own and tuple(change.path) in self._changed_by_handler
-            if not redone or digest(at(tree, change.path)) == change.before:
-                tree = _changes.applied(change, tree)
+            tree = _changes.applied(change, tree)
         _changes.patch(self._context, self._seen, tree)
         self._seen = freeze(self._context)
 
@@ -82,15 +101,11 @@ class ContextLog:
     def _compare(self, own: bool) -> None:
         before, self._seen = self._seen, freeze(self._context)
         for path, old, new in _changes.differences(before, self._seen, []):
-            if self._running:
-                order = [self._fence, next(self._numbers)]
-                change = Change(order, own, path, digest(old), *_changes.describe(old, new))
-                self._add(change, self._callers() if own else list(self._running.values()))
-            else:
-                head = path[:1]
-                self._changed_by_handler.add(tuple(path))
-                self._base = _changes.replaced(self._base, head, at(self._seen, head))
-                self._changes = [each for each in self._changes if each.path[: len(head)] != head]
+            change = Change(self._now(), own, path, *_changes.describe(old, new))
+            self._add(change, self._callers() if own else list(self._open.values()))
+
+    def _now(self) -> list[int]:
+        return [self._epoch, self._fence, next(self._numbers)]
 
     def _callers(self) -> list[list[Change]]:
         return [changes for log, changes in _owners.get() if log is self]

@@ -7,6 +7,7 @@ from agents import OpenAIConversationsSession
 
 from caxton._engine.effect_call import EffectCall
 from caxton.openai_agents._calls import resolved
+from caxton.openai_agents._parts import joined, split
 from caxton.openai_agents._state import current, rejection
 from caxton.openai_agents._values import pack, unpack
 
@@ -27,12 +28,15 @@ class RecordedSession:
         self.session_settings = getattr(session, "session_settings", None)
 
     async def get_items(self, limit: int | None = None, *, wrapper: Any = None) -> Any:
-        async def read() -> str:
-            return pack(await self._call("get_items", wrapper, *([] if limit is None else [limit])))
-
         state = current.get()
         assert state
-        return unpack(await state.run.step(await state.key("session-read"), read))
+        run = state.run
+
+        async def read() -> dict[str, Any]:
+            items = await self._call("get_items", wrapper, *([] if limit is None else [limit]))
+            return await split(run, {"items": pack(items)})
+
+        return unpack(joined(run, await run.step(await state.key("session-read"), read))["items"])
 
     async def add_items(self, items: list[Any], *, wrapper: Any = None) -> None:
         async def is_stored(_: EffectCall) -> bool | None:
