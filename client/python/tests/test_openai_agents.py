@@ -203,6 +203,7 @@ def test_a_tool_is_tried_with_one_key_before_the_model_sees_its_error(start, tri
 
 
 @long
+@pytest.mark.filterwarnings("ignore:The clock advanced")
 def test_an_outage_after_an_interrupted_call_does_not_reach_the_model(start, caxton_server):
     @function_tool
     async def refund():
@@ -356,7 +357,7 @@ def test_guardrails_run_once(start, api, stream):
     @agents.input_guardrail
     async def screen(ctx, agent, input):
         return GuardrailFunctionOutput(
-            pay(2), await ask(Agent("judge"), f"{input[0]}?"[::-1]) == "?b"
+            pay(2), await ask(Agent("judge"), str("bad" in str(input))) == "True"
         )
 
     @agents.tool_output_guardrail
@@ -395,6 +396,64 @@ def test_a_tool_runs_an_agent_that_waits(start, api, record):
 
     answer(handle := start(requests), "yes")
     assert (handle.result_sync(20), paid, len(api.requests)) == ("4", [2, 1], 4)
+
+
+@long
+def test_a_sub_agent_keeps_its_model_stream_and_session(start, api, tmp_path):
+    session, events = agents.SQLiteSession("helper", tmp_path / "chat.db"), []
+    tool = Agent("helper").as_tool(
+        "help", "", on_stream=events.append, session=session, run_config={"model": "small"}
+    )
+    handle = start(lambda: ask(Agent("clerk", tools=[tool]), calling(("help", {"input": "a"}))))
+    assert (handle.result_sync(20), output_of(handle)) == ("a", "")
+    assert [request["model"] == "small" for request in api.requests] == [False, True, False]
+    assert events and len(asyncio.run(session.get_items())) == 3
+
+
+@long
+@pytest.mark.parametrize("stream", [False, True])
+def test_a_fatal_tool_does_not_repeat_its_sibling(start, stream):
+    began, failed = asyncio.Event(), asyncio.Event()
+
+    @function_tool
+    async def slow():
+        began.set()
+        await failed.wait()
+        pay()
+
+    @function_tool(failure_error_function=None)
+    async def broken():
+        await began.wait()
+        raise ValueError("broken")
+
+    async def rescued():
+        try:
+            await ask(
+                Agent("clerk", tools=[slow, broken]), calling("slow", "broken"), stream=stream
+            )
+        except agents.UserError as error:
+            failed.set()
+            return error
+
+    assert (start(rescued).result_sync(20), paid) == ("Error running tool broken: broken", [1])
+
+
+@long
+def test_a_replay_does_not_change_a_shared_object_again(start):
+    shared = Cart()
+
+    @function_tool
+    def add(ctx: RunContextWrapper[dict]):
+        for cart in ctx.context.values():
+            cart.count += 1
+            cart.items.append("a")
+
+    async def shop():
+        carts = {"own": Cart(), "shared": shared}
+        await ask(Agent("clerk", tools=[add]), calling("add"), context=carts)
+        return list(carts.values())
+
+    assert start(shop).result_sync(20) == str([Cart(1, ["a"])] * 2)
 
 
 @long

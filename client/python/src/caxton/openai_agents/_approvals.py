@@ -30,9 +30,9 @@ async def is_needed(state: State, tool: FunctionTool, wrapper: Any, args: str, i
 
 async def denial(state: State, name: str, args: str, id: str, needed: bool = True) -> str | None:
     """Returns the message for the model, unless the call is allowed."""
-    key, live = await state.key("approve", id), state.run._live
+    key = await state.key("approve", id)
     # A question still counts after a deployment has removed `needs_approval`.
-    if not needed and live.key_space().prefix + key not in live.history.entries:
+    if not needed and not state.entry(key):
         return None
     options = (state.settings.approval_options or QuestionOptions()).copy()
     options["permits"] = permits_for({"tool": name, "args": _parsed(args)})

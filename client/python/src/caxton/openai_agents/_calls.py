@@ -120,7 +120,7 @@ async def record_with_context(
         return outcome
 
     recover_watched = (lambda error: watched(recover(error))) if recover else None
-    with log.call() as changes:
+    with log.call(_recorded_changes(state, key)) as changes:
         outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
         try:
             log.restore(outcome.get("context", []), changes)
@@ -142,12 +142,20 @@ class _CallUsage(Usage):
         self.added.add(other)
 
 
+def _recorded_changes(state: State, key: str) -> list[Any]:
+    entry = state.entry(key)
+    inline = entry and entry.result.startswith(b'{"' + _FORMAT.encode())
+    return (
+        json.loads(entry.result).get("context", [])
+        if entry and inline and not entry.failure
+        else []
+    )
+
+
 def _was_interrupted(state: State, key: str) -> bool:
-    live = state.run._live
-    entry = live.history.entries.get(live.key_space().prefix + key)
-    if not entry or entry.state != pb.EFFECT_STATE_UNKNOWN:
+    if not (entry := state.entry(key)) or entry.state != pb.EFFECT_STATE_UNKNOWN:
         return False
-    return bool(live.history.paused_tries.get(entry.key) != entry.tries)
+    return bool(state.run._live.history.paused_tries.get(entry.key) != entry.tries)
 
 
 def _as_original(failure: EffectFailed) -> Exception:

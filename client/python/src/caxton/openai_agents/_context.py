@@ -6,7 +6,9 @@ call made a change, so that a call that is repeated after a crash does not make 
 
 from __future__ import annotations
 
+import json
 import types
+from collections import OrderedDict
 from collections.abc import Awaitable, Generator, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -17,45 +19,51 @@ from weakref import WeakKeyDictionary
 from caxton.openai_agents import _changes
 from caxton.openai_agents._changes import Change
 from caxton.openai_agents._state import setting
-from caxton.openai_agents._values import freeze
+from caxton.openai_agents._values import freeze, thaw
 from caxton.run.run import Run
 
 _logs: WeakKeyDictionary[object, dict[int, ContextLog]] = WeakKeyDictionary()
 # A tool that runs an agent also owns the changes of that agent's tools.
 _owners: ContextVar[tuple[tuple[ContextLog, list[Change]], ...]] = ContextVar("owners", default=())
+# The objects that recent changes went to. One that outlives a handler has the change already.
+_targets: OrderedDict[tuple[object, ...], object] = OrderedDict()
+_TARGETS_MAX = 2_000
 
 
 class ContextLog:
-    def __init__(self, context: object, fence: int) -> None:
-        self._context, self._fence, self._numbers = context, fence, count()
+    def __init__(self, context: object, run: Run) -> None:
+        self._run_id = run._live.history.run_id
+        self._context, self._fence, self._numbers = context, run.fence, count()
         self._base = self._seen = freeze(context)
         # What has happened since the base, which may arrive out of order in a replay.
         self._changes: list[Change] = []
         self._known: set[tuple[int, ...]] = set()
         self._open: dict[int, list[Change]] = {}
+        self._recorded: dict[int, list[Any]] = {}
         # Counts the starts and ends of overlapping calls, which have one order in every pass.
         self._epoch = 0
 
     @staticmethod
     def of(run: Run, context: object) -> ContextLog:
         logs = _logs.setdefault(run._live, {})
-        return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run.fence))
+        return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run))
 
     @contextmanager
-    def call(self) -> Iterator[list[Change]]:
+    def call(self, recorded: list[Any]) -> Iterator[list[Change]]:
         """Collects a call's own changes, and those meanwhile whose origin cannot be seen."""
         self._compare(own=False)
         if not self._open:
             self._base, self._changes, self._epoch = self._seen, [], 0
         changes: list[Change] = []
         self._open[id(changes)] = changes
+        self._recorded[id(changes)] = [] if self._callers() else recorded
         self._epoch += not self._callers()
         try:
             yield changes
         finally:
             self._compare(own=False)
             self._epoch += not self._callers()
-            del self._open[id(changes)]
+            del self._open[id(changes)], self._recorded[id(changes)]
 
     async def watch(self, work: Awaitable[Any], changes: list[Change]) -> Any:
         self._compare(own=False)
@@ -63,7 +71,16 @@ class ContextLog:
             return await self._stepped(work.__await__())
 
     def restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
+        self._restore(recorded, meanwhile)
+        # The code that runs next also saw what the unfinished calls had changed so far.
+        for call, others in () if self._callers() else self._recorded.items():
+            self._restore([each for each in others if each[0][0] <= self._epoch], self._open[call])
+
+    def _restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
         changes = [Change(*each) for each in recorded if tuple(each[0]) not in self._known]
+        changes = [
+            each for each in changes if _targets.get(self._id(each), self) is not self._target(each)
+        ]
         if not changes:
             return
         self._compare(own=False)
@@ -81,6 +98,8 @@ class ContextLog:
             tree = _changes.applied(change, tree)
         _changes.patch(self._context, self._seen, tree)
         self._seen = freeze(self._context)
+        for change in changes:
+            self._remember(change)
 
     @types.coroutine
     def _stepped(self, steps: Generator[Any, Any, Any]) -> Generator[Any, Any, Any]:
@@ -103,6 +122,28 @@ class ContextLog:
         for path, old, new in _changes.differences(before, self._seen, []):
             change = Change(self._now(), own, path, *_changes.describe(old, new))
             self._add(change, self._callers() if own else list(self._open.values()))
+            self._remember(change)
+
+    def _remember(self, change: Change) -> None:
+        _targets[self._id(change)] = self._target(change)
+        if len(_targets) > _TARGETS_MAX:
+            _targets.popitem(last=False)
+
+    def _id(self, change: Change) -> tuple[object, ...]:
+        return self._run_id, *change.order, *change.path
+
+    def _target(self, change: Change) -> object:
+        value: Any = self._context
+        for key in change.path if change.kind == "append" else change.path[:-1]:
+            try:
+                value = (
+                    value.get(thaw(json.loads(key)))
+                    if isinstance(value, dict)
+                    else getattr(value, key)
+                )
+            except (AttributeError, ValueError):
+                return object()
+        return object() if value is None or isinstance(value, tuple | frozenset) else value
 
     def _now(self) -> list[int]:
         return [self._epoch, self._fence, next(self._numbers)]

@@ -12,6 +12,7 @@ from typing import Any, Literal
 from agents import ModelResponse, RunContextWrapper
 
 from caxton._agent_keys import AgentRun
+from caxton._protocol import Message
 from caxton.charge import Charge
 from caxton.errors import FinalFailure, HandlerExit
 from caxton.run.questions import QuestionOptions
@@ -46,6 +47,10 @@ class State:
             (await state._begun()).keep_handled_failure(key)
             state = state.parent
         return key
+
+    def entry(self, key: str) -> Message | None:
+        live = self.run._live
+        return live.history.entries.get(live.key_space().prefix + key)
 
     async def _begun(self) -> AgentRun:
         return self.keys if isinstance(self.keys, AgentRun) else await asyncio.shield(self.keys)

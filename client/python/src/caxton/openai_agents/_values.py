@@ -15,6 +15,7 @@ from types import SimpleNamespace
 from typing import Any
 from uuid import UUID
 
+from agents import Agent
 from pydantic import BaseModel, TypeAdapter
 
 from caxton._failures import classes
@@ -47,7 +48,7 @@ def freeze(value: Any, outer: tuple[int, ...] = (), strict: bool = False) -> Any
             content = {json.dumps(freeze(k)): freeze(v, inner, strict) for k, v in pairs}
             return ["dict", name, content]
         declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace)
-        if declared or _is_ordinary(value):
+        if (declared or _is_ordinary(value)) and not isinstance(value, Agent):
             # An undeclared object that holds anything but data is a service with its own state.
             whole = strict or bool(outer and not declared)
             try:
