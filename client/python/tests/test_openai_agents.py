@@ -87,7 +87,8 @@ def output_of(handle):
     return text
 
 
-@pytest.mark.parametrize("stream", [pytest.param(False, marks=long), True])
+@long
+@pytest.mark.parametrize("stream", [False, True])
 def test_handoffs_and_sessions_make_the_requests_of_a_plain_run(start, api, tmp_path, stream):
     billing = Agent("billing", model="gpt-5")
     clerk = Agent("clerk", tools=[function_tool(pay)], handoffs=[billing])
@@ -262,6 +263,7 @@ def test_a_redrive_repeats_only_the_failure_that_ended_the_run(start, api, caxto
     assert len(api.requests) == 5
 
 
+@long
 @pytest.mark.parametrize("interrupted", [False, True])
 def test_parallel_tools_change_the_context_once(start, interrupted):
     began, ended = asyncio.Event(), asyncio.Event()
