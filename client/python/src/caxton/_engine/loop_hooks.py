@@ -5,10 +5,11 @@ Outside a handler's context they only pass the call on.
 """
 
 import asyncio
+import gc
 import math
 import threading
 from concurrent.futures import Executor
-from contextvars import ContextVar
+from contextvars import Context, ContextVar
 from functools import partial
 from typing import Any, Protocol
 
@@ -121,7 +122,22 @@ def _start_timer(loop: Any, plain: Any, /, *args: Any, **options: Any) -> Any:
     return timer
 
 
+_collecting_thread = 0
+
+
+def _note_collection(phase: str, _: object) -> None:
+    global _collecting_thread
+    _collecting_thread = threading.get_ident() if phase == "start" else 0
+
+
+gc.callbacks.append(_note_collection)
+
+
 def _create_task(loop: Any, plain: Any, coro: Any, **options: Any) -> Any:
+    # A finalizer's task belongs to no run. Before Python 3.12, a collection can also interrupt
+    # ContextVar.set, and setting another variable then corrupts memory.
+    if _collecting_thread == threading.get_ident():
+        return Context().run(plain, coro, **options)
     if not (activity := current_activity.get()):
         return plain(coro, **options)
     number = activity.task_count = activity.task_count + 1
