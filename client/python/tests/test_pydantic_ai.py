@@ -160,7 +160,7 @@ def test_parallel_tools_run_another_agent_and_wait(app):
     assert len(log) == 4
 
 
-def test_concurrent_runs_need_steps(app):
+def test_concurrent_runs_with_and_without_steps(app):
     log = []
     agent = durable(scripted(log))
 
@@ -176,8 +176,7 @@ def test_concurrent_runs_need_steps(app):
 
     with app.worker():
         assert (fan_out.call_sync(True), len(log)) == ([*"abcd"], 4)
-        with pytest.raises(RunFailed, match="its own step"):
-            fan_out.call_sync(False)
+        assert (fan_out.call_sync(False), len(log)) == ([*"abcd"], 8)
 
 
 def test_a_streamed_run_is_recorded_and_charged(app):

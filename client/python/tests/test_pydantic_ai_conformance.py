@@ -36,7 +36,7 @@ class Engine:
     async def finish(self, handle):
         async with self.app.worker():
             await handle.result()
-        entries = (await handle.history())[:-1]
+        entries = [e for e in (await handle.history())[:-1] if not e.key.endswith("/run")]
         units = [entry.key for entry in entries if not entry.failure]
         failed = [entry.key for entry in entries if entry.failure]
         return EngineRun(handle.id, self.output, units, failed=failed)

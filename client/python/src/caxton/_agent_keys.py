@@ -19,11 +19,9 @@ from itertools import islice
 from pathlib import PurePath
 from typing import NamedTuple
 from uuid import UUID
-from weakref import WeakKeyDictionary
 
 from caxton._engine.call_sites import branch_site
 from caxton._engine.invocation import Invocation, current_invocation
-from caxton._engine.keys import KeySpace
 from caxton._engine.places import place
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
@@ -59,13 +57,18 @@ class AgentRun:
                 number += 1
 
 
-async def begin_agent_run(name: str, input: object, branch: str | None = None) -> AgentRun:
-    """`input` has the prompt and whatever else tells runs apart. Only its plain data counts.
+async def begin_agent_run(
+    name: str, input: object, branch: str | None = None, context: object = None
+) -> AgentRun:
+    """The plain data in `input`, and in the `context` that tools receive, tells runs apart.
 
     In a task that the framework has started, pass the `current_branch()` of the agent's caller.
     """
     (live, numbering), name = _current(), _readable(name)
-    start = _Start(_digest(ascii(_plain(input))), current_branch() if branch is None else branch)
+    # A replay skips the tools that change a context, so only its first state counts.
+    _, first = numbering.contexts.setdefault(id(context), (context, _plain(context)))
+    digest = _digest(ascii((_plain(input), first)))
+    start = _Start(digest, current_branch() if branch is None else branch)
     with live.lock:
         runs = numbering.runs[name] = numbering.runs.get(name) or _Runs(live, name)
         number = runs.claim(live, start)
@@ -124,7 +127,7 @@ class _Runs:
         self._last = max(self._unclaimed, default=0)
 
     def claim(self, live: Invocation, start: _Start) -> int:
-        # Equal inputs say nothing about the order. A replay skips the tools that changed them.
+        # Equal inputs say nothing about the order.
         repeated = start.input in self._inputs
         self._inputs.add(start.input)
         ordered = live.scope().queue.reacting
@@ -160,15 +163,14 @@ class _Numbering:
 
     counts: Counter[str] = field(default_factory=Counter)
     runs: dict[str, _Runs] = field(default_factory=dict)
-
-
-_numberings: WeakKeyDictionary[KeySpace, _Numbering] = WeakKeyDictionary()
+    contexts: dict[int, tuple[object, object]] = field(default_factory=dict)
 
 
 def _current() -> tuple[Invocation, _Numbering]:
     live = current_invocation.get()
     assert live is not None
-    return live, _numberings.setdefault(live.key_space(), _Numbering())
+    # A context may refer to the run, so a weak map would never free it.
+    return live, vars(live.key_space()).setdefault("agent_numbering", _Numbering())
 
 
 def _plain(value: object, depth: int = 0) -> object:

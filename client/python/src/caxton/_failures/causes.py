@@ -20,12 +20,7 @@ def capture(error: BaseException, size: int, depth: int) -> dict[str, Any]:
     names = [classes.name_of(cls) for cls in type(error).__mro__ if issubclass(cls, BaseException)]
     if depth < 0:
         return {"classes": names, "args": []}
-    values = {name: value for name, value in vars(error).items() if not name.startswith("__")}
-    for name in dir(type(error)):
-        stored = ismemberdescriptor(get(type(error), name))
-        # AttributeError.obj and UnicodeError.object hold arbitrary data of the program.
-        if stored and not name.startswith(("__", "obj")) and get(error, name) is not None:
-            values[name] = get(error, name)
+    values = _values(error)
     if status_of(error) and get(error, "headers") is not None:
         values["headers"] = attributes.safe_headers(error)
     args = attributes.encode_all({str(i): arg for i, arg in enumerate(error.args)}, size)
@@ -62,6 +57,36 @@ def rebuild(name: str, message: str, data: Any) -> BaseException:
     return Exception(message)
 
 
+def extended(error: BaseException, name: str, extra: type[BaseException]) -> BaseException:
+    """Copies an exception, so that it is also an instance of `extra`."""
+    cls, members = type(error), members_of(error)
+    bases = (extra,) if issubclass(extra, cls) else (cls, extra)
+    texts = {"__str__": lambda _: str(error), "__repr__": lambda _: repr(error)}
+    both = type(name, bases, {"__module__": __name__, **texts})
+    both.__name__ = name  # A base class may have renamed it.
+    copy: BaseException = _native(cls).__new__(both, *(error.args if members else ()))
+    for attribute, value in {**_values(error), "args": error.args}.items():
+        with suppress(Exception):
+            object.__setattr__(copy, attribute, value)
+    return copy
+
+
+def _values(error: BaseException) -> dict[str, Any]:
+    values = {name: value for name, value in vars(error).items() if not name.startswith("__")}
+    for name in dir(type(error)):
+        stored = ismemberdescriptor(get(type(error), name))
+        # AttributeError.obj and UnicodeError.object hold arbitrary data of the program.
+        if stored and not name.startswith(("__", "obj")) and get(error, name) is not None:
+            values[name] = get(error, name)
+    return values
+
+
+def _native(cls: Any) -> Any:
+    while cls.__module__ not in ("builtins", "exceptiongroup"):
+        cls = cls.__base__
+    return cls
+
+
 def _build(name: str, message: str, data: Any, bases: list[Any]) -> BaseException:
     cls = bases[0]
     # These hooks would use state that only the constructor creates.
@@ -87,12 +112,9 @@ def _build(name: str, message: str, data: Any, bases: list[Any]) -> BaseExceptio
 
 def _instantiate(cls: Any, data: Any) -> BaseException:
     args = tuple(map(attributes.decode, data["args"]))
-    native = cls
-    while native.__module__ not in ("builtins", "exceptiongroup"):
-        native = native.__base__
     if "members" in data:
         args = (str(args[0]), [rebuild(*member) for member in data["members"]])
-    error: BaseException = native.__new__(cls, *(args if "members" in data else ()))
+    error: BaseException = _native(cls).__new__(cls, *(args if "members" in data else ()))
     values = attributes.decode(data.get("attributes", {}))
     for name, value in {**values, "args": args}.items():
         with suppress(Exception):

@@ -2,27 +2,36 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Awaitable, Callable, Mapping
+from contextlib import suppress
 from contextvars import ContextVar
-from typing import Any, Literal
+from dataclasses import dataclass, replace
+from typing import Any, Literal, cast
 
-from pydantic_ai import ModelAPIError, ModelHTTPError, RunContext, ToolsetTool
+from pydantic_ai import RunUsage, ToolsetTool
 from pydantic_ai.durable_exec import (
+    BoundDurableOperation,
+    CacheIdentity,
+    DurableOperation,
     DurableOperationId,
-    EventStreamHandlerId,
     JournalCallableOperationBackend,
     ModelCompactMessagesId,
     ModelRequestId,
+    ResultCodec,
     RoleBasedOperationConfig,
     ToolsetCallToolId,
-    is_non_retryable,
 )
 
 from caxton._engine.effect_call import EffectCall
-from caxton._log import describe
-from caxton.errors import EffectFailed, FinalFailure
-from caxton.pydantic_ai._keys import handled_failure, next_key
+from caxton._engine.operations import call_local
+from caxton._protocol import pb
+from caxton.errors import EffectFailed
+from caxton.pydantic_ai import _keys, _payloads
+from caxton.pydantic_ai._errors import AgentEffect, as_original
 from caxton.pydantic_ai._metering import Metering
+from caxton.pydantic_ai._usage import ToolUsage
+from caxton.run.options import EffectOptions, tries_for
 from caxton.run.run import current_run
 
 Options = Mapping[str, Any]
@@ -33,14 +42,6 @@ _RETRIED: Options = {"tries": 5, "backoff": 1}
 _OPTIONS = ("tries", "backoff", "timeout", "retry_if", "hold_for", "charges")
 
 _call: ContextVar[EffectCall | None] = ContextVar("caxton_call", default=None)
-
-
-class ModelCallFailed(EffectFailed, ModelAPIError):
-    """A model call has used up its tries. As a ModelAPIError, it activates ModelFallback."""
-
-    def __init__(self, key: str, failure: str, model_name: str = "") -> None:
-        ModelAPIError.__init__(self, model_name, failure)
-        self.key, self.failure = key, failure
 
 
 def current_call() -> EffectCall:
@@ -74,6 +75,11 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         super().__init__(agent_name="", config=config)
         self._metering = metering
 
+    def bind(
+        self, operation: DurableOperation[Any, Any, Any]
+    ) -> BoundDurableOperation[Any, Any, Any]:
+        return super().bind(replace(operation, cache_identity=_Parameters(operation.result_codec)))
+
     def execution_attempt(self) -> int:
         return current_call().number
 
@@ -88,56 +94,49 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
     ) -> object:
         if (run := current_run()) is None:
             return await body()
-        context = next((part for part in cache_key if isinstance(part, RunContext)), None)
-        metered = isinstance(operation_id, ModelRequestId | ModelCompactMessagesId)
-        reserved = self._metering.reservations(context) if metered and context else ()
+        params, codec = cast(tuple[Any, ResultCodec[Any]], cache_key)
+        context = getattr(params, "ctx", None) or getattr(params, "run_context", None)
+        is_tool = isinstance(operation_id, ToolsetCallToolId)
+        is_model = isinstance(operation_id, ModelRequestId | ModelCompactMessagesId)
+        reserved = self._metering.reservations(context) if is_model and context else ()
+        usage = ToolUsage(context.usage if is_tool and context else RunUsage())
 
         async def call_once(call: EffectCall) -> object:
             token = _call.set(call)
             try:
-                payload = await body()
-            except Exception as error:
-                if _is_permanent(error):
-                    raise FinalFailure(describe(error)) from error
-                raise
+                with usage.counting():
+                    payload = await body()
             finally:
                 _call.reset(token)
             if reserved:
-                self._metering.report(call, reserved, payload)
-            return payload
+                self._metering.report(call, reserved, codec.load(payload))
+            return await _payloads.split(run, usage.added_to(payload))
 
-        options: Options = {**config, "charges": [*reserved, *config.get("charges", ())]}
-        key = _key(operation_id, name, cache_key, context)
+        key = _keys.call_key(operation_id, name, params, context)
+        _keys.agent_run.get().keep_handled_failure(key)
+        live, tries = run._live, tries_for(call_once, (), config, EffectOptions)
+        operation = run._begin(key, pb.ENTRY_KIND_EFFECT, call_once)
+        charges, hold_for = [*reserved, *config.get("charges", ())], config.get("hold_for")
+        effect = AgentEffect(live, operation, tries, Any, charges, None, hold_for, False)
+        effect.is_tool, effect.usage = is_tool, usage
         try:
-            if handled := handled_failure(key):
-                run._live.handled.add(handled)
-            return await run.effect(key, call_once, returns=Any, **options)
+            payload = await call_local(live, operation, effect.run)
         except EffectFailed as failure:
-            if isinstance(operation_id, ModelRequestId):
-                error = ModelCallFailed(failure.key, failure.failure, operation_id.model_name)
-                vars(error).update(vars(failure))
-                raise error from failure.__cause__
-            raise
+            with suppress(ValueError):  # Not every failure has a record.
+                usage.restore(json.loads(live.history.entries[operation.key].result))
+            model = operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
+            raise as_original(failure, model) from failure.__cause__
+        settled = live.history.entries[operation.key].settled
+        if settled.startswith("done") and settled != "done, says the kept result":
+            payload = _payloads.from_person(payload, is_tool, is_model)
+        return usage.restore(_payloads.joined(run, operation.key, payload))
 
 
-def _key(
-    operation: DurableOperationId,
-    name: str,
-    inputs: tuple[object, ...],
-    context: RunContext[Any] | None,
-) -> str:
-    # Pydantic AI's cache key holds live objects and timestamps, so only ids are taken from it.
-    tool_call = (context.run_step, context.tool_call_id) if context and context.tool_call_id else ()
-    if isinstance(operation, ModelRequestId):
-        return next_key("model", *tool_call)
-    if isinstance(operation, ToolsetCallToolId):
-        return next_key(str(inputs[0]), "tool", *tool_call)
-    if isinstance(operation, EventStreamHandlerId):
-        return next_key("event", type(inputs[0]).__name__, getattr(inputs[0], "tool_call_id", None))
-    return next_key(name.rpartition(".")[2], name, *tool_call)
+@dataclass
+class _Parameters(CacheIdentity[Any]):
+    """Gives `execute` an operation's public parameters, instead of their private projection."""
 
+    codec: ResultCodec[Any]
 
-def _is_permanent(error: Exception) -> bool:
-    if isinstance(error, ModelHTTPError):
-        return 400 <= error.status_code < 500 and error.status_code not in (408, 409, 429)
-    return is_non_retryable(error)
+    def project(self, params: Any) -> tuple[object, ...]:
+        return params, self.codec

@@ -1,104 +1,67 @@
-"""Keys for an agent's calls that do not depend on the order in which parallel calls run."""
+"""Builds keys from the user's names and the model's call ids, which no upgrade changes."""
 
 from __future__ import annotations
 
-import hashlib
-import re
-from collections import Counter
-from collections.abc import Iterator
-from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, field
-from weakref import WeakKeyDictionary
+from typing import Any
 
-from caxton._engine.invocation import Invocation, current_invocation
-from caxton._engine.keys import KeySpace
-from caxton._protocol import pb
-from caxton.errors import FinalFailure
+from pydantic_ai import RunContext
+from pydantic_ai import durable_exec as ops
 
-# Keys have at most 100 characters, and nested agents and steps need some of them.
-_READABLE_MAX = 64
+from caxton._agent_keys import AgentRun, begin_agent_run, current_branch, numbered
+from caxton.run.run import Run
 
+_NAMES: dict[type, str] = {
+    ops.ModelCancelSuspendedResponseId: "cancel",
+    ops.ModelCompactMessagesId: "compact",
+    ops.ModelCountTokensId: "count-tokens",
+    ops.ToolsetGetInstructionsId: "instructions",
+    ops.ToolsetGetToolsId: "list-tools",
+    ops.ToolsetValidateToolArgumentsId: "validate",
+}
+_BEFORE_RUN = AgentRun("agent", legacy=True)
 
-@dataclass
-class _Numbering:
-    """Belongs to one try of a handler, step or tool, because a replay skips finished ones."""
-
-    counts: Counter[str] = field(default_factory=Counter)
-    running: set[str] = field(default_factory=set)
-
-    def next(self, name: str) -> str:
-        self.counts[name] += 1
-        return f"{name}.{self.counts[name]}"
-
-
-_numberings: WeakKeyDictionary[KeySpace, _Numbering] = WeakKeyDictionary()
-_agent_run: ContextVar[str] = ContextVar("caxton_agent_run", default="agent")
+agent_run: ContextVar[AgentRun] = ContextVar("caxton_agent_run", default=_BEFORE_RUN)
+# A run's id is chosen in its caller's task, but its hooks run in another.
+_caller: ContextVar[tuple[str, str]] = ContextVar("caxton_agent_caller", default=("", ""))
 
 
-@contextmanager
-def agent_run(name: str) -> Iterator[None]:
-    """Gives the keys of one agent run a common prefix."""
-    live, numbering = _current()
-    if name in numbering.running:
-        problem = (
-            f"agent '{name}' is running twice at the same time, so a replay could mix up the "
-            "results. Give each run its own step, as in run.step(f'item-{index}', ask_agent, item)"
-        )
-        raise live.fail(FinalFailure(problem))
-    numbering.running.add(name)
-    token = _agent_run.set(numbering.next(_readable(name)))
-    try:
-        yield
-    finally:
-        numbering.running.discard(name)
-        _agent_run.reset(token)
+def next_run_id(run: Run, name: str) -> str:
+    id = numbered(f"{run.id}:{run._live.key_space().prefix}{name}")
+    _caller.set((id, current_branch()))
+    return id
 
 
-def next_key(name: str, *identity: object) -> str:
-    """Calls that may overlap must differ in name or identity. Equal ones are numbered."""
-    live, numbering = _current()
-    suffix = f"-{_digest(repr(identity))}" if identity else ""
-    return _fitted(live, numbering.next(f"{_agent_run.get()}/{_readable(name)}{suffix}"))
+async def begin(name: str, context: RunContext[Any]) -> AgentRun:
+    id, branch = _caller.get()
+    history = [getattr(part, "content", None) for each in context.messages for part in each.parts]
+    input = context.prompt, history
+    return await begin_agent_run(
+        name, input, branch if id == context.run_id else None, context.deps
+    )
 
 
-def handled_failure(key: str) -> str | None:
-    """Returns the whole key of a failed call if a model has responded since.
-
-    A redrive would repeat the failed call, although the model may have made up for it already.
-    """
-    live, numbering = _current()
-    model, history = f"{_agent_run.get()}/model", live.history
-    entry = history.settled(live.key_space().prefix + key)
-    if not entry or entry.state != pb.EFFECT_STATE_FAILED:
-        return None
-    number = numbering.counts[model] + 1
-    while later := history.settled(live.key_space().prefix + _fitted(live, f"{model}.{number}")):
-        if later.state == pb.EFFECT_STATE_DONE:
-            return str(entry.key)
-        number += 1
-    return None
+def tool_call(step: int, id: str | None) -> tuple[object, ...]:
+    if not id:
+        return ()
+    return (step, id) if agent_run.get().legacy else (id,)
 
 
-def _fitted(live: Invocation, key: str) -> str:
-    return key if len(live.key_space().prefix + key) <= _READABLE_MAX else _digest(key)
-
-
-def next_run_id(name: str) -> str:
-    live, numbering = _current()
-    return numbering.next(f"{live.grant.task_id}:{live.key_space().prefix}{name}")
-
-
-def _current() -> tuple[Invocation, _Numbering]:
-    live = current_invocation.get()
-    assert live is not None
-    return live, _numberings.setdefault(live.key_space(), _Numbering())
-
-
-def _readable(name: str) -> str:
-    clean = re.sub(r"[^A-Za-z0-9_-]", "_", name)[:24]
-    return name if clean == name else f"{clean[:13]}-{_digest(name)}"
-
-
-def _digest(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()[:10]
+def call_key(
+    operation: ops.DurableOperationId, name: str, params: Any, context: RunContext[Any] | None
+) -> str:
+    run = agent_run.get()
+    call = tool_call(context.run_step, context.tool_call_id) if context else ()
+    if isinstance(operation, ops.ModelRequestId):
+        return run.key("model", *call)
+    if isinstance(operation, ops.ToolsetCallToolId):
+        return run.key(params.name, "tool", *call)
+    if isinstance(operation, ops.EventStreamHandlerId):
+        # The kind is part of an event's public JSON form.
+        kind = type(params.event).__name__ if run.legacy else params.event.event_kind
+        return run.key("event", kind, getattr(params.event, "tool_call_id", None))
+    if run.legacy:
+        return run.key(name.rpartition(".")[2], name, *call)
+    if isinstance(operation, ops.CapabilityOperationId):
+        return run.key(operation.operation, "capability", operation.capability_id, *call)
+    return run.key(_NAMES.get(type(operation), name), getattr(operation, "toolset_id", ""), *call)

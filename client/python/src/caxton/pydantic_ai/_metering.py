@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from pydantic_ai import ModelResponse, RunContext
-from pydantic_ai.durable_exec import JSON_CODEC
 
 from caxton._engine.effect_call import EffectCall
 from caxton._log import log
@@ -31,9 +30,9 @@ class Metering:
     def reservations(self, context: RunContext[Any]) -> Sequence[Charge]:
         return self.charges(context) if callable(self.charges) else self.charges
 
-    def report(self, call: EffectCall, reserved: Sequence[Charge], payload: Any) -> None:
-        # The payload of a streamed request may wrap the response.
-        response = JSON_CODEC.load(ModelResponse, payload.get("response", payload))
+    def report(self, call: EffectCall, reserved: Sequence[Charge], result: Any) -> None:
+        # The result of a streamed request may wrap the response.
+        response = result if isinstance(result, ModelResponse) else result.response
         if not response.usage.total_tokens:
             return
         for charge in reserved:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping
-from contextlib import nullcontext
 from typing import Any, Literal
 
 from pydantic_ai import (
@@ -14,6 +13,7 @@ from pydantic_ai import (
     RunContext,
     ToolCallPart,
     ToolDenied,
+    UsageLimitExceeded,
 )
 from pydantic_ai.agent import EventStreamHandler
 from pydantic_ai.capabilities import WrapRunHandler
@@ -24,12 +24,15 @@ from pydantic_ai.durable_exec import (
     conversation_id_from_run_id,
 )
 from pydantic_ai.models import Model
+from pydantic_core import to_json
 
 from caxton._approval_text import permits_for, shortened
+from caxton._failures.causes import extended
 from caxton.charge import Charge
-from caxton.errors import HandlerExit, PayloadError
+from caxton.errors import FinalFailure, HandlerExit, PayloadError
 from caxton.pydantic_ai import _keys
 from caxton.pydantic_ai._backend import METADATA_KEY, EffectBackend, Options, checked
+from caxton.pydantic_ai._events import SignalWaiter
 from caxton.pydantic_ai._metering import Charges, Metering, Units
 from caxton.run.questions import QuestionOptions
 from caxton.run.run import Run, current_run
@@ -81,7 +84,7 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
 
     def get_default_run_id(self) -> str | None:
         run = current_run()
-        return _keys.next_run_id(self.name) if run and run.id else None
+        return _keys.next_run_id(run, self.name) if run and run.id else None
 
     def get_default_conversation_id(self, run_id: str) -> str | None:
         return conversation_id_from_run_id(run_id) if self.in_durable_context else None
@@ -89,8 +92,31 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
     async def wrap_run(
         self, ctx: RunContext[Any], *, handler: WrapRunHandler
     ) -> AgentRunResult[Any]:
-        with _keys.agent_run(self.name) if self.in_durable_context else nullcontext():
+        if not self.in_durable_context:
+            return await handler()
+        token = _keys.agent_run.set(await _keys.begin(self.name, ctx))
+        try:
             return await super().wrap_run(ctx, handler=handler)
+        finally:
+            _keys.agent_run.reset(token)
+
+    async def on_run_error(
+        self, ctx: RunContext[Any], *, error: BaseException
+    ) -> AgentRunResult[Any]:
+        if self.in_durable_context and type(error) is UsageLimitExceeded:
+            # Another attempt would replay the same usage.
+            raise extended(error, "UsageLimitExceeded", FinalFailure) from error
+        raise error
+
+    async def durable_sleep(self, seconds: float) -> None:
+        run, agent_run = current_run(), _keys.agent_run.get()
+        if run is None or agent_run.legacy:
+            return await super().durable_sleep(seconds)
+        await run.sleep(agent_run.key("sleep"), max(seconds, 0))
+
+    def external_event_waiter(self) -> SignalWaiter | None:
+        run = current_run()
+        return SignalWaiter(run) if run and run.id else None
 
     async def handle_deferred_tool_calls(
         self, ctx: RunContext[Any], *, requests: DeferredToolRequests
@@ -98,16 +124,23 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         run, calls = current_run(), requests.approvals
         if run is None or self._approval_options is False or not calls:
             return None
-        decisions = await asyncio.gather(*(self._ask(run, ctx.run_step, call) for call in calls))
+        decisions = await asyncio.gather(
+            *(self._ask(run, ctx.run_step, call, requests) for call in calls)
+        )
         ids = (call.tool_call_id for call in calls)
         return requests.build_results(approvals=dict(zip(ids, decisions, strict=True)))
 
-    async def _ask(self, run: Run, step: int, call: ToolCallPart) -> bool | ToolDenied:
+    async def _ask(
+        self, run: Run, step: int, call: ToolCallPart, requests: DeferredToolRequests
+    ) -> bool | ToolDenied:
         options = (self._approval_options or QuestionOptions()).copy()
         options["permits"] = permits_for({"tool": call.tool_name, "args": call.args_as_dict()})
         if options.get("timeout") is not None:
             options.setdefault("default", "no")
-        key = _keys.next_key("approve", step, call.tool_call_id)
-        text = shortened(f"Allow {call.tool_name}({call.args_as_json_str()})?")
-        answer = await run.ask(key, text, choices=("yes", "no"), **options)
+        agent_run = _keys.agent_run.get()
+        key = agent_run.key("approve", *_keys.tool_call(step, call.tool_call_id))
+        text = f"Allow {call.tool_name}({call.args_as_json_str()})?"
+        if (reason := requests.metadata.get(call.tool_call_id)) and not agent_run.legacy:
+            text += f" {to_json(reason, serialize_unknown=True).decode()}"
+        answer = await run.ask(key, shortened(text), choices=("yes", "no"), **options)
         return answer.lower() == "yes" or ToolDenied(f"The call was denied. {answer.note}".strip())
