@@ -94,6 +94,7 @@ def test_runs_that_start_in_another_order_keep_their_answers(app, prompt):
     assert (passes(app, body), len(log)) == ([["alice", "bob"]] * 2, 2)
 
 
+@long
 def test_runs_after_research_of_different_lengths(app):
     log, written = [], asyncio.Event()
     writer = durable(scripted(log))
@@ -130,6 +131,38 @@ def test_a_run_that_took_the_place_of_another_fails_the_task(app):
 
     with pytest.raises(RunFailed, match="cannot tell them apart"):
         passes(app, body)
+
+
+@long
+def test_deps_that_tools_change_do_not_reorder_runs(app):
+    numbers = iter(range(9))
+
+    async def toggle(context: RunContext) -> int:
+        context.deps["on"] ^= True
+        return next(numbers)
+
+    agent = durable(scripted([], ("toggle",)), toggle)
+
+    async def body(*_):
+        deps = {"on": False}
+        return [await answer(agent, deps=deps) for _ in range(3)]
+
+    assert passes(app, body) == [["0", "1", "2"]] * 2
+
+
+@long
+def test_an_unrecorded_run_overtakes_a_recorded_one(app):
+    agent = durable(scripted(log := []))
+
+    async def body(run, replay):
+        async def branch(name, turns):
+            for _ in range(turns):
+                await asyncio.sleep(0)
+            return await answer(agent, name) if replay or name == "alice" else None
+
+        return await asyncio.gather(branch("alice", 200), branch("bob", 0))
+
+    assert (passes(app, body), len(log)) == ([["alice", None], ["alice", "bob"]], 2)
 
 
 def test_the_recorded_keys(app):
@@ -188,7 +221,9 @@ def test_a_note_is_the_text_of_a_held_model_call(app):
     assert passes(app, lambda *_: answer(agent), confirm) == ["Hello."] * 2
 
 
-@pytest.mark.parametrize(("limit", "fails"), [(50, False), (4, False), (50, True)])
+@pytest.mark.parametrize(
+    ("limit", "fails"), [(4, False), pytest.param(50, False, marks=long), (50, True)]
+)
 @pytest.mark.parametrize("recorded", [True, pytest.param(False, marks=long)])
 def test_the_usage_of_parallel_sub_agents(app, limit, fails, recorded):
     log, limits = [], UsageLimits(request_limit=limit)

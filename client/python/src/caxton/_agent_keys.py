@@ -6,6 +6,7 @@ Neither is enough alone: a prompt may contain the time, and new code may move a 
 
 from __future__ import annotations
 
+import asyncio
 import hashlib
 import json
 import re
@@ -30,6 +31,7 @@ from caxton.run.run import Run
 # Keys have at most 100 characters, and nested agents and steps need some of them.
 _READABLE_MAX = 64
 _DEPTH_MAX, _ITEMS_MAX = 6, 1000
+_YIELDS = 500
 _SCALARS = (str, bytes, int, float, Decimal, UUID, date, Enum, PurePath)
 
 
@@ -71,7 +73,13 @@ async def begin_agent_run(
     start = _Start(digest, current_branch() if branch is None else branch)
     with live.lock:
         runs = numbering.runs[name] = numbering.runs.get(name) or _Runs(live, name)
-        number = runs.claim(live, start)
+        ordered, doubtful = live.scope().queue.reacting, runs.is_doubtful(start)
+    if doubtful:
+        # The branches that are ready claim their own numbers first.
+        for _ in range(_YIELDS):
+            await asyncio.sleep(0)
+    with live.lock:
+        number = runs.claim(live, start, ordered)
     if number > runs.legacy:
         await Run(live, live.grant)._value(f"{runs.stem}{number}/run", lambda: json.dumps(start))
     return AgentRun(f"{name}.{number}", number <= runs.legacy)
@@ -126,11 +134,15 @@ class _Runs:
         self._unclaimed.update(sorted(starts.items()))
         self._last = max(self._unclaimed, default=0)
 
-    def claim(self, live: Invocation, start: _Start) -> int:
+    def is_doubtful(self, start: _Start) -> bool:
+        """Whether the run may be new, or a recorded one with a changed input."""
+        inputs = {each.input for each in self._unclaimed.values() if each}
+        return bool(inputs) and start.input not in inputs
+
+    def claim(self, live: Invocation, start: _Start, ordered: bool) -> int:
         # Equal inputs say nothing about the order.
         repeated = start.input in self._inputs
         self._inputs.add(start.input)
-        ordered = live.scope().queue.reacting
 
         def likeness(number: int) -> int:
             if not (recorded := self._unclaimed[number]):

@@ -70,7 +70,7 @@ def encode_all(values: Mapping[Any, Any], size: int, depth: int = 0) -> dict[str
     kept = {}
     for name, value in values.items():
         with suppress(Exception):
-            if isinstance(value, RecordedHeaders) or not _SECRET.search(name):
+            if isinstance(value, RecordedHeaders | None) or not _SECRET.search(name):
                 encoded = _encode(value, size, depth + 1)
                 if len(json.dumps(encoded)) <= size:
                     kept[name] = encoded

@@ -17,7 +17,7 @@ from caxton._failures.causes import extended
 from caxton._failures.responses import members_of
 from caxton._log import describe, log
 from caxton._protocol import pb
-from caxton.errors import EffectFailed, EffectUnknown
+from caxton.errors import EffectFailed, EffectUnknown, FinalFailure
 from caxton.pydantic_ai._usage import ToolUsage
 
 _RETRY_AFTER_SECONDS_MAX = 365 * 86_400
@@ -45,8 +45,8 @@ class AgentEffect(Effect):
             or asks_for_later(error)
             or isinstance(error, EffectUnknown)
             or (self.hold_for is not None and verdict.kind >= _failures.Kind.SUSPECT)
-            # An outage says nothing about the try that was interrupted.
-            or (self.is_tool and in_doubt and verdict.transient)
+            # An ordinary error says nothing about the try that was interrupted.
+            or (self.is_tool and in_doubt and not permanent)
         ):
             return await super()._raised(call, error, in_doubt)
         log.warning("effect '%s' failed on try %d: %s", self._key, call.number, describe(error))
@@ -82,7 +82,7 @@ def as_original(failure: EffectFailed, model: str | None) -> BaseException:
 def _is_permanent(error: BaseException) -> bool:
     if members := members_of(error):
         return all(map(_is_permanent, members))
-    if isinstance(error, ModelRequestRejectedError):
+    if isinstance(error, FinalFailure | ModelRequestRejectedError):
         return True
     if isinstance(error, ModelHTTPError):
         return 400 <= error.status_code < 500 and error.status_code not in (408, 409, 429)
