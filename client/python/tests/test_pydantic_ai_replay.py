@@ -415,3 +415,25 @@ def test_a_large_image_needs_no_object_store(app, size):
         return result.all_messages()[2].parts[0].content.data == image
 
     assert (passes(app, body), log) == ([True] * 2, ["photo"])
+
+
+@long
+def test_streamed_runs_behind_a_semaphore_with_changing_prompts(app):
+    numbers = iter(range(99))
+
+    async def stream(_, info):
+        yield f"{info.instructions}:{next(numbers)}"
+
+    agent = durable(FunctionModel(stream_function=stream))
+
+    async def body(run, replay):
+        permits = asyncio.Semaphore(3)
+
+        async def branch(name):
+            async with permits, agent.run_stream(str(replay), instructions=name) as result:
+                return await result.get_output()
+
+        return await asyncio.gather(*map(branch, "abcdefgh"))
+
+    first, second = passes(app, body)
+    assert (first, [text[0] for text in first], next(numbers)) == (second, [*"abcdefgh"], 8)
