@@ -34,8 +34,9 @@ from pydantic_ai.models.function import FunctionModel
 from pydantic_ai.models.test import TestModel
 from test_pydantic_ai import durable, replayed, scripted
 
+from caxton import current_run
 from caxton.errors import CaxtonError, EffectFailed, EffectUnknown, RetryAfter, RunFailed
-from caxton.pydantic_ai import CaxtonDurability
+from caxton.pydantic_ai import CaxtonDurability, current_call
 
 long = pytest.mark.long
 
@@ -437,3 +438,88 @@ def test_streamed_runs_behind_a_semaphore_with_changing_prompts(app):
 
     first, second = passes(app, body)
     assert (first, [text[0] for text in first], next(numbers)) == (second, [*"abcdefgh"], 8)
+
+
+@pytest.mark.parametrize("prompt", ["{name}", pytest.param("{name} at {time}", marks=long)])
+def test_a_loop_over_a_set_continues_in_another_order(app, prompt):
+    agent = durable(scripted(log := []))
+
+    async def body(run, replay):
+        answers = []
+        # These hashes collide, so the set keeps the order of insertion.
+        for _, name in enumerate(set([8, 0] if replay else [0, 8])):
+            answers.append((await answer(agent, prompt.format(name=name, time=replay)))[0])
+            if not replay:
+                break
+        return answers
+
+    assert (passes(app, body), len(log)) == ([["0"], ["8", "0"]], 2)
+
+
+@pytest.mark.parametrize("start", [lambda work: work, asyncio.create_task])
+def test_a_daily_prompt_keeps_the_answer_of_each_day(app, start):
+    agent = durable(scripted(log := []))
+
+    async def body(run, replay):
+        first = await start(answer(agent, "Tuesday" if replay else "Monday"))
+        await run.sleep("night", 0.01)
+        return first, await start(answer(agent, "Tuesday"))
+
+    assert (passes(app, body), len(log)) == ([("Monday", "Tuesday")] * 2, 2)
+
+
+def test_a_run_of_the_last_release_precedes_an_equal_new_one(app):
+    agent, seen = durable(scripted([])), []
+    response = {"kind": "response", "parts": [{"part_kind": "text", "content": "old"}]}
+
+    @app.task(attempts=1)
+    async def upgraded(run) -> None:
+        if not seen:
+            seen.append(await run.effect("clerk.1/model.1", lambda _: response))
+        else:
+            seen.append([await answer(agent), await answer(agent)])
+        if len(seen) < 3:
+            raise RetryAfter(0, charged=False)
+
+    with app.worker():
+        upgraded.submit_sync().result_sync(30)
+    assert seen[1:] == [["old", "go"]] * 2
+
+
+@pytest.mark.parametrize("status", [422, 409, pytest.param(503, marks=long)])
+def test_an_error_in_the_repeat_of_an_interrupted_tool(app, status):
+    keys = []
+
+    def pay() -> str:
+        keys.append(current_call().idempotency_key)
+        if len(keys) == 1:
+            raise EffectUnknown
+        if len(keys) == 2:
+            httpx.Response(status, request=httpx.Request("POST", "/")).raise_for_status()
+        return "paid"
+
+    @app.task
+    async def ask(run) -> str:
+        return str(await answer(durable(scripted([], ("pay",)), pay)))
+
+    with app.worker():
+        assert ("422" if status == 422 else "paid") in ask.submit_sync().result_sync(30)
+    assert keys == keys[:1] * (2 if status == 422 else 3)
+
+
+@long
+@pytest.mark.parametrize("cached", [0, 10])
+def test_a_held_tool_asks_after_its_worker_stopped_during_a_wait(app, cached):
+    log = []
+
+    async def pay() -> str:
+        log.append("pay")
+        return await current_run().ask("receipt", "Send a receipt?")
+
+    ask = replayed(app, durable(scripted([], ("pay",)), pay, tool_options={"hold_for": "support"}))
+    with app.worker(cached_runs=cached):
+        question = (handle := ask.submit_sync("go")).question_sync()
+    with app.worker():
+        handle.answer_sync(question.key, "yes")
+        handle.answer_sync(handle.question_sync(timeout=20).key, "done", note="paid")
+        assert (handle.result_sync(30), log) == ("paid", ["pay"])

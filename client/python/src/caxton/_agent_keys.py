@@ -18,14 +18,15 @@ from decimal import Decimal
 from enum import Enum
 from itertools import islice
 from pathlib import PurePath
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from caxton._engine.call_sites import branch_site
 from caxton._engine.invocation import Invocation, current_invocation
 from caxton._engine.places import place
 from caxton._protocol import pb
-from caxton.errors import FinalFailure
+from caxton._set_loops import current_members
+from caxton.errors import FinalFailure, RetryAfter
 from caxton.run.run import Run
 
 # Keys have at most 100 characters, and nested agents and steps need some of them.
@@ -60,28 +61,38 @@ class AgentRun:
 
 
 async def begin_agent_run(
-    name: str, input: object, branch: str | None = None, context: object = None
+    name: str,
+    input: object,
+    branch: str | None = None,
+    context: object = None,
+    caller: asyncio.Task[Any] | None = None,
 ) -> AgentRun:
     """The plain data in `input`, and in the `context` that tools receive, tells runs apart.
 
-    In a task that the framework has started, pass the `current_branch()` of the agent's caller.
+    In a task that the framework has started, pass the agent's `caller` and its `current_branch()`.
     """
     (live, numbering), name = _current(), _readable(name)
     # A replay skips the tools that change a context, so only its first state counts.
     _, first = numbering.contexts.setdefault(id(context), (context, _plain(context)))
     digest = _digest(ascii((_plain(input), first)))
-    start = _Start(digest, current_branch() if branch is None else branch)
+    branch, ordered = current_branch() if branch is None else branch, live.scope().queue.reacting
+    members = await current_members(caller or asyncio.current_task())
+    start = _Start(digest, branch, _digest(ascii(_plain(members))) if members else "")
     with live.lock:
         runs = numbering.runs[name] = numbering.runs.get(name) or _Runs(live, name)
-        ordered, doubtful = live.scope().queue.reacting, runs.is_doubtful(start)
+        doubtful = runs.is_doubtful(start)
     if doubtful:
         # The branches that are ready claim their own numbers first.
         for _ in range(_YIELDS):
             await asyncio.sleep(0)
     with live.lock:
         number = runs.claim(live, start, ordered)
+    run = Run(live, live.grant)
+    if number is None:
+        await run._value(runs.order_key, lambda: "true")
+        raise live.fail(RetryAfter(0, f"the prompts of agent '{name}' have changed", charged=False))
     if number > runs.legacy:
-        await Run(live, live.grant)._value(f"{runs.stem}{number}/run", lambda: json.dumps(start))
+        await run._value(f"{runs.stem}{number}/run", lambda: json.dumps(start))
     return AgentRun(f"{name}.{number}", number <= runs.legacy)
 
 
@@ -102,6 +113,8 @@ def numbered(name: str) -> str:
 class _Start(NamedTuple):
     input: str
     branch: str
+    # The members that enclosing loops over sets have reached.
+    members: str
 
 
 class _Runs:
@@ -110,6 +123,8 @@ class _Runs:
     def __init__(self, live: Invocation, name: str) -> None:
         prefix, entries = live.key_space().prefix, live.history.entries
         self.stem = f"{name if len(prefix + name) <= _READABLE_MAX else _digest(name)[:6]}."
+        # Once this is recorded, a run's branch and order count more than its input.
+        self.order_key = f"{self.stem}order"
         self._name = name
         self._unclaimed: dict[int, _Start | None] = {}
         # The runs that began after something that the history does not order.
@@ -117,6 +132,7 @@ class _Runs:
         self._inputs: set[str] = set()
         # The recorded starts and inputs whose numbers went to runs that differ from them.
         self._lent: set[_Start | str] = set()
+        self._claimed: dict[_Start, int] = {}
         starts, used = {}, set()
         pattern = re.compile(re.escape(prefix + self.stem) + r"(\d+)/(run$)?")
         for match in filter(None, map(pattern.match, entries)):
@@ -139,22 +155,32 @@ class _Runs:
         inputs = {each.input for each in self._unclaimed.values() if each}
         return bool(inputs) and start.input not in inputs
 
-    def claim(self, live: Invocation, start: _Start, ordered: bool) -> int:
+    def claim(self, live: Invocation, start: _Start, ordered: bool) -> int | None:
+        """Returns None if an earlier run took its number, as when prompts contain today's date."""
+        by_order = live.key_space().prefix + self.order_key in live.history.entries
         # Equal inputs say nothing about the order.
         repeated = start.input in self._inputs
         self._inputs.add(start.input)
 
         def likeness(number: int) -> int:
             if not (recorded := self._unclaimed[number]):
-                return 4
+                # Release 0.2.0 began its runs before all others.
+                return 7
             same_input = recorded.input == start.input
+            if recorded.members and start.members and recorded.members != start.members:
+                # Branches may share an iterator, which then shows the member of another branch.
+                return 2 if same_input and start.branch else 0
             if recorded.branch == start.branch:
-                return 6 if same_input else 3
+                return 6 if same_input or by_order else 3
             if same_input:
                 return 2 if repeated else 5
             return int(ordered and number not in self._lagged)
 
         number = max(self._unclaimed, key=likeness, default=0)
+        skipped = number and likeness(number) == 3 and number < self._claimed.get(start, 0)
+        taken = start in self._lent and self._unclaimed.get(number) != start
+        if not by_order and (skipped or taken):
+            return None
         if self._unclaimed.get(number) != start and self._lent & {start, start.input}:
             problem = (
                 f"a replay started the runs of agent '{self._name}' in another order, and cannot "
@@ -164,6 +190,7 @@ class _Runs:
         if not number or not likeness(number):
             self._last += 1
             return self._last
+        self._claimed[start] = number
         if (recorded := self._unclaimed.pop(number)) and recorded != start and not repeated:
             self._lent.add(recorded if recorded.input == start.input else recorded.input)
         return number

@@ -5,9 +5,9 @@ from typing import Any
 
 from agents import OpenAIConversationsSession
 
+from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton.openai_agents._calls import resolved
-from caxton.openai_agents._parts import joined, split
 from caxton.openai_agents._state import current, rejection
 from caxton.openai_agents._values import pack, unpack
 

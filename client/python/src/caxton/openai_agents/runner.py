@@ -74,11 +74,11 @@ def _begin(
     agent: agents.Agent[Any], input: Any, options: dict[str, Any]
 ) -> Coroutine[Any, Any, AgentRun]:
     context = options.get("context")
+    context = context.context if isinstance(context, RunContextWrapper) else context
     identity = (
         None if isinstance(input, agents.RunState) else input,
-        context.context if isinstance(context, RunContextWrapper) else context,
         agent.instructions,
         options["session"] and options["session"].session_id,
         options.get("conversation_id") or options.get("previous_response_id"),
     )
-    return begin_agent_run(agent.name, identity, current_branch())
+    return begin_agent_run(agent.name, identity, current_branch(), context=context)

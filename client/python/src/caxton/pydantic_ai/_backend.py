@@ -9,8 +9,9 @@ from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from typing import Any, Literal, cast
 
-from pydantic_ai import RunUsage, ToolsetTool
+from pydantic_ai import ModelResponse, RunUsage, TextPart, ToolsetTool
 from pydantic_ai.durable_exec import (
+    JSON_CODEC,
     BoundDurableOperation,
     CacheIdentity,
     DurableOperation,
@@ -23,11 +24,12 @@ from pydantic_ai.durable_exec import (
     ToolsetCallToolId,
 )
 
+from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.operations import call_local
 from caxton._protocol import pb
 from caxton.errors import EffectFailed
-from caxton.pydantic_ai import _keys, _payloads
+from caxton.pydantic_ai import _keys
 from caxton.pydantic_ai._errors import AgentEffect, as_original
 from caxton.pydantic_ai._metering import Metering
 from caxton.pydantic_ai._usage import ToolUsage
@@ -110,7 +112,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
                 _call.reset(token)
             if reserved:
                 self._metering.report(call, reserved, codec.load(payload))
-            return await _payloads.split(run, usage.added_to(payload))
+            return await split(run, usage.added_to(payload))
 
         key = _keys.call_key(operation_id, name, params, context)
         _keys.agent_run.get().keep_handled_failure(key)
@@ -128,8 +130,19 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             raise as_original(failure, model) from failure.__cause__
         settled = live.history.entries[operation.key].settled
         if settled.startswith("done") and settled != "done, says the kept result":
-            payload = _payloads.from_person(payload, is_tool, is_model)
-        return usage.restore(_payloads.joined(run, operation.key, payload))
+            payload = _from_person(payload, is_tool, is_model)
+        return usage.restore(joined(run, payload))
+
+
+def _from_person(note: Any, is_tool: bool, is_model: bool) -> Any:
+    """Release 0.2.0 needed the framework's own encoding as the note, which remains valid."""
+    kind = note.get("kind") if isinstance(note, dict) else None
+    if is_tool and kind != "tool_return":
+        return {"kind": "tool_return", "result": note}
+    if is_model and kind != "response":
+        text = note if isinstance(note, str) else "" if note is None else json.dumps(note)
+        return JSON_CODEC.dump(ModelResponse, ModelResponse([TextPart(text)]))
+    return note
 
 
 @dataclass

@@ -39,14 +39,19 @@ class AgentEffect(Effect):
 
     async def _raised(self, call: EffectCall, error: Exception, in_doubt: bool) -> None:
         verdict, permanent = _failures.classify(error), _is_permanent(error)
+        unknown = verdict.kind is _failures.Kind.UNKNOWN
         if (
             self.operation.stopped.done
             or self.operation.abandoned
             or asks_for_later(error)
             or isinstance(error, EffectUnknown)
             or (self.hold_for is not None and verdict.kind >= _failures.Kind.SUSPECT)
-            # An ordinary error says nothing about the try that was interrupted.
-            or (self.is_tool and in_doubt and not permanent)
+            # An outage or a conflict says nothing about the try that was interrupted.
+            or (
+                self.is_tool
+                and in_doubt
+                and (verdict.transient or unknown or verdict.status == 409)
+            )
         ):
             return await super()._raised(call, error, in_doubt)
         log.warning("effect '%s' failed on try %d: %s", self._key, call.number, describe(error))

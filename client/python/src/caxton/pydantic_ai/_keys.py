@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from contextvars import ContextVar
 from typing import Any
 
@@ -23,22 +24,24 @@ _BEFORE_RUN = AgentRun("agent", legacy=True)
 
 agent_run: ContextVar[AgentRun] = ContextVar("caxton_agent_run", default=_BEFORE_RUN)
 # A run's id is chosen in its caller's task, but its hooks run in another.
-_caller: ContextVar[tuple[str, str]] = ContextVar("caxton_agent_caller", default=("", ""))
+_caller: ContextVar[tuple[str, str, asyncio.Task[Any] | None]] = ContextVar(
+    "caxton_agent_caller", default=("", "", None)
+)
 
 
 def next_run_id(run: Run, name: str) -> str:
     id = numbered(f"{run.id}:{run._live.key_space().prefix}{name}")
-    _caller.set((id, current_branch()))
+    _caller.set((id, current_branch(), asyncio.current_task()))
     return id
 
 
 async def begin(name: str, context: RunContext[Any]) -> AgentRun:
-    id, branch = _caller.get()
+    id, branch, task = _caller.get()
     history = [getattr(part, "content", None) for each in context.messages for part in each.parts]
     input = context.prompt, history
-    return await begin_agent_run(
-        name, input, branch if id == context.run_id else None, context.deps
-    )
+    if id != context.run_id:
+        return await begin_agent_run(name, input, context=context.deps)
+    return await begin_agent_run(name, input, branch, context.deps, task)
 
 
 def tool_call(step: int, id: str | None) -> tuple[object, ...]:
