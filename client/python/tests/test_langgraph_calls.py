@@ -3,11 +3,14 @@
 import asyncio
 
 import pytest
+from langchain.agents import create_agent
+from langchain.agents.middleware import ModelCallLimitMiddleware, ToolRetryMiddleware
 from langgraph.errors import NodeError
 from langgraph.func import entrypoint, task
 from langgraph.graph import END, START, MessagesState, StateGraph
 from langgraph.prebuilt import ToolNode
 from langgraph.types import RetryPolicy, Send, interrupt
+from scripted_chat import ScriptedChat, calling
 from test_langgraph_nodes import THREAD, charge, fail_once
 from test_langgraph_serving import State, answer, asking, parallel
 
@@ -170,4 +173,56 @@ def test_a_turn_that_starts_again_on_another_path_is_rejected(app, again):
         first.resume_sync()
         with pytest.raises(RunFailed, match="could repeat or skip"):
             first.result_sync()
+    assert len(keys) == 1
+
+
+def test_a_failed_conditional_edge_does_not_end_the_graph(app):
+    fail, builder = fail_once(OSError()), parallel(a=lambda _: {"items": ["a"]})
+    builder.add_node("b", lambda _: {"items": ["b"]}).add_conditional_edges(
+        "a", lambda _: fail() or "b"
+    )
+    assert finish(app, builder.compile()) == {"items": ["a", "b"]}
+
+
+def test_races_and_timeouts_of_tasks_end_the_same_way_again(app):
+    passes, begun = [], []
+
+    @task
+    async def wait(seconds):
+        begun.append(seconds)
+        return await asyncio.sleep(seconds, seconds)
+
+    @entrypoint()
+    async def flow(_):
+        seen = [await each for each in asyncio.as_completed([wait(0.4), wait(0.2), wait(0)])]
+        passes.append(seen)
+        with pytest.raises(TimeoutError):
+            await asyncio.wait_for(wait(0.3), 0.1)
+        interrupt("ok?")
+
+    finish(app, flow, questions=1)
+    assert (passes[0], len(begun)) == (passes[1], len(set(begun)))
+
+
+def test_a_subgraph_is_not_retried_after_its_fallback(app):
+    log, fail = [], fail_once(OSError())
+    card = parallel(a=lambda _: fail() or log.append("card")).compile()
+    pay = card.with_fallbacks([parallel(b=lambda _: log.append("bank")).compile()])
+    graph = parallel(pay=lambda state: {"items": [interrupt(pay.invoke(state))]})
+    finish(app, graph.compile(), questions=1)
+    assert log == ["bank"]
+
+
+@pytest.mark.parametrize("retries", [[], [ToolRetryMiddleware(initial_delay=0)]])
+def test_a_retried_tool_keeps_its_effect_and_the_count_of_a_call_limit(app, retries):
+    keys, fail = [], fail_once(ConnectionError())
+
+    def pay() -> None:
+        """Pays."""
+        fail(charge(keys))
+
+    limit = ModelCallLimitMiddleware(run_limit=1, exit_behavior="error")
+    agent = create_agent(ScriptedChat(), [pay], middleware=[limit, *retries])
+    with pytest.raises(RunFailed, match="FinalFailure: ModelCallLimitExceededError"):
+        finish(app, agent, input=calling(("pay", {})))
     assert len(keys) == 1

@@ -3,12 +3,14 @@
 from dataclasses import dataclass
 
 import pytest
+from langchain_core.language_models import FakeListChatModel
 from langgraph.config import get_stream_writer
 from langgraph.func import entrypoint
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.runtime import get_runtime
 from pydantic import BaseModel
 from scripted_chat import ScriptedChat
+from test_langgraph_nodes import fail_once
 from test_langgraph_serving import State, parallel
 
 from caxton import current_run
@@ -102,3 +104,21 @@ def test_a_long_thread_returns_its_last_turn(app):
         result = served.call_sync({"messages": ["2"]})
     assert [each["content"][0] for each in result["messages"]] == ["2", "x"]
     assert result["__omitted__"] == ["messages"]
+
+
+def test_a_repeated_response_stays_in_one_piece(app):
+    model, fail = (
+        FakeListChatModel(responses=["Hi Al. ", "Draft.", "Hi Bob. "]),
+        fail_once(OSError()),
+    )
+
+    def node(_):
+        model.invoke("greet")
+        fail(current_run().sync.step("draft", lambda: model.invoke("draft").content))
+
+    served = serve_graph(app, parallel(a=node).compile(), name="g", stream="text", backoff=0)
+    with app.worker():
+        text = ""
+        for output in served.submit_sync({"items": []}).follow_sync():
+            text = output.text if output.replaces else text + output.text
+    assert text == "Hi Bob. Draft."

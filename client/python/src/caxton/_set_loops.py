@@ -5,7 +5,7 @@ import gc
 from collections.abc import Iterator
 from operator import length_hint
 from types import CoroutineType
-from typing import Any
+from typing import Any, cast
 
 _SET_ITERATOR = type(iter(set[object]()))
 
@@ -28,7 +28,7 @@ def _members(holder: object) -> Iterator[object]:
             if each and (index := len(each) - length_hint(holder) - 1) >= 0:
                 member = list(each)[index]
                 # An object that is hashed by its address may have another state in a replay.
-                if type(member).__hash__ is not object.__hash__:
+                if cast(Any, type(member)).__hash__ is not object.__hash__:
                     yield member
         elif type(each) in (_SET_ITERATOR, enumerate) or each is frame:
             yield from _members(each)

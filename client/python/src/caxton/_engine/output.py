@@ -89,6 +89,31 @@ class OutputWriter:
             for speaker, data in reversed(others):
                 self._append(speaker, data)
 
+    def has_more(self, space: KeySpace) -> bool:
+        return len(self._said.get(space.prefix, b"")) > space.said
+
+    def join(self, space: KeySpace, size: int) -> None:
+        """Unites the speaker's last bytes, whose start may have matched an earlier try's text."""
+        with self._lock:
+            if self.has_more(space):
+                return
+            ranges, end = [], len(self._text)
+            for start, speaker in reversed(self._spans):
+                if size <= 0:
+                    break
+                ranges.append((speaker, bytes(self._text[start:end])))
+                size, end = size - (end - start) * (speaker == space.prefix), start
+            if sum(speaker == space.prefix for speaker, _ in ranges) > 1:
+                self._truncate(end)
+                for each in sorted(reversed(ranges), key=lambda each: each[0] != space.prefix):
+                    self._append(*each)
+                self._flush()
+
+    def forget(self, speakers: re.Pattern[str]) -> None:
+        with self._lock:
+            for speaker in filter(speakers.fullmatch, reversed(list(self._said))):
+                self.finish(KeySpace(speaker))
+
     def _append(self, speaker: str, data: bytes) -> None:
         if data and (not self._spans or self._spans[-1][1] != speaker):
             self._spans.append((len(self._text), speaker))

@@ -97,6 +97,9 @@ def serve_graph(
         except (CaxtonError, FinalFailure, RetryAfter):
             raise
         except Exception as error:
+            # LangChain is optional, so its middleware's errors cannot be imported.
+            if type(error).__name__.endswith("CallLimitExceededError"):
+                raise FinalFailure(describe(error)) from error
             if delay := _failures.classify(error).retry_after:
                 raise RetryAfter(delay, describe(error)) from error
             raise

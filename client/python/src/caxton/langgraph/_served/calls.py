@@ -37,8 +37,9 @@ class Calls:
             key: value for number in sorted(saved) for key, value in saved[number].items()
         }
         self.slots: dict[tuple[str, int], Slot] = {}
-        # The failures of tasks in this execution, by number.
-        self.errors: dict[int, Exception] = {}
+        # The failures of tasks and subgraphs in this execution, in order, by the key of their note.
+        self._errors: dict[str, BaseException] = {}
+        self._retried: set[Slot] = set()
         self._save, self._batches, self._lock = save, max(saved, default=0), threading.RLock()
         self._unsaved: Notes = {}
         self._round = 0
@@ -50,15 +51,17 @@ class Calls:
 
     async def flush(self) -> None:
         """Returns when all notes so far are saved."""
+        if saving := self.start_flush():
+            await saving.wait()
+            saving.result()
+
+    def start_flush(self) -> Job[None] | None:
         with self._lock:
             if self._unsaved:
                 self._batches += 1
                 self._saving = start_io(self._write(self._saving, self._batches, self._unsaved))
                 self._unsaved = {}
-            saving = self._saving
-        if saving:
-            await saving.wait()
-            saving.result()
+            return self._saving
 
     async def _write(self, before: Job[None] | None, number: int, batch: Notes) -> None:
         if before:
@@ -84,30 +87,41 @@ class Calls:
             if slot:
                 free.remove(slot)
             # A RetryPolicy runs the calls again, but they keep their keys.
-            if not slot or round > 1:
+            if not slot or round > 1 or slot in self._retried:
                 place = slot.place if slot else self._next[name]
                 self._add(slot := Slot(kind, name, place, self._next[kind], input, caller))
                 self.note(f"call/{name}/{place}", list(slot))
             self.keep_failures()
             return slot
 
+    def retry(self, slots: list[Slot]) -> None:
+        """The tool that made these calls has failed, and a middleware may run it again."""
+        with self._lock:
+            self._retried.update(slots)
+            for slot in slots:
+                self._free[slot.name].append(slot)
+
+    def failed(self, kind: str, number: int, error: BaseException) -> None:
+        self._errors.setdefault(f"failure/{kind}/{number}", error)
+
     def keep_failures(self) -> None:
         """The node has continued after these, for example with a fallback."""
-        for number, error in list(self.errors.items()):
+        for key, error in list(self._errors.items()):
             # A failed step or effect is already in the history.
-            if not isinstance(error, OperationFailed) and not self.notes.get(f"failure/{number}"):
-                self.note(f"failure/{number}", [describe(error), _failures.record(error)])
+            if not isinstance(error, OperationFailed) and not self.notes.get(key):
+                self.note(key, [describe(error), _failures.record(error)])
 
     def release_failures(self, fatal: BaseException) -> None:
-        """Lets the next attempt retry the tasks whose failures have ended the node."""
-        causes = (fatal, fatal.__cause__, *getattr(fatal, "exceptions", ()))
-        for number, error in list(self.errors.items()):
-            if error in causes and self.notes.get(f"failure/{number}"):
-                self.note(f"failure/{number}", None)
+        """Lets the next attempt retry the call whose failure has ended the node, and later ones."""
+        causes, found = (fatal, fatal.__cause__, *getattr(fatal, "exceptions", ())), False
+        for key, error in list(self._errors.items()):
+            if (found := found or error in causes) and self.notes.get(key):
+                self.note(key, None)
 
-    def raise_kept_failure(self, number: int) -> None:
-        if kept := self.notes.get(f"failure/{number}"):
-            raise _failures.read(kept[1], kept[0]).cause
+    def raise_kept_failure(self, kind: str, number: int) -> None:
+        if kept := self.notes.get(f"failure/{kind}/{number}"):
+            self.failed(kind, number, error := _failures.read(kept[1], kept[0]).cause)
+            raise error
 
     def _begin(self, round: int) -> None:
         self._round = round

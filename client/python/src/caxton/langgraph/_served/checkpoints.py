@@ -19,12 +19,13 @@ from caxton._runtime import blocking
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.calls import Calls, Notes
+from caxton.langgraph._served.counters import Counts
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.unanswered import close_tool_calls
 from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
-INVOCATION, _STEP = "caxton_invocation", "caxton_step"
+INVOCATION, _STEP, _COUNTS = "caxton_invocation", "caxton_step", "caxton_counts"
 _NOTES = "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
 _EDITS = ("update", "fork")
@@ -41,6 +42,7 @@ class Marks:
     # The interrupts at which tasks had stopped, by task id.
     interrupts: dict[str, list[Interrupt[Any]]] = field(default_factory=dict)
     notes: dict[str, dict[int, Notes]] = field(default_factory=dict)
+    counts: dict[str, Counts] = field(default_factory=dict)
     # The channels that were changed while they were loaded, by namespace.
     repaired: dict[str, list[str]] = field(default_factory=dict)
 
@@ -108,9 +110,11 @@ class _MarkingSaver(CaxtonSaver):
             last = await last_metadata(self, config)
         if last.get(INVOCATION) == marks.owner(node):
             node.first_steps[namespace] = found.metadata["step"] - last[_STEP]
+            (counts := marks.counts.get(namespace, {})).update(last.get(_COUNTS, ()))
             for task_id, channel, value in found.pending_writes or ():
                 if channel == hooks.INTERRUPT:
                     marks.interrupts[task_id] = list(value)
+                    counts.clear()  # LangGraph also counts from zero after an interrupt.
                 elif channel == _NOTES:
                     owner, _, number = task_id.partition("+")
                     marks.notes.setdefault(owner, {})[int(number)] = value
@@ -138,6 +142,8 @@ class _MarkingSaver(CaxtonSaver):
         if node:
             step = metadata["step"] - node.first_steps.get(namespace, 0)
             own = {INVOCATION: marks.owner(node), _STEP: step}
+            if counts := marks.counts.get(namespace):
+                own[_COUNTS] = dict(counts)
             run_id = config.get("metadata", {}).get("run_id", marks.run.id)
             metadata = cast(CheckpointMetadata, {**metadata, **own, "run_id": run_id})
             for channel in marks.repaired.pop(namespace, ()):

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
+from langchain_core.runnables import RunnableConfig
 from langgraph.errors import GraphBubbleUp, GraphInterrupt
 
 from caxton._engine.keys import KeySpace
@@ -21,9 +22,11 @@ from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
+from caxton.langgraph._served.counters import Counts, counting
 from caxton.langgraph._served.nodes import Node, current_node
 from caxton.langgraph._served.restarts import Restarts
 from caxton.langgraph._served.streaming import Streams
+from caxton.langgraph._served.task_order import TaskOrder
 from caxton.langgraph._served.timeline import Timeline
 
 BREAKPOINTS = (
@@ -89,9 +92,23 @@ class Execution:
     def check(self, operation: Operation) -> None:
         if (node := current_node.get(None)) and node.parent:
             self._restarts.check(node, operation)
+            node.owner.calls.keep_failures()
+            node.owner.calls.start_flush()
 
-    def number(self, kind: str, name: object, input: Any) -> int:
-        return self._claim(kind, name, input).number
+    def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any:
+        number = self._claim("task", name, input).number
+        return current_node.get().owner.tasks.call(number, partial(start, number), is_async)
+
+    def start_subgraph(self, input: Any) -> int:
+        number = self._claim("graph", None, input).number
+        current_node.get().owner.calls.raise_kept_failure("graph", number)
+        return number
+
+    def channels(self, config: RunnableConfig, declared: Any) -> Any:
+        if (place := config["configurable"]).get("thread_id") != self._marks.thread:
+            return declared
+        counts = self._marks.counts[place.get("checkpoint_ns", "")] = Counts()
+        return counting(declared, counts)
 
     def _claim(self, kind: str, name: object, input: Any) -> Slot:
         try:
@@ -103,36 +120,42 @@ class Execution:
         parent = current_node.get()
         node = parent.child(task, self._marks.thread)
         node.calls = self._marks.calls(task)
+        node.tasks = TaskOrder(node.calls)
         with self._running(parent, node):
             try:
                 if task.is_call:
                     await parent.owner.calls.flush()
-                    parent.owner.calls.raise_kept_failure(task.position[0])
+                    parent.owner.calls.raise_kept_failure("task", task.position[0])
                 return await self._run(node, task)
             except GraphBubbleUp:
                 raise
-            except (Exception, HandlerExit) as error:
+            except BaseException as error:
                 node.has_failed = True
-                if task.is_call and isinstance(error, Exception):
-                    parent.owner.calls.errors[task.position[0]] = error
-                handled = task.is_call or (task.has_error_handler and isinstance(error, Exception))
-                # LangGraph now cancels the other nodes, unless they have threads of their own.
-                if not handled and not is_blocking():
-                    keys = {error.key} if isinstance(error, OperationFailed) else set()
-                    self._fatal |= keys
-                    try:
-                        await self._let_finish(
-                            parent, f"'{task.name}' failed with {describe(error)}"
-                        )
-                    finally:
-                        self._fatal -= keys
+                if not (task.has_error_handler and isinstance(error, Exception)):
+                    await self._fail(parent, node, task, error)
                 raise
+            finally:
+                node.tasks.closed = True
+
+    async def _fail(self, parent: Node, node: Node, task: hooks.Task, error: BaseException) -> None:
+        # After a failed conditional edge, these would mark the node as finished without successors.
+        task.writes.clear()
+        if isinstance(error, Exception) and task.is_call:
+            parent.owner.calls.failed("task", task.position[0], error)
+        elif isinstance(error, Exception) and parent.parent and not node.is_foreign:
+            parent.owner.calls.failed("graph", hooks.subgraph_number(task.namespace), error)
+        # LangGraph now cancels the other nodes, unless they have threads of their own.
+        if isinstance(error, Exception | HandlerExit) and not task.is_call and not is_blocking():
+            keys = {error.key} if isinstance(error, OperationFailed) else set()
+            self._fatal |= keys
+            try:
+                await self._let_finish(parent, f"'{task.name}' failed with {describe(error)}")
+            finally:
+                self._fatal -= keys
 
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any:
-        parent, slot = (
-            current_node.get(),
-            self._claim("tool", [call["name"], call["args"]], call["id"]),
-        )
+        parent = current_node.get()
+        slot = self._claim("tool", [call["name"], call["args"]], call["id"])
         node, calls = parent.tool(slot, call), parent.owner.calls
         parent.tool_count += 1
         if (key := f"tool/{node.key}/{slot.input}") in calls.notes:

@@ -58,7 +58,9 @@ class Task:
 class Host(Protocol):
     async def run(self, task: Task) -> Any: ...
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any: ...
-    def number(self, kind: str, name: object, input: Any) -> int: ...
+    def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any: ...
+    def start_subgraph(self, input: Any) -> int: ...
+    def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
 
 
@@ -123,10 +125,11 @@ def _start_graph(
     served: Host, plain: Any, loop: Any, input: Any, *, config: Any, **options: Any
 ) -> None:
     if scratchpad := config["configurable"].get(_SCRATCHPAD):
-        number = served.number("graph", None, [sorted(options["nodes"]), input])
+        number = served.start_subgraph([sorted(options["nodes"]), input])
         changes = {_SCRATCHPAD: replace(scratchpad, subgraph_counter=lambda: number)}
         config = {**config, "configurable": config["configurable"] | changes}
     plain(loop, input, config=config, **options)
+    loop.specs = served.channels(loop.checkpoint_config, loop.specs)
     if not options["checkpointer"]:
         # With durability="sync", LangGraph waits for this even if it saves nothing.
         loop._put_checkpoint_fut = asyncio.Future() if hasattr(loop, "__aenter__") else Future()
@@ -157,9 +160,12 @@ async def _run(
     node = None if is_call else loop.nodes.get(task.name)
 
     def call(function: Any, input: Any, **options: Any) -> Any:
-        number = served.number("task", getattr(function, "__name__", ""), input)
-        numbered = partial(_schedule, schedule, number)
-        return plain_call(function, input, schedule_task=numbered, **options)
+        def start(number: int) -> Any:
+            numbered = partial(_schedule, schedule, number)
+            return plain_call(function, input, schedule_task=numbered, **options)
+
+        is_async = hasattr(loop, "__aenter__") and bool(asyncio._get_running_loop())
+        return served.call(getattr(function, "__name__", ""), input, start, is_async)
 
     async def execute(writer: Callable[[Any], None]) -> Any:
         def write(value: Any) -> None:

@@ -21,6 +21,7 @@ from caxton._engine.keys import KeySpace
 from caxton.langgraph._served.calls import Calls, Slot
 from caxton.langgraph._served.hooks import Task, subgraph_number
 from caxton.langgraph._served.identity import fingerprint
+from caxton.langgraph._served.task_order import TaskOrder
 
 current_node: ContextVar[Node] = ContextVar("caxton_node")
 
@@ -31,6 +32,7 @@ class Round(KeySpace):
     def __init__(self, prefix: str, number: int) -> None:
         super().__init__(prefix)
         self.rounds = number
+        self.slots: list[Slot] = []
         self.interrupt_counts: Counter[str] = Counter()
         self.used_answers: set[str] = set()
         self.raised: dict[str, Interrupt[Any]] = {}
@@ -40,6 +42,7 @@ class Node:
     """Also stands for one call in a ToolNode. The root is the served graph itself."""
 
     calls: Calls
+    tasks: TaskOrder
 
     def __init__(self, key: str = "", task_id: str = "", parent: Node | None = None) -> None:
         self.key, self.task_id, self.parent = key, task_id, parent
@@ -55,7 +58,7 @@ class Node:
         # Part of a graph that has its own thread, and that a node invokes like any other code.
         self.is_foreign = False
         self.is_saved = True
-        self.has_failed = self.has_response = False
+        self.has_failed = self.has_response = self.tool_has_failed = False
         self.tool_count = 0
         # The subgraphs that it has invoked, which have no running node between their steps.
         self.graphs: dict[UUID, asyncio.Task[Any] | None] = {}
@@ -78,9 +81,18 @@ class Node:
         return self._round
 
     def claim(self, kind: str, name: object, input: Any) -> Slot:
-        round = self.round().rounds - self.owner.first_round + 1
+        round = self.owner.round().rounds - self.owner.first_round + 1
         name = fingerprint(self.key, kind, name)[:16]
-        return self.owner.calls.claim(round, kind, name, fingerprint(input)[:16])
+        slot = self.owner.calls.claim(round, kind, name, fingerprint(input)[:16])
+        self._round.slots.append(slot)
+        return slot
+
+    def start_tool(self) -> None:
+        """A middleware that retries a tool begins a new round."""
+        if self.owner is not self and self.tool_has_failed and not self.tools:
+            self.owner.calls.retry(self._round.slots)
+            self._round = Round(self.prefix, self._round.rounds + 1)
+        self.tool_count += 1
 
     def child(self, task: Task, thread: str) -> Node:
         is_root = bool(self.parent and not task.is_call and not task.namespace)

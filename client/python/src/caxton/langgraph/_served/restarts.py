@@ -1,5 +1,6 @@
 """Stops a turn that starts again on a changed thread before it repeats or skips an effect."""
 
+import re
 import zlib
 
 from caxton._engine.invocation import Invocation
@@ -20,6 +21,8 @@ class Restarts:
             self._count += 1
 
     async def note_start(self) -> None:
+        if not self._live.history.entries["thread"].reused:
+            self._live.output.forget(re.compile(r"node-\w+/"))
         earlier = [e for e in self._live.history.entries.values() if e.origin.arguments_digest]
         if any(not entry.reused for entry in earlier):
             self._count += 1

@@ -26,6 +26,7 @@ class _Response:
     start: int
     written: int = 0
     has_chunks: bool = False
+    is_repeat: bool = False
 
 
 class Streams(BaseCallbackHandler):
@@ -70,7 +71,9 @@ class Streams(BaseCallbackHandler):
         node = current_node.get(None)
         if node and self._has_tokens_of(node) and TAG_NOSTREAM not in (tags or ()):
             space = self._live.key_space()
-            self._responses[run_id] = _Response(node, space, space.said)
+            self._responses[run_id] = _Response(
+                node, space, space.said, is_repeat=self._live.output.has_more(space)
+            )
 
     def on_llm_new_token(self, token: Any, *, run_id: UUID, chunk: Any = None, **_: Any) -> None:
         if (response := self._responses.get(run_id)) and hasattr(chunk, "message"):
@@ -83,6 +86,8 @@ class Streams(BaseCallbackHandler):
         if own and not own.has_chunks:
             first: Any = response.generations[0][0]
             self._write(own, first.message)
+        if own and own.is_repeat and own.space.said == own.start + own.written:
+            self._live.output.join(own.space, own.written)
 
     def on_llm_error(self, error: BaseException, *, run_id: UUID, **_: Any) -> None:
         """Takes back a broken response, because a retry or a fallback may follow in this node."""
@@ -94,14 +99,18 @@ class Streams(BaseCallbackHandler):
 
     def on_tool_start(self, *_: Any, run_id: UUID, **__: Any) -> None:
         if node := current_node.get(None):
+            node.start_tool()
             node.tools[run_id] = asyncio.current_task() if asyncio._get_running_loop() else None
-            node.tool_count += 1
 
     def on_tool_end(self, *_: Any, run_id: UUID, **__: Any) -> None:
         if node := current_node.get(None):
             node.tools.pop(run_id, None)
+            node.tool_has_failed = False
 
-    on_tool_error = on_tool_end
+    def on_tool_error(self, *_: Any, run_id: UUID, **__: Any) -> None:
+        if node := current_node.get(None):
+            node.tools.pop(run_id, None)
+            node.tool_has_failed = True
 
     def on_chain_start(self, *_: Any, run_id: UUID, **__: Any) -> None:
         if (node := current_node.get(None)) and asyncio._get_running_loop():
