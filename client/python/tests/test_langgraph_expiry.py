@@ -1,9 +1,11 @@
 import itertools
+import random
 
 import pytest
 
 pytest.importorskip("langchain")
 
+from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import interrupt
 from test_langgraph_growth import before_calls, stored, text
@@ -108,3 +110,40 @@ def test_the_last_writer_sets_the_ttl(app, saver, caxton_server):
     for ttl in (0, -1, float("nan"), float("inf"), "1d"):
         with pytest.raises((TypeError, ValueError), match="must be"):
             CaxtonSaver(ttl=ttl)
+
+
+def test_sweeps_do_not_starve_a_write_of_many_requests(saver, caxton_server, monkeypatch):
+    values, requests = {"a": random.Random(0).randbytes(2_500_000)}, itertools.count()
+
+    def interfere(name, _):
+        if name == "WriteDocuments":
+            assert next(requests) < 10
+            saver.sweep()
+
+    with caxton_server.client() as other:
+        before_calls(other, monkeypatch, interfere)
+        save(CaxtonSaver(other, ttl=DAY), thread(), values)
+    assert saver.get(thread())["channel_values"] == values
+
+
+def test_a_saver_without_a_ttl_also_saves_the_whole_state(app, saver, caxton_server):
+    config, forever = save(saver, thread(), {"a": 1}), CaxtonSaver(app.client)
+    child = {**forever.get(config), "id": "child"}
+    caxton_server.advance(2 * DAY)
+    saver.sweep()
+    forever.put_writes(config, [("b", 2)], "task")
+    forever.put(config, child, {}, {})
+    assert forever.get(thread()) == child
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("durability", ["sync", "async", "exit"])
+def test_a_ttl_does_not_change_delta_channels(saver, durability):
+    def states(checkpointer):
+        graph = chain((3, 1000), "x", chain((9, 9), "x").compile(), "xy").compile(checkpointer)
+        graph.update_state(thread("edited"), {"x": ["edit"]}, "n2")
+        for name in ("t", "edited") * 2:
+            yield graph.invoke({"x": ["Hi"]}, thread(name), durability=durability)
+            yield graph.get_state(thread(name)).values
+
+    assert [*states(saver)] == [*states(InMemorySaver())]

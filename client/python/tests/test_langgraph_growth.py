@@ -24,7 +24,7 @@ from langgraph.types import Send
 from released.builds import python_path
 from test_langgraph_saver import save, thread
 
-from caxton.langgraph import CaxtonSaver
+from caxton.langgraph import CaxtonSaver, serve_graph
 from caxton.langgraph._records import unpack
 
 SEED = int(os.environ.get("SEED") or 1)
@@ -238,3 +238,42 @@ def test_a_released_thread_continues_and_the_release_then_rejects_it(client, tmp
     CaxtonSaver(client).prune(["t"])
     assert program["graph"].get_state(thread()).values == program["state"]
     assert stored(client) < 1_000_000
+
+
+@long
+@pytest.mark.timeout(600)
+def test_a_served_thread_stores_at_most_ten_times_its_state(app, client, caxton_server):
+    graph = agent(client, "plain")
+    desk = serve_graph(app, graph, name="desk").options(ordering_key="t")
+    with caxton_server.serve(app):
+        for _ in range(99):
+            desk.submit_sync({"messages": ["Hi"]}).result_sync(timeout=60)
+    state = talk(graph, 1)
+    print(f"state {state}, stored {stored(client)}")
+    assert len(graph.get_state(thread()).values["messages"]) == 400
+    assert stored(client) <= 10 * state
+
+
+@pytest.mark.parametrize("part", ["//a/", "%-p/"])
+def test_a_read_that_a_prune_overtakes_is_whole(client, caxton_server, monkeypatch, part):
+    saver, values = CaxtonSaver(client), {"a": text(1, 9000)}
+    parents = [save(saver, thread(), {"a": text(0, 9000)})]
+
+    def interfere(name, request):
+        if parents and name == "GetDocuments" and part in request.keys[0]:
+            save(saver, parents.pop(), values)
+            saver.prune(["t"])
+
+    with caxton_server.client() as other:
+        before_calls(other, monkeypatch, interfere)
+        assert CaxtonSaver(other).get(thread())["channel_values"] == values
+
+
+def test_a_next_turn_reads_only_new_pieces(client, monkeypatch):
+    saver, keys = CaxtonSaver(client), []
+    messages = [HumanMessage(text(n, 200)) for n in range(200)]
+    saver.get(save(saver, thread(), {"a": messages[:-1]}))
+    save(CaxtonSaver(client), thread(), {"a": messages})
+    before_calls(client, monkeypatch, lambda _, request: keys.extend(getattr(request, "keys", ())))
+    assert saver.get(thread())["channel_values"] == {"a": messages}
+    assert len(keys) < 10

@@ -132,3 +132,12 @@ def test_the_guide_prints_what_its_comments_say(caxton_server, capsys):
     exec(program, {"__name__": __name__})
     printed = capsys.readouterr().out.splitlines()
     assert printed and printed == re.findall(r"print\(.*  # (.*)", program)
+
+
+def test_a_put_replaces_the_creation_time(app, caxton_server):
+    store = CaxtonStore(app.client)
+    store.put(("a",), "k", {})
+    first = store.get(("a",), "k")
+    caxton_server.advance(1)
+    store.put(("a",), "k", {})
+    assert store.get(("a",), "k").created_at > first.created_at

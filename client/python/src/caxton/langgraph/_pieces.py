@@ -31,6 +31,8 @@ _SMALL_BYTES_MAX = 1024
 _PIECE_BYTES_MIN = 160
 _PIECE_BYTES_MAX = 4096
 _BLOB_BYTES_MAX = 60_000
+_RECENT_THREADS_MAX = 8
+_RECENT_THREAD_BYTES_MAX = 8_000_000
 # How LangGraph's serializer begins and ends a Pydantic model, such as a message.
 _MODEL_START = re.compile(rb"(?:\xc7.|\xc8..|\xc9....)\x05\x94", re.S)
 _MODEL_END = b"model_validate_json"
@@ -105,6 +107,22 @@ class Codec:
         if not isinstance(self._serde, EncryptedSerializer):
             raise ValueError("this thread is encrypted. Pass its EncryptedSerializer as serde=")
         return self._serde.cipher.decrypt(*sealed)
+
+
+class Recent:
+    """The pieces that the last reads used. A name is a hash, so a piece is never out of date."""
+
+    def __init__(self) -> None:
+        self._threads: dict[str, Pieces] = {}
+
+    def take(self, part: str) -> Pieces:
+        return self._threads.pop(part, {})
+
+    def keep(self, part: str, pieces: Pieces) -> None:
+        if 0 < sum(len(piece[1]) for piece in pieces.values()) <= _RECENT_THREAD_BYTES_MAX:
+            self._threads[part] = pieces
+        for old in [*self._threads][:-_RECENT_THREADS_MAX]:
+            self.take(old)
 
 
 def is_split(value: Record) -> bool:

@@ -17,12 +17,13 @@ from caxton.langgraph._records import Records
 from caxton.langgraph._threads import Threads
 
 _INTERVAL_SECONDS = 5
+_UNMOVED_MAX = 8
 
 
 async def sweep(client: Client, root: str) -> None:
     threads = Threads(client, Records(client.documents, root, None), None)
     # A live thread's expiry is in the cluster's future, so the scan needs no local clock.
-    future = math.inf
+    future, live = math.inf, 0
     async for key in client.documents.keys(root + DUE, page_size=32):
         due, part = key.removeprefix(root + DUE).split("/", 1)
         if int(due) >= future:
@@ -33,8 +34,10 @@ async def sweep(client: Client, root: str) -> None:
                 await threads.records.send(thread.if_unchanged(DocumentBatch().delete(key)))
             elif thread.written and thread.written.expires:
                 expires = to_wall(thread.written.expires)
-                future = min(future, expires)
-                if expires != int(due):
+                future, live = min(future, expires), live + 1
+                # A move restarts the thread's writes, so moving in each sweep could starve them.
+                passed = int(due) <= to_wall(thread.written.updated)
+                if passed or (live > _UNMOVED_MAX and expires != int(due)):
                     moved = thread.settings._replace(due_millis=expires)
                     await threads.records.send(thread.change(moved))
 

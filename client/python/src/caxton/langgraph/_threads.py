@@ -61,6 +61,8 @@ class Thread:
     written: Document | None
     # Pieces that exist for as long as EPOCH has the revision `epoch`.
     stored: set[bytes] = field(default_factory=set)
+    # Unlike `settings`, this outlasts the thread's expiry.
+    had_ttl: bool = False
 
     def key(self, name: str) -> str:
         return self.root + VALUES + self.part + name
@@ -195,6 +197,7 @@ class Threads:
             old = self._cache.pop(thread.part, None)
             if old and old.epoch == thread.epoch:
                 thread.stored = old.stored
+            thread.had_ttl = bool(thread.settings.ttl or (old and old.had_ttl))
             self._cache[thread.part] = thread
             if len(self._cache) > _CACHED_THREADS_MAX:
                 del self._cache[next(iter(self._cache))]

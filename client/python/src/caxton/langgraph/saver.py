@@ -36,7 +36,7 @@ from caxton.langgraph._layout import (
     head_key,
     path,
 )
-from caxton.langgraph._pieces import Codec, Pieces, fetch, is_split, piece_key
+from caxton.langgraph._pieces import Codec, Pieces, Recent, fetch, is_split, piece_key
 from caxton.langgraph._records import TTL_SECONDS_MAX, Record, Records
 from caxton.langgraph._sweeper import Sweeper, sweep
 from caxton.langgraph._threads import Thread, Threads
@@ -66,6 +66,7 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
         self._records = Records(client.documents, path("langgraph", name), None)
         self._threads = Threads(client, self._records, _ttl_seconds(ttl))
         self._sweeper = Sweeper()
+        self._recent = Recent()
 
     def _fenced(self, client: Client, attempt: Attempt) -> CaxtonSaver:
         saver = copy.copy(self)
@@ -100,7 +101,7 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
         changed = {c: codec.dump(values[c]) for c in new_versions if c in values}
 
         async def write(records: Records, thread: Thread) -> None:
-            if thread.settings.ttl and head.parent and not await records.get([head.parent_key]):
+            if thread.had_ttl and head.parent and not await records.get([head.parent_key]):
                 # The thread expired during a step, and the unchanged values with it.
                 if head.delta_channels:
                     raise NotFound(f"thread {head.thread!r} expired while in use. Raise its ttl")
@@ -153,9 +154,13 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
             prefix = self._records.root + CHECKPOINTS + path(*_place(config))
             async for key in self._records.documents.keys(prefix, descending=True, limit=1):
                 _clock.observe(key.removeprefix(prefix).partition("/")[0])
-        async for thread, head, writes in self._scan(config):
+        while newest := await anext(self._scan(config), None):
+            thread, head, writes = newest
             _clock.observe(head.id)
-            return await self._tuple(thread, head, writes, {})
+            pieces = self._recent.take(thread.part)
+            if found := await self._tuple(thread, head, writes, pieces):
+                self._recent.keep(thread.part, pieces)
+                return found
         return None
 
     async def alist(
@@ -196,7 +201,7 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
                 seeds.update(snapshots)
             pieces: Pieces = {}
             if not await self._fetch(thread, head, seeds, writes, pieces):
-                raise NotFound(f"thread {head.thread!r} expired while it was being read")
+                raise NotFound(f"thread {head.thread!r} expired or was pruned during a read")
             for write in writes:
                 histories[write.channel]["writes"].append(self._pending(write, pieces))
             for channel, seed in seeds.items():
@@ -292,6 +297,9 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
         stored = (head.versions.keys() - head.inline.keys()) | {*head.delta_channels}
         if channels := head.value_keys(stored - values.keys()):
             values |= {channels[k]: v for k, v in (await self._records.get(channels)).items()}
+        missing = head.versions.keys() - head.inline.keys() - values.keys()
+        if missing and not await self._records.get([head.key]):
+            return None
         if not await self._fetch(thread, head, values, writes, pieces):
             return None
         checkpoint = self._load(head.checkpoint)
@@ -313,11 +321,13 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
         writes: Sequence[Write],
         pieces: Pieces,
     ) -> bool:
-        """Makes `pieces` those of the values and writes. Returns false if the thread is gone."""
+        """Makes `pieces` those of the values and writes. Returns false if `head` is gone."""
         wanted = [*values.values(), *(write.value for write in writes)]
         used = await fetch(self._records, thread.part, wanted, pieces)
         for name in pieces.keys() - used:
             del pieces[name]
+        if len(pieces) < len(used) and not await self._records.get([head.key]):
+            return False
         thread.stored.update(pieces)
         if not thread.settings.ttl:
             return True

@@ -44,7 +44,6 @@ class _Row(NamedTuple):
     # The revision that created the namespace or the item, and its position in that batch.
     namespace_rank: tuple[int, int]
     rank: tuple[int, int]
-    created_millis: int = 0
     updated_millis: int = 0
 
     @staticmethod
@@ -54,7 +53,6 @@ class _Row(NamedTuple):
             namespace=tuple(row.namespace),
             namespace_rank=(row.namespace_rank[0] or document.revision, row.namespace_rank[1]),
             rank=(row.rank[0] or document.revision, row.rank[1]),
-            created_millis=row.created_millis or now,
             updated_millis=row.updated_millis or now,
         )
 
@@ -135,7 +133,7 @@ class CaxtonStore(BaseStore):
     async def _write(
         self, documents: Documents, changes: dict[str, _Row | None], run: Attempt | None
     ) -> None:
-        # Only an item's position and creation time depend on these reads, so a put needs no retry.
+        # Only an item's position depends on these reads, so a put needs no retry.
         found = await documents.get_many(key for key, row in changes.items() if row)
         old = {key: _Row.of(document) for key, document in found.items()}
         ranks = {row.namespace: row.namespace_rank for row in old.values()}
@@ -148,12 +146,7 @@ class CaxtonStore(BaseStore):
                 ranks[row.namespace] = row.namespace_rank
                 async for sibling in documents.scan(self._root + path(*row.namespace, ""), limit=1):
                     ranks[row.namespace] = _Row.of(sibling).namespace_rank
-            first = old.get(key, row)
-            placed = row._replace(
-                namespace_rank=ranks[row.namespace],
-                rank=first.rank,
-                created_millis=first.created_millis,
-            )
+            placed = row._replace(namespace_rank=ranks[row.namespace], rank=old.get(key, row).rank)
             batch.put(key, pack([*placed]), ttl=row.ttl_seconds)
         await documents.write(batch, fenced_by=run)
 
@@ -194,7 +187,7 @@ class CaxtonStore(BaseStore):
             "namespace": row.namespace,
             "key": row.key,
             "value": self._serde.loads_typed((row.value[0], row.value[1])),
-            "created_at": from_wall(row.created_millis),
+            "created_at": from_wall(row.updated_millis),
             "updated_at": from_wall(row.updated_millis),
         }
 
