@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import * as ai from "ai";
-import { App, type Handle } from "caxton-sdk";
+import { App, EffectUnknown, type Handle } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
 import { currentCall, durable } from "caxton-sdk/vercel-ai";
 import { z } from "zod";
@@ -38,7 +38,129 @@ test("outside a run nothing changes, and bad options are rejected", async () => 
   assert.throws(() => durable(ai.generateText, { charge: [] } as object), /charge/);
 });
 
+/** Every customer makes the same request, and only the tool's closure knows who is paid. */
+function refunds(asAgent = false) {
+  const paid: string[] = [];
+  const refund = async (customer: string, reads: number, prompt = "refund my order") => {
+    while (reads--) await io();
+    const tools = { pay: action(() => (paid.push(customer), customer)) };
+    const settings = { stopWhen: loop.stopWhen, model: scripted(["pay"]), tools };
+    const { text } = await (asAgent
+      ? durable(new ai.ToolLoopAgent(settings)).generate({ prompt })
+      : generate({ ...settings, prompt }));
+    return text.replace("text:", "");
+  };
+  return { paid, refund };
+}
+const customers = ["ann", "bob"];
+
 cases(0, {
+  async "equal requests that start in another order keep their records"({ call }) {
+    for (const asAgent of [false, true]) {
+      const { paid, refund } = refunds(asAgent);
+      const texts = await call((run) =>
+        Promise.all(
+          customers.map((each, n) => refund(each, n + 1 === run.attempt ? 1 : 9)),
+        ).finally(() => replay(run)),
+      );
+      assert.deepEqual([texts, paid.sort()], [customers, customers]);
+    }
+  },
+
+  async "long: an equal request that had not started leaves its sibling's record alone"({ call }) {
+    for (const nested of [false, true]) {
+      const { paid, refund } = refunds();
+      const texts = await call((run) => {
+        const both = () =>
+          Promise.all([refund("ann", 9), run.attempt > 1 && refund("bob", 1)]).finally(() =>
+            replay(run),
+          );
+        return nested ? run.step("outer", both) : both();
+      });
+      assert.deepEqual([texts, paid], [customers, customers]);
+    }
+  },
+
+  async "long: changed prompts do not swap records after reading files"({ call }) {
+    const { refund } = refunds();
+    const texts = await call(async (run) => {
+      await run.step("first", () => 1);
+      const ask = (each: string, n: number) =>
+        refund(each, n + 1 === run.attempt ? 1 : 9, randomUUID());
+      return Promise.all(customers.map(ask)).finally(() => replay(run));
+    });
+    assert.deepEqual(texts, customers);
+  },
+
+  async "long: equal requests may follow each other or start together"({ call }) {
+    for (const asAgent of [false, true])
+      for (const inTool of [false, true]) {
+        const { paid, refund } = refunds(asAgent);
+        const texts = await call(async (run) => {
+          const all = async () => {
+            const texts = [await refund("a", 0), await refund("b", 1), await refund("c", 1)];
+            await io();
+            texts.push(...(await Promise.all([refund("d", 0), refund("e", 0)])));
+            replay(run);
+            return texts.join("");
+          };
+          if (!inTool) return all();
+          const tools = { all: action(all) };
+          return (await generate({ ...loop, model: scripted(["all"]), tools })).text.slice(5);
+        });
+        assert.deepEqual([texts, paid.length], ["abcde", 5]);
+      }
+  },
+
+  async "long: equal requests whose branches are unknown are rejected"({ call }) {
+    const { refund } = refunds();
+    const unawaited = call(async () => {
+      const [ann, bob] = [refund("ann", 9), refund("bob", 1)];
+      return [await ann, await bob];
+    });
+    await assert.rejects(unawaited, /equal requests/);
+    const cached = call((run) => {
+      const reads = run.attempt === 1 ? 1 : 0;
+      return Promise.all([refund("ann", 9 * reads), refund("bob", reads)]).finally(() =>
+        replay(run),
+      );
+    });
+    await assert.rejects(cached, /equal requests/);
+  },
+
+  async "a tool may return an error that it has caught"({ call }) {
+    const error = Object.assign(new RangeError("too late"), { code: 7 });
+    const tools = { pay: action(() => ({ error })) };
+    const ask = async () => {
+      const { toolResults } = await generate({ ...loop, model: scripted(["pay"]), tools });
+      const output = toolResults[0]!.output as { error: Error };
+      return [JSON.stringify(output), String(output.error)];
+    };
+    assert.deepEqual(await call((run) => ask().finally(() => replay(run))), await ask());
+  },
+
+  async "streamRetries repeats a stream that breaks"({ call }) {
+    const model = scripted();
+    let count = 0;
+    model.doStream = () => {
+      count++;
+      const part = { type: "error", error: new Error("broken") } as const;
+      return Promise.resolve({ stream: new ReadableStream({ start: (out) => out.enqueue(part) }) });
+    };
+    const quick = durable(ai.streamText, { modelOptions: { backoff: 0 } });
+    await call(() => quick({ ...loop, model, streamRetries: 2, onError() {} }).consumeStream());
+    assert.equal(count, 3);
+  },
+
+  async "an error after EffectUnknown is not reported as the tool's failure"({ call }) {
+    const errors = [new EffectUnknown("no response"), httpError(409)];
+    const pay = action(() => (errors.length ? Promise.reject(errors.shift()!) : "paid"), {
+      metadata: { caxton: { backoff: 0 } },
+    });
+    const ask = () => generate({ ...loop, model: scripted(["pay"]), tools: { pay } });
+    assert.equal(await call(async () => (await ask()).text), "text:paid");
+  },
+
   async "approvals delay neither each other nor other tools, and unwinding stays hidden"({
     submit,
     server,

@@ -49,15 +49,15 @@ export async function recordCall(
   const entry = conversation.entry(name);
   // A resume resets the counts, but not the number of the try.
   const forgiven = entry ? Math.max(0, entry.tries - entry.failures - entry.unknowns) : 0;
-  const interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
+  let inDoubt = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
       return false;
     const verdict = classify(error);
     if (held && verdict.kind >= Kind.SUSPECT) return false;
     if (signal?.aborted || error instanceof FinalFailure) return true;
-    // This error does not show that the interrupted try failed, and the model would call again.
-    if (interrupted && !held) return false;
+    // This error does not show that the earlier try failed, and the model would call again.
+    if (inDoubt && !held) return false;
     const tries =
       options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
     return number - forgiven >= tries || (retryIf !== undefined && !retryIf(error));
@@ -76,6 +76,7 @@ export async function recordCall(
     try {
       value = await body(call, signal ? AbortSignal.any([signal, call.signal]) : call.signal);
     } catch (error) {
+      inDoubt ||= kind === "tool" && error instanceof EffectUnknown;
       if (!hasFailed(error, call.number)) throw error;
       if (classify(error).retryAfter !== undefined) refund();
       throw new CallFailed(error, Boolean(signal?.aborted));

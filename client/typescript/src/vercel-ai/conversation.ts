@@ -4,6 +4,7 @@ import { current, type Scope } from "../engine/scope.js";
 import { HandlerExit } from "../errors.js";
 import { handled } from "../latch.js";
 import type { Run } from "../run/run.js";
+import { type Branch, currentBranch } from "./branches.js";
 import { identify, type Request } from "./identity.js";
 import type { DurableOptions } from "./options.js";
 import { digest } from "./values.js";
@@ -19,6 +20,7 @@ export class Conversation {
   /** The AI SDK sees only recorded aborts, so that a replay stops at the same point. */
   readonly controller = new AbortController();
   readonly #scope: Scope;
+  #branch?: Branch;
   #started?: Promise<string>;
   #id = "";
 
@@ -28,10 +30,14 @@ export class Conversation {
     readonly signal?: AbortSignal,
   ) {
     this.#scope = run.live.scope();
+    this.#branch = currentBranch(run.live);
+    // An agent's `prepareCall` may do I/O before the conversation starts.
+    process.nextTick(() => (this.#branch = undefined));
   }
 
   start(request: Request): void {
-    this.#started = handled(identify(this.run, this.options.name ?? "agent", request));
+    const branch = this.#branch ?? currentBranch(this.run.live);
+    this.#started = handled(identify(this.run, this.options.name ?? "agent", request, branch));
   }
 
   key(name: string): string {

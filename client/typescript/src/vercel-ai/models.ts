@@ -20,6 +20,7 @@ type Reply = Partial<Generated> & { parts?: Part[] };
 
 export interface ModelSettings {
   maxRetries?: number;
+  streamRetries?: number;
   runtimeContext?: unknown;
   include?: { requestBody?: boolean; responseBody?: boolean };
 }
@@ -38,7 +39,7 @@ export function durableModel(
   settings: ModelSettings,
 ): Model {
   const { run, options } = conversation;
-  const { maxRetries = TRIES_DEFAULT - 1, runtimeContext, include } = settings;
+  const { maxRetries = TRIES_DEFAULT - 1, streamRetries = 0, runtimeContext, include } = settings;
   const { modelId } = model;
   const record = async (params: Params, streams: boolean): Promise<Reply> => {
     const says = streams && options.says;
@@ -47,10 +48,12 @@ export function durableModel(
       ...(typeof given === "function" ? given({ run, modelId, runtimeContext }) : given),
       ...(modelOptions?.charges ?? []),
     ];
+    let retriesStream = false;
     const effect = {
       backoff: 1000,
-      retryIf: (error: unknown) => get(error, "isRetryable") === true || isTransient(error),
-      tries: maxRetries + 1,
+      retryIf: (error: unknown) =>
+        retriesStream || get(error, "isRetryable") === true || isTransient(error),
+      tries: Math.max(maxRetries, streamRetries) + 1,
       ...modelOptions,
       charges,
       says,
@@ -63,8 +66,11 @@ export function durableModel(
       effect,
       async (call, abortSignal) => {
         const request = { ...params, prompt: markDenials(params.prompt), abortSignal };
-        const reply: Reply = streams
-          ? await collect(await model.doStream(request), (text) => says && run.say(text))
+        retriesStream = false;
+        const streamed = streams && (await model.doStream(request));
+        retriesStream = streams && call.number <= streamRetries;
+        const reply: Reply = streamed
+          ? await collect(streamed, (text) => says && run.say(text))
           : await model.doGenerate(request);
         const { usage, providerMetadata } =
           reply.parts?.find((part) => part.type === "finish") ?? reply;

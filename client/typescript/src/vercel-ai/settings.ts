@@ -66,6 +66,7 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
   const wrap = (step: Step) =>
     durableModel(conversation, resolve(step.model ?? model), {
       maxRetries,
+      streamRetries: settings.streamRetries,
       include,
       runtimeContext: step.runtimeContext,
     });

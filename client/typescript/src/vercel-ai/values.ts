@@ -22,6 +22,11 @@ const READERS: Record<string, (value: never) => unknown> = {
   ArrayBuffer: (text: string) => bytes(text).buffer,
   Map: (entries: []) => new Map(entries),
   Set: (members: []) => new Set(members),
+  Error: ([name, message, fields]: [string, string, object]) =>
+    Object.defineProperties(new Error(message), {
+      name: { value: name, writable: true, configurable: true },
+      ...Object.getOwnPropertyDescriptors(fields),
+    }),
   Object: (entries: []) => Object.fromEntries(entries),
 };
 
@@ -46,6 +51,8 @@ export function pack(value: unknown): unknown {
     return tagged("ArrayBuffer", Buffer.from(value).toString("base64"));
   if (value instanceof Map) return tagged("Map", pack([...value]));
   if (value instanceof Set) return tagged("Set", pack([...value]));
+  if (value instanceof Error && !("toJSON" in value))
+    return tagged("Error", pack([value.name, value.message, { ...value }]));
   if (Array.isArray(value)) return value.map(pack);
   if (!isContainer(value) || typeof value.toJSON === "function") return value;
   return TAG in value ? tagged("Object", pack(Object.entries(value))) : mapValues(value, pack);
