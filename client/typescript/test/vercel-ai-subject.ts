@@ -2,7 +2,7 @@
 import { createInterface } from "node:readline";
 import { createOpenAI } from "@ai-sdk/openai";
 import { APICallError, isStepCount, streamText, tool, ToolLoopAgent } from "ai";
-import { App, FinalFailure } from "caxton-sdk";
+import { App } from "caxton-sdk";
 import { currentCall, durable } from "caxton-sdk/vercel-ai";
 import { z } from "zod";
 
@@ -20,7 +20,7 @@ async function post(job: string, key = currentCall()?.idempotencyKey) {
     method: "POST",
     body: JSON.stringify({ job, key }),
   });
-  if (!response.ok) throw new FinalFailure(await response.text());
+  if (!response.ok) throw new Error(await response.text());
   return response.text();
 }
 

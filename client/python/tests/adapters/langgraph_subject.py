@@ -15,7 +15,7 @@ from openai import BadRequestError
 
 from adapters.python_subject import URL, ToolFailed, call_tool, main
 from caxton import App, current_run
-from caxton.errors import EffectFailed
+from caxton.errors import EffectFailed, FinalFailure
 from caxton.langgraph import serve_graph
 
 
@@ -28,7 +28,11 @@ async def pay(job: str) -> str:
     """Pays for a job."""
 
     async def post(call):
-        return await call_tool(job, call.idempotency_key)
+        try:
+            return await call_tool(job, call.idempotency_key)
+        except ToolFailed as declined:
+            # Any other exception would leave an interrupted effect in doubt.
+            raise FinalFailure("declined") from declined
 
     return await (run.effect("pay", post) if (run := current_run()) else call_tool(job))
 

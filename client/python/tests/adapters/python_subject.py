@@ -7,14 +7,12 @@ import sys
 
 import httpx
 
-from caxton.errors import FinalFailure
-
 MODE, URL = sys.argv[1:]
 _http = httpx.AsyncClient(timeout=None, limits=httpx.Limits(max_keepalive_connections=0))
 
 
-class ToolFailed(FinalFailure):
-    """The tool has declined, which also settles an interrupted call with the same key."""
+class ToolFailed(Exception):
+    pass
 
 
 async def call_tool(job, key=None):

@@ -49,7 +49,8 @@ export async function recordCall(
   const entry = conversation.entry(name);
   // A resume resets the counts, but not the number of the try.
   const forgiven = entry ? Math.max(0, entry.tries - entry.failures - entry.unknowns) : 0;
-  let inDoubt = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
+  const interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
+  let inDoubt = false;
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
       return false;
@@ -57,7 +58,8 @@ export async function recordCall(
     if (held && verdict.kind >= Kind.SUSPECT) return false;
     if (signal?.aborted || error instanceof FinalFailure) return true;
     // This error does not show that the earlier try failed, and the model would call again.
-    if (inDoubt && !held) return false;
+    const unclear = verdict.transient || verdict.kind >= Kind.SUSPECT || verdict.status === 409;
+    if ((inDoubt || (interrupted && unclear)) && !held) return false;
     const tries =
       options.tries ?? ((retryIf ?? verdict.retryAfter) === undefined ? 1 : TRIES_DEFAULT);
     return number - forgiven >= tries || (retryIf !== undefined && !retryIf(error));
