@@ -1,8 +1,12 @@
 import asyncio
 import random
 import sys
+import threading
 from dataclasses import dataclass, field
+from datetime import datetime, timezone
 from decimal import Decimal
+from urllib.error import HTTPError
+from zoneinfo import ZoneInfo
 
 import pytest
 from replays import replay
@@ -153,14 +157,18 @@ def test_a_denial_outlasts_its_policy_and_coerced_arguments_are_asked_about(star
 
 
 @long
-def test_the_handler_can_decide_approvals_itself(start, api):
+@pytest.mark.parametrize("saved", [False, True])
+def test_the_handler_can_decide_approvals_itself(start, api, saved):
     helper = Agent("helper", tools=[function_tool(pay, needs_approval=True)])
     clerk = Agent("clerk", tools=[helper.as_tool("help", "")])
     runner = CaxtonRunner(approval_options=False)
 
     async def decide():
         result = await runner.run(clerk, calling(("help", {"input": calling("pay")})))
-        (state := result.to_state()).approve(*result.interruptions)
+        state = result.to_state()
+        if saved:
+            state = await agents.RunState.from_string(clerk, state.to_string())
+        state.approve(*state.get_interruptions())
         return await ask(clerk, state, runner)
 
     assert start(decide).result_sync(20) == "amount=Decimal('1')"
@@ -205,20 +213,30 @@ def test_a_tool_is_tried_with_one_key_before_the_model_sees_its_error(start, tri
 
 @long
 @pytest.mark.filterwarnings("ignore:The clock advanced")
-def test_an_outage_after_an_interrupted_call_does_not_reach_the_model(start, caxton_server):
+@pytest.mark.parametrize("status", [503, 409, 422])
+def test_only_a_definite_error_after_an_interruption_reaches_the_model(
+    start, caxton_server, status
+):
+    advanced, errors = threading.Event(), [HTTPError("", status, "", {}, None)]
+
     @function_tool
     async def refund():
         paid.append(current_call().idempotency_key)
         if len(paid) == 1:
             await asyncio.Event().wait()
-        if len(paid) == 2:
-            raise ConnectionRefusedError
+        # Advancing the clock can interrupt a repeat too.
+        await asyncio.to_thread(advanced.wait, 20)
+        await current_run().step(f"alive-{len(paid)}", int)
+        if errors:
+            raise errors.pop()
         return "paid"
 
     handle = start(lambda: ask(Agent("clerk", tools=[refund]), calling("refund")))
     until(lambda: paid)
     caxton_server.advance(60, expire_leases=True, patience=0.1)
-    assert (handle.result_sync(40), paid) == ("paid", paid[:1] * 3)
+    advanced.set()
+    result = "An error occurred while running the tool." if status == 422 else "paid"
+    assert (handle.result_sync(40), len(set(paid)), errors) == (result, 1, [])
 
 
 @long
@@ -485,6 +503,169 @@ def test_a_blocking_handler_waits_for_an_approval(app, api):
         assert (handle.result_sync(20), paid) == ("amount=Decimal('1')", [1])
 
 
+class ListSession:
+    def __init__(self, session_id):
+        self.session_id, self.items = session_id, []
+
+    async def get_items(self, limit=None):
+        return self.items[-(limit or 0) :]
+
+    async def add_items(self, items):
+        self.items += items
+
+
+@long
+@pytest.mark.parametrize("kind", [ListSession, agents.SQLiteSession])
+def test_a_replay_fills_a_session_in_memory_again(start, kind):
+    async def chat():
+        session = kind("s")
+        for _ in range(2):
+            await ask(Agent("clerk"), "hi", session=session)
+        return len(await session.get_items())
+
+    assert start(chat).result_sync(20) == "6"
+
+
+@long
+@pytest.mark.filterwarnings("ignore:The clock advanced")
+@pytest.mark.parametrize("stored", [False, True])
+def test_an_interrupted_session_write_is_applied_once(start, caxton_server, tmp_path, stored):
+    hi, other = ({"content": text, "role": "user"} for text in ("hi", "other"))
+
+    class Session(agents.SQLiteSession):
+        async def add_items(self, items):
+            if paid:
+                return await super().add_items(items)
+            await super().add_items([*items, other] if stored else [])
+            pay()
+            await asyncio.Event().wait()
+
+    asyncio.run(agents.SQLiteSession("s", tmp_path / "db").add_items([hi]))
+    session = Session("s", tmp_path / "db")
+    handle = start(lambda: ask(Agent("clerk"), "hi", session=session))
+    until(lambda: paid)
+    caxton_server.advance(60, expire_leases=True, patience=0.1)
+    handle.result_sync(20)
+    assert asyncio.run(session.get_items()).count(hi) == 2
+
+
+@long
+@pytest.mark.parametrize("early", [False, True])
+def test_a_repeated_thread_never_counts_twice(start, early):
+    began, ended = threading.Event(), threading.Event()
+    both, loops = threading.Barrier(2, timeout=20), []
+
+    @function_tool
+    def add(ctx: RunContextWrapper[Cart], slow: bool):
+        if current_call().number == 1:
+            # Both calls have paused on the loop, so neither can claim a change.
+            both.wait()
+            asyncio.run_coroutine_threadsafe(asyncio.sleep(0), loops[0]).result()
+        if early:
+            ctx.context.count += 1
+        if slow and current_call().number == 1:
+            began.set()
+            ended.wait(20)
+            raise RetryAfter(0)
+        began.wait(20)
+        if not early:
+            ctx.context.count += 1
+
+    class Hooks(agents.RunHooks):
+        async def on_tool_end(self, *_):
+            ended.set()
+
+    async def shop():
+        loops.append(asyncio.get_running_loop())
+        prompt, cart = calling(("add", {"slow": True}), ("add", {"slow": False})), Cart()
+        await ask(Agent("clerk", tools=[add]), prompt, context=cart, hooks=Hooks())
+        return cart.count
+
+    if early:
+        with pytest.raises(RunFailed, match="'count' in the context twice"):
+            start(shop).result_sync(20)
+    else:
+        assert start(shop).result_sync(20) == "2"
+
+
+class Slotted:
+    __slots__ = ("also", "items", "notes")
+
+
+class Notes(dict):
+    pass
+
+
+@long
+@pytest.mark.parametrize("kind", [Cart, Slotted])
+def test_a_replay_restores_aliases_slots_and_time_zones(start, kind):
+    times = [datetime(2030, 1, 1, tzinfo=zone) for zone in (timezone.utc, ZoneInfo("Asia/Tokyo"))]
+
+    @function_tool
+    async def add(ctx: RunContextWrapper):
+        ctx.context.items.append("a")
+        ctx.context.notes["at"] = times
+
+    async def shop():
+        cart = kind()
+        cart.items = cart.also = []
+        cart.notes = Notes()
+        await ask(Agent("clerk", tools=[add]), calling("add"), context=cart)
+        return cart.also, cart.notes
+
+    assert start(shop).result_sync(20) == str((["a"], {"at": times}))
+
+
+@long
+def test_a_replay_does_not_change_an_object_that_was_only_replaced(start):
+    carts = [Cart(1, client=None), Cart(2, client=None)]
+
+    @function_tool
+    async def choose(ctx: RunContextWrapper[dict]):
+        ctx.context["chosen"] = carts[1]
+
+    async def shop():
+        context = {"chosen": carts[0]}
+        await ask(Agent("clerk", tools=[choose]), calling("choose"), context=context)
+        return [cart.count for cart in (*carts, context["chosen"])]
+
+    assert start(shop).result_sync(20) == "[1, 2, 2]"
+
+
+@long
+def test_blocked_tools_do_not_use_up_the_threads(start):
+    # The loop's own pool has at most 32 threads.
+    barrier = threading.Barrier(33, timeout=5)
+
+    @function_tool(failure_error_function=None)
+    def meet():
+        return Runner.run_sync(Agent("helper"), "met").final_output if barrier.wait() == 0 else ""
+
+    handle = start(lambda: ask(Agent("clerk", tools=[meet]), calling(*["meet"] * 33)))
+    assert handle.result_sync(20).strip(" |") == "met"
+
+
+@long
+@pytest.mark.parametrize("formatter", [None, lambda args: f"{args.kind} {args.tool_name}"])
+def test_a_denial_makes_the_requests_of_a_plain_run(start, api, tmp_path, formatter):
+    wire = function_tool(pay, name_override="wire", needs_approval=True)
+    clerk = Agent("clerk", tools=[wire, function_tool(pay)])
+
+    async def chat(name):
+        session = agents.SQLiteSession(name, tmp_path / "db")
+        options = {"session": session, "run_config": {"tool_error_formatter": formatter}}
+        result = await Runner.run(clerk, calling("wire", "pay"), **options)
+        if result.interruptions:
+            (state := result.to_state()).reject(*result.interruptions)
+            await Runner.run(clerk, state, **options)
+        await Runner.run(clerk, "thanks", **options)
+
+    asyncio.run(chat("plain"))
+    answer(handle := start(lambda: chat("durable")), "no")
+    handle.result_sync(20)
+    assert api.requests[3:] == api.requests[:3]
+
+
 MCP_SERVER = """
 import sys
 from mcp.server.mcpserver import MCPServer
@@ -524,6 +705,10 @@ def test_a_hosted_mcp_call_is_asked_about(start, api):
     assert api.requests[1]["input"][-1]["approve"] is False
 
 
+async def chat_in_memory():
+    return await ask(Agent("a"), "hi", session=agents.SQLiteSession("s"))
+
+
 @pytest.mark.parametrize(
     ("program", "advice"),
     [
@@ -532,7 +717,7 @@ def test_a_hosted_mcp_call_is_asked_about(start, api):
         (lambda: ask(Agent("a", handoffs=[agents.Agent("b")]), "hi", stream=True), "Import Agent"),
         (lambda: ask(Agent("a", tools=[agents.Agent("b").as_tool("b", "")]), "hi"), "Import Agent"),
         (lambda: ask(Agent("a", tools=[agents.LocalShellTool(str)]), "hi"), "function tool"),
-        (lambda: ask(Agent("a"), "hi", session=agents.SQLiteSession("s")), "db_path"),
+        (lambda: current_run().step("chat", chat_in_memory), "db_path"),
     ],
 )
 def test_what_cannot_be_recorded_is_rejected_before_any_call(start, api, program, advice):

@@ -34,29 +34,17 @@ clerk = framework.Agent("clerk", tools=[*tools, delegate], **common)
 app = App()
 
 
-def in_call_order(data):
-    """A resumed plain run lists approved calls' results last. Caxton's run is never resumed."""
-    items = data.model_data.input
-    places = [i for i, item in enumerate(items) if item.get("type") == "function_call_output"]
-    results = {items[place]["call_id"]: items[place] for place in places}
-    calls = [item for item in items if item.get("type") == "function_call"]
-    for place, call in zip(places, calls, strict=True):
-        items[place] = results[call["call_id"]]
-    return data.model_data
-
-
 async def converse(request):
-    config = agents.RunConfig(call_model_input_filter=in_call_order) if PLAIN else None
     input, text = request["prompt"], ""
     try:
         while True:
             if request["stream"]:
-                result = framework.Runner.run_streamed(clerk, input, run_config=config)
+                result = framework.Runner.run_streamed(clerk, input)
                 async for event in result.stream_events():
                     if event.type == "raw_response_event" and "text.delta" in event.data.type:
                         text += event.data.delta
             else:
-                result = await framework.Runner.run(clerk, input, run_config=config)
+                result = await framework.Runner.run(clerk, input)
             if not (PLAIN and result.interruptions):
                 break
             input = result.to_state()

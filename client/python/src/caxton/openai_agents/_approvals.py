@@ -3,11 +3,18 @@
 import json
 from typing import Any
 
-from agents import FunctionTool, MCPToolApprovalFunctionResult, MCPToolApprovalRequest
+from agents import (
+    FunctionTool,
+    MCPToolApprovalFunctionResult,
+    MCPToolApprovalRequest,
+    ToolErrorFormatterArgs,
+)
+from agents.tool import DEFAULT_APPROVAL_REJECTION_MESSAGE as NOT_APPROVED
 
 from caxton._approval_text import permits_for, shortened
+from caxton._log import log
 from caxton.openai_agents._calls import Record, record_with_context, resolved
-from caxton.openai_agents._state import State
+from caxton.openai_agents._state import State, running
 from caxton.run.questions import QuestionOptions
 
 
@@ -28,8 +35,22 @@ async def is_needed(state: State, tool: FunctionTool, wrapper: Any, args: str, i
     return bool((await record_with_context(state, key, wrapper, decide, {}))["needed"])
 
 
-async def denial(state: State, name: str, args: str, id: str, needed: bool = True) -> str | None:
+async def tool_denial(state: State, tool: FunctionTool, context: Any, needed: bool) -> str | None:
     """Returns the message for the model, unless the call is allowed."""
+    name, id = tool.qualified_name, context.tool_call_id
+    state.order.add(id, needed)
+    message = await _denial(state, name, context.tool_arguments, id, needed)
+    if message == NOT_APPROVED and (formatter := context.run_config.tool_error_formatter):
+        args = ToolErrorFormatterArgs("approval_rejected", "function", name, id, message, context)
+        try:
+            if (own := await resolved(formatter(args))) and isinstance(own, str):
+                return own
+        except Exception:
+            log.exception("tool_error_formatter failed")
+    return message
+
+
+async def _denial(state: State, name: str, args: str, id: str, needed: bool = True) -> str | None:
     key = await state.key("approve", id)
     # A question still counts after a deployment has removed `needs_approval`.
     if not needed and not state.entry(key):
@@ -40,14 +61,14 @@ async def denial(state: State, name: str, args: str, id: str, needed: bool = Tru
         options.setdefault("default", "no")
     text = shortened(f"Allow {name}({args})?")
     answer = await state.run.ask(key, text, choices=("yes", "no"), **options)
-    return None if answer.lower() == "yes" else f"The call was denied. {answer.note}".strip()
+    if answer.lower() == "yes":
+        return None
+    return f"The call was denied. {answer.note}" if answer.note else NOT_APPROVED
 
 
-async def ask_hosted(
-    state: State, request: MCPToolApprovalRequest
-) -> MCPToolApprovalFunctionResult:
+async def ask_hosted(request: MCPToolApprovalRequest) -> MCPToolApprovalFunctionResult:
     call = request.data
-    reason = await denial(state, f"{call.server_label}.{call.name}", call.arguments, call.id)
+    reason = await _denial(running(), f"{call.server_label}.{call.name}", call.arguments, call.id)
     return {"approve": False, "reason": reason} if reason else {"approve": True}
 
 

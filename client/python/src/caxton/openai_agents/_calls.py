@@ -54,6 +54,11 @@ async def resolved(value: Any) -> Any:
     return await value if inspect.isawaitable(value) else value
 
 
+def may_pass(error: Exception) -> bool:
+    verdict = classify(error)
+    return verdict.transient or verdict.kind >= Kind.SUSPECT or verdict.status == 409
+
+
 async def record(
     state: State,
     key: str,
@@ -64,14 +69,14 @@ async def record(
     """Returns what `body` or `recover` returned, or an operator's result as `note`."""
     tries = options.get("tries") or (TRIES_DEFAULT if options.get("retry_if") else 1)
     policy = tries_for(body, (), options, EffectOptions)
-    interrupted = recover is not None and _was_interrupted(state, key)
+    interrupted = recover is not None and was_interrupted(state, key)
 
     def is_last(call: EffectCall, error: Exception) -> bool:
         held = options.get("hold_for") is not None and classify(error).kind >= Kind.SUSPECT
         if held or asks_for_later(error) or isinstance(error, EffectUnknown):
             return False
-        # An outage says nothing about the interrupted try, which the model might then repeat.
-        if interrupted and classify(error).transient:
+        # An outage or conflict says nothing about the interrupted try, which the model may repeat.
+        if interrupted and may_pass(error):
             return False
         # The numbers continue after a redrive.
         return call.number % tries == 0 or policy.is_final(error)
@@ -109,12 +114,14 @@ async def record_with_context(
 ) -> Record:
     """Also records what the user's code does to the context and adds to the usage."""
     log, own = ContextLog.of(state.run, wrapper.context), copy.copy(wrapper)
+    log.threads.watch(key, own)
     own.usage = usage = _CallUsage(wrapper.usage)
 
     async def watched(work: Awaitable[Record | None]) -> Any:
         if outcome := await log.watch(work, changes):
             if changes:
                 outcome["context"] = list(map(list, changes))
+                outcome["threads"] = log.threads.beside(key)
             if usage.added != Usage():
                 outcome["usage"] = USAGE.dump_python(usage.added, mode="json")
         return outcome
@@ -127,6 +134,7 @@ async def record_with_context(
         except PayloadError as error:
             advice = "Store only data there, and create clients before the agent runs"
             raise rejection(f"'{key}' changed the context, but {error}. {advice}") from None
+    log.threads.finish(key, outcome)
     if "usage" in outcome:
         wrapper.usage.add(USAGE.validate_python(outcome["usage"]))
     return outcome
@@ -152,7 +160,7 @@ def _recorded_changes(state: State, key: str) -> list[Any]:
     )
 
 
-def _was_interrupted(state: State, key: str) -> bool:
+def was_interrupted(state: State, key: str) -> bool:
     if not (entry := state.entry(key)) or entry.state != pb.EFFECT_STATE_UNKNOWN:
         return False
     return bool(state.run._live.history.paused_tries.get(entry.key) != entry.tries)

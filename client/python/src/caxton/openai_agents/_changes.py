@@ -1,5 +1,6 @@
 """Differences between frozen values, which can be applied to a value that has changed since."""
 
+import copy
 import json
 from collections import deque
 from collections.abc import Iterator
@@ -8,6 +9,7 @@ from typing import Any, NamedTuple
 from caxton.openai_agents._values import assign, freeze, thaw
 
 MISSING = ["missing", "", None]
+Path = tuple[str, ...]
 
 
 class Change(NamedTuple):
@@ -37,6 +39,8 @@ def describe(old: Any, new: Any) -> tuple[str, Any]:
 
 
 def applied(change: Change, tree: Any) -> Any:
+    if change.kind == "replace":
+        return tree
     current, value = at(tree, change.path), change.value
     if change.kind == "append" and _kind(current) == "items":
         items = current[2] + value[2]
@@ -64,14 +68,34 @@ def replaced(tree: Any, path: list[str], value: Any) -> Any:
     return [*tree[:2], {key: each for key, each in content.items() if each != MISSING}]
 
 
-def patch(target: Any, old: Any, new: Any) -> Any:
-    """Changes containers in place, because other code may refer to them."""
-    if not _kind(old) or not _kind(new) or old[:2] != new[:2]:
+def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:
+    """Yields the objects that `patch` could change in place."""
+    if _kind(tree) == "items" and isinstance(value, list | deque | set):
+        names, trees, parts = map(str, range(len(tree[2]))), tree[2], [*value]
+    elif _kind(tree) == "dict" and isinstance(value, dict):
+        names, trees, parts = tree[2], tree[2].values(), [*value.values()]
+    elif _kind(tree) == "object":
+        names, trees, parts = tree[2], tree[2].values(), [getattr(value, k, 0) for k in tree[2]]
+    else:
+        return
+    yield path, value
+    for name, part, below in zip(names, parts, trees, strict=False):
+        yield from containers(part, below, (*path, name))
+
+
+def patch(target: Any, old: Any, new: Any, keep: set[int], done: dict[int, Any]) -> Any:
+    """Changes containers in place, because other code may refer to them, except those to `keep`."""
+    if _kind(old) not in ("items", "dict", "object") or not _kind(new) or old[:2] != new[:2]:
         return thaw(new)
+    target = copy.copy(target) if id(target) in keep else target
+    if id(target) in done:
+        # Another path has led to the same object.
+        return target if freeze(target) == new else thaw(new)
+    done[id(target)] = target
     if isinstance(target, list | deque) and len(new[2]) >= len(old[2]):
         for index, (before, after) in enumerate(zip(old[2], new[2], strict=False)):
             if before != after:
-                target[index] = patch(target[index], before, after)
+                target[index] = patch(target[index], before, after, keep, done)
         target.extend(map(thaw, new[2][len(old[2]) :]))
     elif isinstance(target, list | deque | set):
         target.clear()
@@ -82,12 +106,12 @@ def patch(target: Any, old: Any, new: Any) -> Any:
             if old[0] == "object" and after == MISSING:
                 delattr(target, name)
             elif old[0] == "object":
-                assign(target, name, patch(getattr(target, name, None), before, after))
+                assign(target, name, patch(getattr(target, name, None), before, after, keep, done))
             elif after == MISSING:
                 del target[thaw(json.loads(name))]
             else:
                 key = thaw(json.loads(name))
-                target[key] = patch(target.get(key), before, after)
+                target[key] = patch(target.get(key), before, after, keep, done)
         for name in new[2] if old[0] == "dict" and list(old[2]) != list(new[2]) else ():
             key = thaw(json.loads(name))
             target[key] = target.pop(key)

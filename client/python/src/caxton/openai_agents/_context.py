@@ -17,8 +17,9 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from caxton.openai_agents import _changes
-from caxton.openai_agents._changes import Change
+from caxton.openai_agents._changes import Change, Path
 from caxton.openai_agents._state import setting
+from caxton.openai_agents._thread_changes import ThreadChanges
 from caxton.openai_agents._values import freeze, thaw
 from caxton.run.run import Run
 
@@ -32,9 +33,11 @@ _TARGETS_MAX = 2_000
 
 class ContextLog:
     def __init__(self, context: object, run: Run) -> None:
+        self.threads = ThreadChanges()
         self._run_id = run._live.history.run_id
         self._context, self._fence, self._numbers = context, run.fence, count()
-        self._base = self._seen = freeze(context)
+        self._look()
+        self._base = self._seen
         # What has happened since the base, which may arrive out of order in a replay.
         self._changes: list[Change] = []
         self._known: set[tuple[int, ...]] = set()
@@ -96,8 +99,11 @@ class ContextLog:
         tree = self._base
         for change in sorted(self._changes):
             tree = _changes.applied(change, tree)
-        _changes.patch(self._context, self._seen, tree)
-        self._seen = freeze(self._context)
+        # After `context.user = users["bob"]`, the previous user must not be turned into Bob.
+        replaced = {tuple(each.path) for each in changes if each.kind == "replace"}
+        keep = {id(each) for path, each in self._objects.items() if path in replaced}
+        _changes.patch(self._context, self._seen, tree, keep, {})
+        self._look()
         for change in changes:
             self._remember(change)
 
@@ -117,10 +123,20 @@ class ContextLog:
                 error = thrown
             self._compare(own=False)
 
+    def _look(self) -> None:
+        self._seen: Any = freeze(self._context)
+        self._objects: dict[Path, Any] = dict(_changes.containers(self._context, self._seen))
+
     def _compare(self, own: bool) -> None:
-        before, self._seen = self._seen, freeze(self._context)
-        for path, old, new in _changes.differences(before, self._seen, []):
-            change = Change(self._now(), own, path, *_changes.describe(old, new))
+        before, objects = self._seen, self._objects
+        self._look()
+        differences = _changes.differences(before, self._seen, [])
+        found = [(path, *_changes.describe(old, new)) for path, old, new in differences]
+        for place, value in self._objects.items():
+            if objects.get(place, value) is not value:
+                found.append(([*place], "replace", None))
+        for each in found:
+            change = Change(self._now(), own, *each)
             self._add(change, self._callers() if own else list(self._open.values()))
             self._remember(change)
 

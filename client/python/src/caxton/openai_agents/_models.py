@@ -5,11 +5,10 @@ from typing import Any
 
 from agents import Model, ModelBehaviorError, ModelProvider, ModelResponse, ModelSettings
 
-from caxton._failures import Kind, classify
 from caxton._log import log
 from caxton.charge import Charge
 from caxton.openai_agents import _responses
-from caxton.openai_agents._calls import Record, current_call, record
+from caxton.openai_agents._calls import Record, current_call, may_pass, record
 from caxton.openai_agents._state import State, current, rejection
 
 _TOKENS = {
@@ -107,7 +106,7 @@ async def _record(
             "Use CaxtonRunner(model_options={'timeout': seconds})"
         )
     tries = 1 if settings.retry and settings.retry.max_retries is not None else 5
-    options = {"tries": tries, "backoff": 1, "retry_if": _may_pass, **state.settings.model_options}
+    options = {"tries": tries, "backoff": 1, "retry_if": may_pass, **state.settings.model_options}
     charges = state.settings.charges
     if callable(charges):
         assert state.wrapper
@@ -118,11 +117,6 @@ async def _record(
 
 def _listed(charges: Any) -> list[Charge]:
     return [charges] if isinstance(charges, Charge) else list(charges)
-
-
-def _may_pass(error: Exception) -> bool:
-    verdict = classify(error)
-    return verdict.transient or verdict.kind >= Kind.SUSPECT or verdict.status == 409
 
 
 def _charge(state: State, response: ModelResponse) -> None:

@@ -8,8 +8,11 @@ from agents import OpenAIConversationsSession
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton.openai_agents._calls import resolved
-from caxton.openai_agents._state import current, rejection
-from caxton.openai_agents._values import pack, unpack
+from caxton.openai_agents._state import rejection, running
+from caxton.openai_agents._values import freeze, pack, unpack
+
+# Without a limit, a session applies that of its settings.
+_ALL = (1 << 31) - 1
 
 
 class RecordedSession:
@@ -19,17 +22,12 @@ class RecordedSession:
                 f"the provider calls of {type(session).__name__} cannot be recorded. "
                 "Use conversation_id, or a session in a database"
             )
-        if str(getattr(session, "db_path", "")) == ":memory:":
-            raise rejection(
-                "a session in memory would lose its items in a replay. Give it a db_path"
-            )
         self._session = session
         self.session_id = session.session_id
         self.session_settings = getattr(session, "session_settings", None)
 
     async def get_items(self, limit: int | None = None, *, wrapper: Any = None) -> Any:
-        state = current.get()
-        assert state
+        state = running()
         run = state.run
 
         async def read() -> dict[str, Any]:
@@ -39,11 +37,33 @@ class RecordedSession:
         return unpack(joined(run, await run.step(await state.key("session-read"), read))["items"])
 
     async def add_items(self, items: list[Any], *, wrapper: Any = None) -> None:
-        async def is_stored(_: EffectCall) -> bool | None:
-            return await self._call("get_items", wrapper, len(items)) == items or None
+        if not items:
+            return
+        state = running()
+        items = state.order.sorted(items)
 
-        if items:
-            await self._write("add_items", wrapper, items, look_up=is_stored)
+        async def copies() -> int:
+            stored = await self._call("get_items", wrapper, _ALL)
+            return sum(stored[i : i + len(items)] == items for i in range(len(stored)))
+
+        async def add(_: EffectCall) -> dict[str, bool]:
+            await self._call("add_items", wrapper, items)
+            return {"in_memory": self._holds(items[-1])}
+
+        async def added(_: object = None) -> dict[str, bool] | None:
+            return {"in_memory": self._holds(items[-1])} if await copies() > before else None
+
+        # An earlier turn may have added equal items, and another task may add more after these.
+        before = await state.run.step(await state.key("session-count"), copies)
+        outcome = await state.run.effect(await state.key("session-write"), add, look_up=added)
+        if outcome["in_memory"]:
+            if state.run._live.key_space().prefix:
+                raise rejection(
+                    "a session in memory would lose the items of a step or tool in a replay. "
+                    "Store it in a database, such as a SQLiteSession with a db_path"
+                )
+            if not await added():
+                await self._call("add_items", wrapper, items)
 
     async def pop_item(self, *, wrapper: Any = None) -> Any:
         tail = await self.get_items(2, wrapper=wrapper)
@@ -56,12 +76,17 @@ class RecordedSession:
     async def clear_session(self, *, wrapper: Any = None) -> None:
         await self._write("clear_session", wrapper)
 
+    def _holds(self, item: Any) -> bool:
+        """Whether the session object is itself the store, which a replay must fill again."""
+        if str(getattr(self._session, "db_path", "")) == ":memory:":
+            return True
+        return repr(freeze(item)) in repr(freeze(self._session))
+
     async def _write(self, name: str, wrapper: Any, *args: Any, look_up: Any = None) -> Any:
         async def write(_: EffectCall) -> Any:
             return await self._call(name, wrapper, *args)
 
-        state = current.get()
-        assert state
+        state = running()
         return await state.run.effect(await state.key("session-write"), write, look_up=look_up)
 
     async def _call(self, name: str, wrapper: Any, *args: Any) -> Any:

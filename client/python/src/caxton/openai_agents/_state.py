@@ -15,10 +15,12 @@ from caxton._agent_keys import AgentRun
 from caxton._protocol import Message
 from caxton.charge import Charge
 from caxton.errors import FinalFailure, HandlerExit
+from caxton.openai_agents._result_order import ResultOrder
 from caxton.run.questions import QuestionOptions
 from caxton.run.run import Run, current_run
 
 Options = Mapping[str, Any]
+UNRECORDED_RUN = "this agent run would not be recorded. Import Runner from caxton.openai_agents"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -39,6 +41,7 @@ class State:
     keys: AgentRun | asyncio.Future[AgentRun]
     parent: State | None = None
     wrapper: RunContextWrapper[Any] | None = None
+    order: ResultOrder = field(default_factory=ResultOrder)
 
     async def key(self, name: str, *identity: object) -> str:
         key = (await self._begun()).key(name, *identity)
@@ -57,6 +60,12 @@ class State:
 
 
 current: ContextVar[State | None] = ContextVar("caxton_openai_agents", default=None)
+
+
+def running() -> State:
+    if (state := current.get()) is None:
+        raise rejection(UNRECORDED_RUN)
+    return state
 
 
 @contextmanager

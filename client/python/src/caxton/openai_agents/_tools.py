@@ -2,8 +2,9 @@
 
 import copy
 import json
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -14,12 +15,19 @@ from agents import tool as framework
 from agents.tool_context import ToolContext
 
 from caxton._agent_keys import AgentRun
+from caxton._engine.loop_hooks import own_executor
 from caxton._log import describe, log
 from caxton.errors import EffectFailed, PayloadError
 from caxton.openai_agents import _approvals
-from caxton.openai_agents._calls import Record, check, record_with_context, resolved
+from caxton.openai_agents._calls import (
+    Record,
+    check,
+    record_with_context,
+    resolved,
+    was_interrupted,
+)
 from caxton.openai_agents._guardrails import recorded_guardrails
-from caxton.openai_agents._state import State, current, rejection, setting
+from caxton.openai_agents._state import State, current, rejection, running, setting
 from caxton.openai_agents._values import freeze, thaw
 
 # Attributes of a tool, which its copies keep.
@@ -51,10 +59,12 @@ def with_options(*, record: bool = True, **options: Any) -> Callable[[FunctionTo
     return decorate
 
 
-def recorded_tool(state: State, tool: Tool) -> Tool:
-    asks = state.settings.approval_options is not False
+def recorded_tool(tool: Tool) -> Tool:
+    """A RunState keeps these tools for a later run, so they look their run up when called."""
+    state = current.get()
+    asks = state is not None and state.settings.approval_options is not False
     if isinstance(tool, agents.HostedMCPTool) and asks and not tool.on_approval_request:
-        return replace(tool, on_approval_request=partial(_approvals.ask_hosted, state))
+        return replace(tool, on_approval_request=_approvals.ask_hosted)
     if isinstance(tool, _HOSTED) or (isinstance(tool, agents.ShellTool) and not tool.executor):
         return tool
     if not isinstance(tool, FunctionTool):
@@ -65,21 +75,18 @@ def recorded_tool(state: State, tool: Tool) -> Tool:
     if origin and origin.agent_name and not hasattr(tool, SUB_AGENT):
         raise rejection(unrecorded_agent(origin.agent_name))
 
-    # A run that resumes from a RunState may use the tools of the earlier run.
     async def needs_approval(wrapper: Any, args: dict[str, Any], id: str) -> bool:
-        return await _approvals.is_needed(
-            current.get() or state, tool, wrapper, json.dumps(args), id
-        )
+        return await _approvals.is_needed(running(), tool, wrapper, json.dumps(args), id)
 
     async def invoke(context: ToolContext[Any], arguments: str) -> Any:
-        return await _invoke(current.get() or state, tool, context, arguments)
+        return await _invoke(running(), tool, context, arguments)
 
     outer = copy.copy(tool)
     outer.on_invoke_tool, outer.timeout_seconds = invoke, None
     outer.tool_input_guardrails = recorded_guardrails(tool.tool_input_guardrails)
     outer.tool_output_guardrails = recorded_guardrails(tool.tool_output_guardrails)
     if asks and tool.needs_approval is not False:
-        gate = partial(_gate, state, tool, [*outer.tool_input_guardrails])
+        gate = partial(_gate, tool, [*outer.tool_input_guardrails])
         outer.tool_input_guardrails.insert(0, agents.ToolInputGuardrail(gate, "caxton_approval"))
         outer.needs_approval = False
     elif callable(tool.needs_approval):
@@ -91,15 +98,15 @@ def unrecorded_agent(name: str) -> str:
     return f"agent '{name}' would not be recorded. Import Agent from caxton.openai_agents"
 
 
-async def _gate(state: State, tool: FunctionTool, guardrails: list[Any], data: Any) -> Any:
-    args, id = data.context.tool_arguments, data.context.tool_call_id
+async def _gate(tool: FunctionTool, guardrails: list[Any], data: Any) -> Any:
+    state, args, id = running(), data.context.tool_arguments, data.context.tool_call_id
     needed = await _approvals.is_needed(state, tool, data.context, args, id)
     execution = data.context.run_config.tool_execution
     if needed and execution and execution.pre_approval_tool_input_guardrails:
         for guardrail in guardrails:
             if (output := await guardrail.run(data)).behavior["type"] != "allow":
                 return output
-    if message := await _approvals.denial(state, tool.qualified_name, args, id, needed):
+    if message := await _approvals.tool_denial(state, tool, data.context, needed):
         return ToolGuardrailFunctionOutput.reject_content(message)
     return ToolGuardrailFunctionOutput.allow()
 
@@ -107,7 +114,7 @@ async def _gate(state: State, tool: FunctionTool, guardrails: list[Any], data: A
 async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str) -> Any:
     id, options = context.tool_call_id, getattr(tool, _OPTIONS, {})
     if tool.needs_approval is False and (
-        message := await _approvals.denial(state, tool.qualified_name, arguments, id, needed=False)
+        message := await _approvals.tool_denial(state, tool, context, needed=False)
     ):
         return message
     # The framework repeats this check only for the original tool.
@@ -116,10 +123,12 @@ async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str
     key = await state.key(tool.name, "tool", id)
     if hasattr(tool, SUB_AGENT) or options is None:
         inner = None if options is None else State(state.run, state.settings, AgentRun(key), state)
-        with setting(current, inner):
-            return await framework.invoke_function_tool(
+        with setting(current, inner), nullcontext() if inner else _own_threads():
+            result = await framework.invoke_function_tool(
                 function_tool=tool, context=context, arguments=arguments
             )
+        state.order.add(id, inner.order.resumes if inner else 0)
+        return result
     return await _record(state, key, tool, context, arguments)
 
 
@@ -128,13 +137,14 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
     # Retries and holds need the exception, which the tool would turn into a message.
     raising = framework.set_function_tool_failure_error_function(copy.copy(tool), None)
     handles_errors = type(raising.on_invoke_tool).__module__.startswith("agents.")
-    if options.get("hold_for") is not None:
+    if options.get("hold_for") is not None or was_interrupted(state, key):
         raising.timeout_behavior = "raise_exception"
 
     async def call(own: Any) -> Record:
-        result = await framework.invoke_function_tool(
-            function_tool=raising, context=own, arguments=arguments
-        )
+        with _own_threads():
+            result = await framework.invoke_function_tool(
+                function_tool=raising, context=own, arguments=arguments
+            )
         return {"result": _stored(tool, result)}
 
     async def message_for(error: Exception) -> str | None:
@@ -163,6 +173,17 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
         return outcome["note"] if "note" in outcome else thaw(outcome["result"])
     except PayloadError as error:
         raise rejection(f"in the result of '{key}', {error}. Restore the class") from None
+
+
+@contextmanager
+def _own_threads() -> Iterator[None]:
+    """Tools that wait or call `run_sync` would fill the loop's pool, which all tasks share."""
+    pool = ThreadPoolExecutor(thread_name_prefix="caxton-tool")
+    try:
+        with setting(own_executor, pool):
+            yield
+    finally:
+        pool.shutdown(wait=False)
 
 
 def _stored(tool: FunctionTool, result: Any) -> Any:

@@ -5,15 +5,16 @@ import json
 import sys
 import zlib
 from collections import Counter, OrderedDict, defaultdict, deque
-from dataclasses import fields, is_dataclass
-from datetime import date, datetime, time, timedelta
+from dataclasses import is_dataclass
+from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from functools import cache
 from pathlib import Path
-from types import SimpleNamespace
+from types import MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
 from agents import Agent
 from pydantic import BaseModel, TypeAdapter
@@ -35,6 +36,10 @@ def freeze(value: Any, outer: tuple[int, ...] = (), strict: bool = False) -> Any
     name, inner = classes.name_of(cls), (*outer, id(value))
     if cls in (float, bytes):
         return [cls.__name__, "", value.hex()]
+    if cls is datetime:
+        zone = value.tzinfo.key if isinstance(value.tzinfo, ZoneInfo) else None
+        if zone or isinstance(value.tzinfo, timezone):
+            return ["datetime", "", [value.isoformat(), zone]]
     if cls in _TEXTS:
         return ["text", name, _adapter(cls).dump_python(value, mode="json")]
     if isinstance(value, Enum):
@@ -43,8 +48,8 @@ def freeze(value: Any, outer: tuple[int, ...] = (), strict: bool = False) -> Any
         if cls in _SEQUENCES or (isinstance(value, tuple) and hasattr(cls, "_make")):
             items = [freeze(each, inner, strict) for each in list(value)]
             return ["items", name, sorted(items, key=repr) if cls in (set, frozenset) else items]
-        if cls in _MAPPINGS:
-            pairs = value.copy().items()
+        if cls in _MAPPINGS or (isinstance(value, dict) and not strict):
+            pairs = list(value.items())
             content = {json.dumps(freeze(k)): freeze(v, inner, strict) for k, v in pairs}
             return ["dict", name, content]
         declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace)
@@ -66,6 +71,9 @@ def thaw(data: Any) -> Any:
     kind, name, content = data
     if kind in ("float", "bytes"):
         return float.fromhex(content) if kind == "float" else bytes.fromhex(content)
+    if kind == "datetime":
+        moment = datetime.fromisoformat(content[0])
+        return moment.astimezone(ZoneInfo(content[1])) if content[1] else moment
     cls = (classes.find(name, object) or [None])[-1]
     if kind == "text" and cls in _TEXTS:
         return _adapter(cls).validate_python(content)
@@ -105,7 +113,8 @@ def unpack(text: str) -> Any:
 def _is_ordinary(value: Any) -> bool:
     modules = {cls.__module__.partition(".")[0] for cls in type(value).__mro__[:-1]}
     foreign = (modules - {"abc", "typing"}) & sys.stdlib_module_names
-    return hasattr(value, "__dict__") and not foreign and "caxton" not in modules
+    has_attributes = hasattr(value, "__dict__") or hasattr(type(value), "__slots__")
+    return has_attributes and not foreign and "caxton" not in modules
 
 
 def _attributes(value: Any) -> list[tuple[str, Any]]:
@@ -113,4 +122,6 @@ def _attributes(value: Any) -> list[tuple[str, Any]]:
         return [*value, *(value.__pydantic_private__ or {}).items()]
     if hasattr(value, "__dict__"):
         return list(vars(value).items())
-    return [(each.name, getattr(value, each.name, None)) for each in fields(value)]
+    members = [each for cls in type(value).__mro__ for each in vars(cls).items()]
+    slots = [name for name, member in members if isinstance(member, MemberDescriptorType)]
+    return [(name, getattr(value, name)) for name in slots if hasattr(value, name)]

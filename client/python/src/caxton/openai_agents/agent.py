@@ -12,7 +12,7 @@ from caxton.openai_agents._calls import resolved
 from caxton.openai_agents._guardrails import recorded_guardrails
 from caxton.openai_agents._models import RecordedProvider, recorded_model
 from caxton.openai_agents._sessions import RecordedSession
-from caxton.openai_agents._state import current, rejection
+from caxton.openai_agents._state import UNRECORDED_RUN, current, rejection, running
 from caxton.openai_agents._tools import SUB_AGENT, recorded_tool, unrecorded_agent
 from caxton.run.run import current_run
 
@@ -30,17 +30,18 @@ class Agent(agents.Agent[TContext]):
     async def get_all_tools(self, run_context: RunContextWrapper[TContext]) -> list[Tool]:
         if current_run() is None:
             return await super().get_all_tools(run_context)
-        if (state := current.get()) and state.wrapper is None:
-            state.wrapper = run_context
-        if not state or not state.wrapper or state.wrapper.usage is not run_context.usage:
-            raise rejection(
-                f"this run of agent '{self.name}' would not be recorded. "
-                "Import Runner from caxton.openai_agents"
-            )
+        if state := current.get():
+            state.wrapper = state.wrapper or run_context
         for target in self.handoffs:
             if isinstance(target, agents.Agent):
                 check_agent(target)
-        return [recorded_tool(state, tool) for tool in await super().get_all_tools(run_context)]
+        return [recorded_tool(tool) for tool in await super().get_all_tools(run_context)]
+
+    async def get_system_prompt(self, run_context: RunContextWrapper[TContext]) -> str | None:
+        # Each model call needs this, whereas loading a RunState also lists the tools.
+        if current_run() and (running().wrapper or run_context).usage is not run_context.usage:
+            raise rejection(UNRECORDED_RUN)
+        return await super().get_system_prompt(run_context)
 
     def as_tool(self, *args: Any, **kwargs: Any) -> FunctionTool:
         build = super().as_tool
@@ -80,6 +81,8 @@ def _recorded_config(config: RunConfig) -> RunConfig:
     async def before_model(data: Any) -> Any:
         # A handoff can choose any agent while it runs.
         check_agent(data.agent)
+        (order := running().order).begin_turn()
+        data.model_data.input = order.sorted(data.model_data.input)
         own = config.call_model_input_filter
         return await resolved(own(data)) if own else data.model_data
 
