@@ -98,6 +98,7 @@ def test_an_approval_does_not_cover_a_changed_value(app):
         assert handle.result_sync() == {"items": [False]}
 
 
+@pytest.mark.long
 def test_a_value_that_always_changes_is_rejected_unless_answers_are_unbound(app):
     clock = itertools.count()
     graph = parallel(a=lambda _: {"items": [interrupt(next(clock))]}).compile()
@@ -112,6 +113,7 @@ def test_a_value_that_always_changes_is_rejected_unless_answers_are_unbound(app)
                 answer(handle, "yes")
 
 
+@pytest.mark.long
 def test_an_answered_branch_continues_alone(app):
     log = []
 
@@ -130,6 +132,7 @@ def test_an_answered_branch_continues_alone(app):
     assert log[2:] == [first, True, second, False]
 
 
+@pytest.mark.long
 def test_a_json_schema_is_enforced(app):
     graph = parallel(a=asking("cents", response_schema={"type": "integer"})).compile()
     served = serve_graph(app, graph, name="g")
@@ -140,6 +143,7 @@ def test_a_json_schema_is_enforced(app):
 
 
 @pytest.mark.parametrize("schema", [int, Literal["1", "2"]])
+@pytest.mark.long
 def test_a_default_that_does_not_fit_fails_only_at_the_deadline(app, caxton_server, schema):
     graph = parallel(a=asking("size", response_schema=schema)).compile()
     served = serve_graph(
@@ -153,6 +157,7 @@ def test_a_default_that_does_not_fit_fails_only_at_the_deadline(app, caxton_serv
             handle.result_sync()
 
 
+@pytest.mark.long
 def test_a_hidden_breakpoint_is_rejected(app):
     def node(state):
         return parallel(b=lambda _: None).compile(interrupt_before=["b"]).invoke(state)
@@ -162,6 +167,7 @@ def test_a_hidden_breakpoint_is_rejected(app):
         served.call_sync({"items": []})
 
 
+@pytest.mark.long
 def test_a_fork_asks_again_and_leaves_the_thread_alone(app):
     draws = itertools.count()
     nodes = [("draw", lambda _: {"items": [next(draws)]}), ("ask", asking("ok?"))]
@@ -175,6 +181,7 @@ def test_a_fork_asks_again_and_leaves_the_thread_alone(app):
             assert fork.result_sync() == {"items": [*before, False]}
 
 
+@pytest.mark.long
 def test_a_shrinking_work_list_with_timestamps_asks_once_for_each_item(app):
     due = list("abcde")
 
@@ -190,6 +197,7 @@ def test_a_shrinking_work_list_with_timestamps_asks_once_for_each_item(app):
         handle.result_sync()
 
 
+@pytest.mark.long
 def test_a_rejected_review_is_false(app):
     async def decide(run, interrupt):
         return {

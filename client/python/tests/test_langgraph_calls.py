@@ -52,6 +52,7 @@ def test_concurrent_calls_keep_their_results(app, as_task):
 
 
 @pytest.mark.parametrize("handled", [True, False])
+@pytest.mark.long
 def test_only_a_handled_failure_of_a_task_is_kept(app, handled):
     log, fail = [], fail_once(ValueError())
 
@@ -74,6 +75,7 @@ def test_only_a_handled_failure_of_a_task_is_kept(app, handled):
     assert log == (["bank"] if handled else ["alert", "card"])
 
 
+@pytest.mark.long
 def test_a_retried_entrypoint_keeps_the_effects_of_its_nested_tasks(app):
     keys, fail = [], fail_once(ConnectionError())
     inner = task(lambda: charge(keys))
@@ -82,6 +84,7 @@ def test_a_retried_entrypoint_keeps_the_effects_of_its_nested_tasks(app):
     assert len(keys) == 2
 
 
+@pytest.mark.long
 def test_a_retried_subgraph_resumes_where_it_asked(app):
     log = []
     nodes = [
@@ -94,6 +97,7 @@ def test_a_retried_subgraph_resumes_where_it_asked(app):
     assert (finish(app, graph.compile(), questions=1), len(log)) == ({"items": [True]}, 1)
 
 
+@pytest.mark.long
 def test_a_subgraph_finishes_beside_an_interrupt(app):
     log = []
 
@@ -126,6 +130,7 @@ def test_a_tool_node_keeps_its_finished_tools(app, questions):
     assert (log, len(keys)) == (["sent", "sent"], 3)
 
 
+@pytest.mark.long
 def test_a_shared_error_handler_has_keys_for_each_node(app):
     keys, builder = [], parallel(a=fail_once(ValueError()), b=fail_once(ValueError()))
 
@@ -136,6 +141,7 @@ def test_a_shared_error_handler_has_keys_for_each_node(app):
     assert len(set(keys)) == 2
 
 
+@pytest.mark.long
 def test_a_subgraph_without_checkpoints_runs_but_cannot_ask(app):
     nodes = [("a", lambda _: None), ("b", asking("ok?"))]
     inner = StateGraph(State).add_sequence(nodes).add_edge(START, "a").compile(checkpointer=False)
@@ -143,6 +149,7 @@ def test_a_subgraph_without_checkpoints_runs_but_cannot_ask(app):
         finish(app, parallel(inner=inner).compile())
 
 
+@pytest.mark.long
 def test_an_edit_that_finishes_a_node_gives_its_next_visit_new_keys(app):
     keys = []
     builder = parallel(a=lambda _: charge(keys) or {"items": [interrupt("ok?")]})
@@ -158,6 +165,7 @@ def test_an_edit_that_finishes_a_node_gives_its_next_visit_new_keys(app):
 
 
 @pytest.mark.parametrize("again", [["bob"], ["", "ann"]])
+@pytest.mark.long
 def test_a_turn_that_starts_again_on_another_path_is_rejected(app, again):
     keys, due = [], iter([["ann"], [], again])
     nodes = [
@@ -204,6 +212,7 @@ def test_races_and_timeouts_of_tasks_end_the_same_way_again(app):
     assert (passes[0], len(begun)) == (passes[1], len(set(begun)))
 
 
+@pytest.mark.long
 def test_a_subgraph_is_not_retried_after_its_fallback(app):
     log, fail = [], fail_once(OSError())
     card = parallel(a=lambda _: fail() or log.append("card")).compile()
@@ -214,6 +223,7 @@ def test_a_subgraph_is_not_retried_after_its_fallback(app):
 
 
 @pytest.mark.parametrize("retries", [[], [ToolRetryMiddleware(initial_delay=0)]])
+@pytest.mark.long
 def test_a_retried_tool_keeps_its_effect_and_the_count_of_a_call_limit(app, retries):
     keys, fail = [], fail_once(ConnectionError())
 

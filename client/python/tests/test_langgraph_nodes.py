@@ -70,6 +70,7 @@ def test_a_healthy_tool_runs_once(app, trouble):
     assert ([each["content"] for each in messages[2:]], sent) == (["sent", "ok", "All done."], [1])
 
 
+@pytest.mark.long
 def test_a_waiting_node_frees_its_slot_and_is_not_started_again(app, caxton_server):
     starts = []
 
@@ -84,6 +85,7 @@ def test_a_waiting_node_frees_its_slot_and_is_not_started_again(app, caxton_serv
         assert (handle.result_sync(), starts) == ({"items": [7]}, [1])
 
 
+@pytest.mark.long
 def test_a_pause_takes_effect_between_nodes(app, caxton_server):
     log, paused = [], threading.Event()
     nodes = [
@@ -112,6 +114,7 @@ def test_a_pause_takes_effect_between_nodes(app, caxton_server):
     assert log == ["a", "b"]
 
 
+@pytest.mark.long
 def test_blocking_entrypoints_do_not_exhaust_the_threads(app):
     together = threading.Barrier(40)
 
@@ -170,6 +173,7 @@ def test_a_thread_continues_after_a_cancelled_turn(app, roll_back):
 
 
 @pytest.mark.parametrize("nested", [False, True])
+@pytest.mark.long
 def test_an_edit_of_the_state_keeps_effects_and_answers(app, nested):
     keys = []
 
@@ -188,6 +192,7 @@ def test_an_edit_of_the_state_keeps_effects_and_answers(app, nested):
         assert (handle.result_sync(30)["items"][-2:], len(keys)) == (["edit", True], 1)
 
 
+@pytest.mark.long
 def test_a_turn_that_starts_again_keeps_its_effects_but_not_its_used_approvals(app):
     keys = []
     nodes = [
@@ -206,6 +211,7 @@ def test_a_turn_that_starts_again_keeps_its_effects_but_not_its_used_approvals(a
 
 
 @pytest.mark.parametrize("nested", [False, True])
+@pytest.mark.long
 def test_a_retry_policy_repeats_only_the_failed_effect(app, nested):
     keys, tries, fail = [], [], fail_once(ValueError())
 

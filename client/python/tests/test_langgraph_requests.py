@@ -77,6 +77,7 @@ def test_each_run_has_its_own_configuration(app):
                 served.call_sync(input | wrong)
 
 
+@pytest.mark.long
 def test_an_entrypoint_gets_its_declared_type(app):
     class Order(BaseModel):
         cents: int
@@ -106,6 +107,7 @@ def test_a_long_thread_returns_its_last_turn(app):
     assert result["__omitted__"] == ["messages"]
 
 
+@pytest.mark.long
 def test_a_repeated_response_stays_in_one_piece(app):
     model, fail = (
         FakeListChatModel(responses=["Hi Al. ", "Draft.", "Hi Bob. "]),

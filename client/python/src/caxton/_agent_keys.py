@@ -221,6 +221,9 @@ def _plain(value: object, depth: int = 0) -> object:
         value = [getattr(value, name, None) for name in names]
     elif isinstance(value, Mapping):
         value = list(islice(value.items(), _ITEMS_MAX))
+    elif not depth and hasattr(value, "__dict__"):
+        # A context may be an ordinary object that names its customer.
+        value = [v for k, v in vars(value).items() if k[:1] != "_" and isinstance(v, _SCALARS)]
     if isinstance(value, list | tuple) and depth < _DEPTH_MAX:
         return [_plain(each, depth + 1) for each in value[-_ITEMS_MAX:]]
     return None
