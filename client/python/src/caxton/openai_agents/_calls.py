@@ -11,6 +11,7 @@ from typing import Any
 from agents import RunContextWrapper, Usage
 from pydantic import TypeAdapter
 
+from caxton._agent_context.context import ContextLog
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
@@ -18,7 +19,6 @@ from caxton._failures import Kind, classify
 from caxton._log import describe
 from caxton._protocol import pb
 from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError
-from caxton.openai_agents._context import ContextLog
 from caxton.openai_agents._state import Options, State, current, rejection, setting
 from caxton.run.options import EffectOptions, tries_for
 

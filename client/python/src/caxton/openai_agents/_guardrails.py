@@ -7,10 +7,10 @@ from typing import Any
 
 from agents import GuardrailFunctionOutput, RunContextWrapper, ToolGuardrailFunctionOutput
 
+from caxton._agent_context.values import freeze, thaw
 from caxton.errors import PayloadError
 from caxton.openai_agents._calls import Record, record_with_context, resolved
 from caxton.openai_agents._state import current
-from caxton.openai_agents._values import freeze, thaw
 
 
 def recorded_guardrails(guardrails: list[Any] | None) -> list[Any]:

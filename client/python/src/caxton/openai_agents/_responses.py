@@ -7,9 +7,9 @@ import openai
 from agents import ModelResponse, Usage
 from openai.types.responses import ResponseOutputItem, ResponseStreamEvent
 
+from caxton._agent_context.values import freeze, pack, thaw, unpack
 from caxton.errors import PayloadError
 from caxton.openai_agents._calls import USAGE, Record
-from caxton.openai_agents._values import freeze, pack, thaw, unpack
 
 
 class _Parsed(openai.BaseModel):

@@ -5,11 +5,11 @@ from typing import Any
 
 from agents import OpenAIConversationsSession
 
+from caxton._agent_context.values import freeze, pack, unpack
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton.openai_agents._calls import resolved
 from caxton.openai_agents._state import rejection, running
-from caxton.openai_agents._values import freeze, pack, unpack
 
 # Without a limit, a session applies that of its settings.
 _ALL = (1 << 31) - 1

@@ -11,13 +11,13 @@ from typing import Any, Literal
 
 from agents import ModelResponse, RunContextWrapper
 
+from caxton._agent_context.rejection import rejection as rejection
 from caxton._agent_keys import AgentRun
 from caxton._protocol import Message
 from caxton.charge import Charge
-from caxton.errors import FinalFailure, HandlerExit
 from caxton.openai_agents._result_order import ResultOrder
 from caxton.run.questions import QuestionOptions
-from caxton.run.run import Run, current_run
+from caxton.run.run import Run
 
 Options = Mapping[str, Any]
 UNRECORDED_RUN = "this agent run would not be recorded. Import Runner from caxton.openai_agents"
@@ -75,10 +75,3 @@ def setting(variable: ContextVar[Any], value: object) -> Iterator[None]:
         yield
     finally:
         variable.reset(token)
-
-
-def rejection(problem: str) -> HandlerExit:
-    """Fails the task. The framework would turn an ordinary exception into a tool's result."""
-    run = current_run()
-    assert run
-    return run._fail(FinalFailure(problem))

@@ -14,6 +14,7 @@ from agents import FunctionTool, Tool, ToolGuardrailFunctionOutput
 from agents import tool as framework
 from agents.tool_context import ToolContext
 
+from caxton._agent_context.values import freeze, thaw
 from caxton._agent_keys import AgentRun
 from caxton._engine.loop_hooks import own_executor
 from caxton._log import describe, log
@@ -28,7 +29,6 @@ from caxton.openai_agents._calls import (
 )
 from caxton.openai_agents._guardrails import recorded_guardrails
 from caxton.openai_agents._state import State, current, rejection, running, setting
-from caxton.openai_agents._values import freeze, thaw
 
 # Attributes of a tool, which its copies keep.
 SUB_AGENT, _OPTIONS = "caxton_sub_agent", "caxton_options"

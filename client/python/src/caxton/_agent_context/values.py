@@ -16,7 +16,6 @@ from typing import Any
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
-from agents import Agent
 from pydantic import BaseModel, TypeAdapter
 
 from caxton._failures import classes
@@ -53,7 +52,7 @@ def freeze(value: Any, outer: tuple[int, ...] = (), strict: bool = False) -> Any
             content = {json.dumps(freeze(k)): freeze(v, inner, strict) for k, v in pairs}
             return ["dict", name, content]
         declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace)
-        if (declared or _is_ordinary(value)) and not isinstance(value, Agent):
+        if (declared or _is_ordinary(value)) and not _is_agent(cls):
             # An undeclared object that holds anything but data is a service with its own state.
             whole = strict or bool(outer and not declared)
             try:
@@ -108,6 +107,15 @@ def pack(data: Any) -> str:
 
 def unpack(text: str) -> Any:
     return json.loads(zlib.decompress(base64.b64decode(text)))
+
+
+def _is_agent(cls: type) -> bool:
+    """The frameworks declare their agents as dataclasses, although they are not data."""
+    return any(
+        base.__name__ in ("Agent", "AbstractAgent")
+        and base.__module__.startswith(("agents.", "pydantic_ai."))
+        for base in cls.__mro__
+    )
 
 
 def _is_ordinary(value: Any) -> bool:

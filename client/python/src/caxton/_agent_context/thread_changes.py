@@ -8,8 +8,8 @@ import threading
 from functools import cache
 from typing import Any
 
-from caxton.openai_agents._changes import Change
-from caxton.openai_agents._state import rejection
+from caxton._agent_context.changes import Change
+from caxton._agent_context.rejection import rejection
 
 
 class ThreadChanges:

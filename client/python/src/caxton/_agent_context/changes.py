@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from caxton.openai_agents._values import assign, freeze, thaw
+from caxton._agent_context.values import assign, freeze, thaw
 
 MISSING = ["missing", "", None]
 Path = tuple[str, ...]

@@ -16,11 +16,10 @@ from itertools import count
 from typing import Any
 from weakref import WeakKeyDictionary
 
-from caxton.openai_agents import _changes
-from caxton.openai_agents._changes import Change, Path
-from caxton.openai_agents._state import setting
-from caxton.openai_agents._thread_changes import ThreadChanges
-from caxton.openai_agents._values import freeze, thaw
+from caxton._agent_context import changes as _changes
+from caxton._agent_context.changes import Change, Path
+from caxton._agent_context.thread_changes import ThreadChanges
+from caxton._agent_context.values import freeze, thaw
 from caxton.run.run import Run
 
 _logs: WeakKeyDictionary[object, dict[int, ContextLog]] = WeakKeyDictionary()
@@ -70,8 +69,12 @@ class ContextLog:
 
     async def watch(self, work: Awaitable[Any], changes: list[Change]) -> Any:
         self._compare(own=False)
-        with setting(_owners, (*_owners.get(), (self, changes))):
+        outer = _owners.get()
+        _owners.set((*outer, (self, changes)))
+        try:
             return await self._stepped(work.__await__())
+        finally:
+            _owners.set(outer)
 
     def restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
         self._restore(recorded, meanwhile)

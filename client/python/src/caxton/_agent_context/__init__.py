@@ -1,0 +1,1 @@
+"""Records the changes that the calls of an agent make to a shared context object."""
