@@ -666,6 +666,42 @@ def test_a_denial_makes_the_requests_of_a_plain_run(start, api, tmp_path, format
     assert api.requests[3:] == api.requests[:3]
 
 
+@long
+@pytest.mark.parametrize("stream", [False, True])
+def test_a_replay_offers_what_was_enabled_before_the_payment(start, api, stream):
+    tools = [
+        function_tool(pay, is_enabled=lambda *_: not paid),
+        function_tool(pay, name_override="refund", is_enabled=lambda *_: bool(paid)),
+    ]
+    handoff = agents.handoff(Agent("billing", tools=tools), is_enabled=lambda *_: not paid)
+    clerk = Agent("clerk", tools=tools, handoffs=[handoff])
+    prompt = calling("pay", "pay", "transfer_to_billing")
+    expected = asyncio.run(ask(clerk, prompt, stream=stream))
+    paid.clear()
+    assert start(lambda: ask(clerk, prompt, stream=stream)).result_sync(20) == expected
+    assert (paid, api.requests[2:]) == ([1, 1], api.requests[:2])
+
+
+@long
+def test_a_replay_moves_and_shares_the_same_objects(start):
+    @function_tool
+    async def move(ctx: RunContextWrapper[dict]):
+        ctx.context["current"] = receipt = ctx.context["todo"].pop(0)
+        ctx.context["done"].append(receipt)
+        receipt.amount += 10
+        ctx.context["new"] = ctx.context["same"] = [receipt]
+
+    async def shop():
+        a, b, c = (Receipt(amount=each) for each in range(3))
+        shared = {"todo": [a, b, c], "done": []}
+        await ask(Agent("clerk", tools=[move]), calling("move", "move"), context=shared)
+        found = [*shared["done"], *shared["todo"], shared["current"], *shared["new"]]
+        same = [*map(id, found)] == [*map(id, (a, b, c, b, b))]
+        return same, shared["new"] is shared["same"], [int(each.amount) for each in (a, b, c)]
+
+    assert start(shop).result_sync(20) == "(True, True, [10, 11, 2])"
+
+
 MCP_SERVER = """
 import sys
 from mcp.server.mcpserver import MCPServer

@@ -1,12 +1,10 @@
 """Differences between frozen values, which can be applied to a value that has changed since."""
 
-import copy
-import json
 from collections import deque
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from caxton._agent_context.values import assign, freeze, thaw
+from caxton._agent_context.values import freeze, thaw
 
 MISSING = ["missing", "", None]
 Path = tuple[str, ...]
@@ -19,10 +17,12 @@ class Change(NamedTuple):
     path: list[str]
     kind: str
     value: Any
+    # The names of the objects in the value, each after its path from there.
+    names: Any = ()
 
 
 def differences(old: Any, new: Any, path: list[str]) -> Iterator[tuple[list[str], Any, Any]]:
-    if _kind(old) in ("dict", "object") and _kind(new) and old[:2] == new[:2]:
+    if kind_of(old) in ("dict", "object") and kind_of(new) and old[:2] == new[:2]:
         for key in {**old[2], **new[2]}:
             yield from differences(at(old, [key]), at(new, [key]), [*path, key])
     elif old != new or type(old) is not type(new):
@@ -30,7 +30,7 @@ def differences(old: Any, new: Any, path: list[str]) -> Iterator[tuple[list[str]
 
 
 def describe(old: Any, new: Any) -> tuple[str, Any]:
-    if _kind(old) == _kind(new) == "items" and old[1] == new[1]:
+    if kind_of(old) == kind_of(new) == "items" and old[1] == new[1]:
         if new[2][: len(old[2])] == old[2]:
             return "append", [*new[:2], new[2][len(old[2]) :]]
         if new[1] == "builtins:set" and all(each in new[2] for each in old[2]):
@@ -42,7 +42,7 @@ def applied(change: Change, tree: Any) -> Any:
     if change.kind == "replace":
         return tree
     current, value = at(tree, change.path), change.value
-    if change.kind == "append" and _kind(current) == "items":
+    if change.kind == "append" and kind_of(current) == "items":
         items = current[2] + value[2]
         value = [*value[:2], sorted(items, key=repr) if value[1] == "builtins:set" else items]
     elif change.kind == "add":
@@ -52,16 +52,25 @@ def applied(change: Change, tree: Any) -> Any:
     return replaced(tree, change.path, value)
 
 
+def place_in(change: Change, place: Path, before: Any) -> list[str] | None:
+    """Returns the path within the change's value, unless the place was there before an append."""
+    below = list(place[len(change.path) :])
+    if change.kind != "append":
+        return below
+    index = int(below[0]) - len(at(before, change.path)[2]) if below else -1
+    return [str(index), *below[1:]] if index >= 0 else None
+
+
 def at(tree: Any, path: list[str]) -> Any:
     for key in path:
-        tree = tree[2].get(key, MISSING) if _kind(tree) in ("dict", "object") else MISSING
+        tree = tree[2].get(key, MISSING) if kind_of(tree) in ("dict", "object") else MISSING
     return tree
 
 
 def replaced(tree: Any, path: list[str], value: Any) -> Any:
     if not path:
         return value
-    if _kind(tree) not in ("dict", "object"):
+    if kind_of(tree) not in ("dict", "object"):
         # The call that created the parent has not been replayed.
         return replaced(freeze({}), path, value) if path[0].startswith('"') else tree
     content = {**tree[2], path[0]: replaced(at(tree, path[:1]), path[1:], value)}
@@ -69,12 +78,15 @@ def replaced(tree: Any, path: list[str], value: Any) -> Any:
 
 
 def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:
-    """Yields the objects that `patch` could change in place."""
-    if _kind(tree) == "items" and isinstance(value, list | deque | set):
+    """Yields the objects that a replay could change in place."""
+    if kind_of(tree) == "items" and isinstance(value, set):
+        yield path, value
+        return
+    if kind_of(tree) == "items" and isinstance(value, list | deque):
         names, trees, parts = map(str, range(len(tree[2]))), tree[2], [*value]
-    elif _kind(tree) == "dict" and isinstance(value, dict):
+    elif kind_of(tree) == "dict" and isinstance(value, dict):
         names, trees, parts = tree[2], tree[2].values(), [*value.values()]
-    elif _kind(tree) == "object":
+    elif kind_of(tree) == "object":
         names, trees, parts = tree[2], tree[2].values(), [getattr(value, k, 0) for k in tree[2]]
     else:
         return
@@ -83,47 +95,10 @@ def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, A
         yield from containers(part, below, (*path, name))
 
 
-def patch(target: Any, old: Any, new: Any, keep: set[int], done: dict[int, Any]) -> Any:
-    """Changes containers in place, because other code may refer to them, except those to `keep`."""
-    if _kind(old) not in ("items", "dict", "object") or not _kind(new) or old[:2] != new[:2]:
-        return thaw(new)
-    target = copy.copy(target) if id(target) in keep else target
-    if id(target) in done:
-        # Another path has led to the same object.
-        return target if freeze(target) == new else thaw(new)
-    done[id(target)] = target
-    if isinstance(target, list | deque) and len(new[2]) >= len(old[2]):
-        for index, (before, after) in enumerate(zip(old[2], new[2], strict=False)):
-            if before != after:
-                target[index] = patch(target[index], before, after, keep, done)
-        target.extend(map(thaw, new[2][len(old[2]) :]))
-    elif isinstance(target, list | deque | set):
-        target.clear()
-        (target.update if isinstance(target, set) else target.extend)(thaw(new))
-    elif old[0] in ("dict", "object"):
-        for name in dict.fromkeys(path[0] for path, _, _ in differences(old, new, [])):
-            before, after = at(old, [name]), at(new, [name])
-            if old[0] == "object" and after == MISSING:
-                delattr(target, name)
-            elif old[0] == "object":
-                assign(target, name, patch(getattr(target, name, None), before, after, keep, done))
-            elif after == MISSING:
-                del target[thaw(json.loads(name))]
-            else:
-                key = thaw(json.loads(name))
-                target[key] = patch(target.get(key), before, after, keep, done)
-        for name in new[2] if old[0] == "dict" and list(old[2]) != list(new[2]) else ():
-            key = thaw(json.loads(name))
-            target[key] = target.pop(key)
-    else:
-        return thaw(new)
-    return target
-
-
-def _kind(tree: Any) -> str:
+def kind_of(tree: Any) -> str:
     return tree[0] if isinstance(tree, list) else ""
 
 
 def _is_number(tree: Any) -> bool:
-    kind = _kind(tree)
+    kind = kind_of(tree)
     return type(tree) is int or kind == "float" or (kind == "text" and "Decimal" in tree[1])

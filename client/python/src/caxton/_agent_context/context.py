@@ -18,6 +18,7 @@ from weakref import WeakKeyDictionary
 
 from caxton._agent_context import changes as _changes
 from caxton._agent_context.changes import Change, Path
+from caxton._agent_context.objects import Objects
 from caxton._agent_context.thread_changes import ThreadChanges
 from caxton._agent_context.values import freeze, thaw
 from caxton.run.run import Run
@@ -36,7 +37,7 @@ class ContextLog:
         self._run_id = run._live.history.run_id
         self._context, self._fence, self._numbers = context, run.fence, count()
         self._look()
-        self._base = self._seen
+        self._base = Objects(self._seen, self._objects)
         # What has happened since the base, which may arrive out of order in a replay.
         self._changes: list[Change] = []
         self._known: set[tuple[int, ...]] = set()
@@ -55,7 +56,7 @@ class ContextLog:
         """Collects a call's own changes, and those meanwhile whose origin cannot be seen."""
         self._compare(own=False)
         if not self._open:
-            self._base, self._changes, self._epoch = self._seen, [], 0
+            self._base, self._changes, self._epoch = Objects(self._seen, self._objects), [], 0
         changes: list[Change] = []
         self._open[id(changes)] = changes
         self._recorded[id(changes)] = [] if self._callers() else recorded
@@ -99,13 +100,7 @@ class ContextLog:
         for change in changes:
             self._known.add(tuple(change.order))
             self._add(change._replace(order=self._now()) if callers else change, callers)
-        tree = self._base
-        for change in sorted(self._changes):
-            tree = _changes.applied(change, tree)
-        # After `context.user = users["bob"]`, the previous user must not be turned into Bob.
-        replaced = {tuple(each.path) for each in changes if each.kind == "replace"}
-        keep = {id(each) for path, each in self._objects.items() if path in replaced}
-        _changes.patch(self._context, self._seen, tree, keep, {})
+        self._base.restore(self._context, sorted(self._changes))
         self._look()
         for change in changes:
             self._remember(change)
@@ -134,12 +129,21 @@ class ContextLog:
         before, objects = self._seen, self._objects
         self._look()
         differences = _changes.differences(before, self._seen, [])
-        found = [(path, *_changes.describe(old, new)) for path, old, new in differences]
+        found = {
+            tuple(path): Change(self._now(), own, path, *_changes.describe(old, new), [])
+            for path, old, new in differences
+        }
+        replaced = []
         for place, value in self._objects.items():
-            if objects.get(place, value) is not value:
-                found.append(([*place], "replace", None))
-        for each in found:
-            change = Change(self._now(), own, *each)
+            name = self._base.name(value, f"#{self._fence}.{next(self._numbers)}", own)
+            outer = next(
+                (found[place[:n]] for n in range(len(place) + 1) if place[:n] in found), None
+            )
+            if outer and (below := _changes.place_in(outer, place, before)) is not None:
+                outer.names.append([below, name])
+            elif objects.get(place) is not value:
+                replaced.append(Change(self._now(), own, [*place], "replace", None, [[[], name]]))
+        for change in (*found.values(), *replaced):
             self._add(change, self._callers() if own else list(self._open.values()))
             self._remember(change)
 

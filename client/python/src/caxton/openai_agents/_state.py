@@ -42,6 +42,10 @@ class State:
     parent: State | None = None
     wrapper: RunContextWrapper[Any] | None = None
     order: ResultOrder = field(default_factory=ResultOrder)
+    # The latest answers of `is_enabled`, and those that the framework has yet to ask for.
+    enabled: dict[object, bool] = field(default_factory=dict)
+    unread: list[object] = field(default_factory=list)
+    deciding: asyncio.Lock = field(default_factory=asyncio.Lock)
 
     async def key(self, name: str, *identity: object) -> str:
         key = (await self._begun()).key(name, *identity)

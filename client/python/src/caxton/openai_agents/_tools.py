@@ -24,9 +24,9 @@ from caxton.openai_agents._calls import (
     Record,
     check,
     record_with_context,
-    resolved,
     was_interrupted,
 )
+from caxton.openai_agents._enabled import is_still_enabled
 from caxton.openai_agents._guardrails import recorded_guardrails
 from caxton.openai_agents._state import State, current, rejection, running, setting
 
@@ -118,7 +118,7 @@ async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str
     ):
         return message
     # The framework repeats this check only for the original tool.
-    if callable(tool.is_enabled) and not await resolved(tool.is_enabled(context, context.agent)):
+    if not await is_still_enabled(state, tool, context):
         raise agents.ModelBehaviorError(f"the model called '{tool.name}', which is now disabled")
     key = await state.key(tool.name, "tool", id)
     if hasattr(tool, SUB_AGENT) or options is None:

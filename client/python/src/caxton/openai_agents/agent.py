@@ -9,6 +9,7 @@ from agents import FunctionTool, RunConfig, RunContextWrapper, TContext, Tool
 from agents.tool_context import ToolContext
 
 from caxton.openai_agents._calls import resolved
+from caxton.openai_agents._enabled import record_conditions
 from caxton.openai_agents._guardrails import recorded_guardrails
 from caxton.openai_agents._models import RecordedProvider, recorded_model
 from caxton.openai_agents._sessions import RecordedSession
@@ -25,6 +26,8 @@ class Agent(agents.Agent[TContext]):
         value = super().__getattribute__(name)
         if name in ("input_guardrails", "output_guardrails") and current.get():
             value[:] = recorded_guardrails(value)
+        if name in ("tools", "handoffs") and current.get():
+            record_conditions(name, value)
         return recorded_model(value) if name == "model" and current.get() else value
 
     async def get_all_tools(self, run_context: RunContextWrapper[TContext]) -> list[Tool]:

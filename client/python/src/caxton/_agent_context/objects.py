@@ -1,0 +1,100 @@
+"""Names the objects in a context, so that a replay moves and shares the same ones."""
+
+import json
+from collections import deque
+from typing import Any
+
+from caxton._agent_context.changes import MISSING, Change, Path, applied, at, kind_of
+from caxton._agent_context.values import assign, freeze, thaw
+
+
+class Objects:
+    """An object is named after its place in the base, or after the change that brought it."""
+
+    def __init__(self, base: Any, objects: dict[Path, Any]) -> None:
+        self._base = base
+        self._named: dict[str, Any] = {}
+        self._names: dict[int, str] = {}
+        # A hook creates these again in each pass, under another name.
+        self._beside: set[int] = set()
+        self._places = {path: self.name(each, "/".join(path)) for path, each in objects.items()}
+
+    def name(self, value: Any, new_name: str, own: bool = True) -> str:
+        if id(value) not in self._names:
+            self._names[id(value)], self._named[new_name] = new_name, value
+            if not own:
+                self._beside.add(id(value))
+        return self._names[id(value)]
+
+    def restore(self, context: Any, changes: list[Change]) -> None:
+        tree, places = self._base, dict(self._places)
+        for change in changes:
+            # The items of an interrupted call are missing, so an appended item may have moved.
+            old = at(tree, change.path)
+            offset = len(old[2]) if kind_of(old) == "items" else 0
+            for below, name in change.names:
+                if change.kind == "append":
+                    below = [str(int(below[0]) + offset), *below[1:]]
+                places[(*change.path, *below)] = name
+            tree = applied(change, tree)
+        self._wanted, self._used = places, set(places.values())
+        self._done: dict[int, Any] = {}
+        self._patched(context, freeze(context), tree, ())
+
+    def _patched(self, current: Any, old: Any, new: Any, path: Path) -> Any:
+        same = old == new and type(old) is type(new)
+        if kind_of(new) not in ("items", "dict", "object"):
+            return current if same else thaw(new)
+        name = self._wanted.get(path)
+        spare = id(current) in self._beside and self._names[id(current)] not in self._used
+        target = current if name is None else self._named.get(name, current if spare else None)
+        if same and isinstance(current, tuple | frozenset):
+            return current
+        if id(target) in self._done:
+            # Another path has led to the same object.
+            return target if self._done[id(target)] == new else thaw(new)
+        old = old if target is current else freeze(target)
+        if not kind_of(old) or old[:2] != new[:2] or isinstance(target, tuple | frozenset):
+            target, old = thaw(new), new
+        if name is not None and name not in self._named:
+            self._names[id(target)], self._named[name] = name, target
+        self._done[id(target)] = new
+        self._fill(target, old[2], new, path)
+        return target
+
+    def _fill(self, target: Any, old: Any, tree: Any, path: Path) -> None:
+        """Changes `target` in place, because other code may refer to it."""
+        kind, _, new = tree
+        if kind == "object":
+            for name in old.keys() - new.keys():
+                delattr(target, name)
+            for name, after in new.items():
+                part = getattr(target, name, None)
+                value = self._patched(part, old.get(name, MISSING), after, (*path, name))
+                if value is not part or name not in old:
+                    assign(target, name, value)
+        elif kind == "dict":
+            keys = {json.dumps(freeze(key)): key for key in list(target)}
+            for name in old.keys() - new.keys():
+                del target[keys[name]]
+            reordered = list(old) != list(new)[: len(old)]
+            for name, after in new.items():
+                key = keys[name] if name in keys else thaw(json.loads(name))
+                part = target.get(key)
+                value = self._patched(part, old.get(name, MISSING), after, (*path, name))
+                if reordered:
+                    target.pop(key, None)
+                if value is not part or key not in target:
+                    target[key] = value
+        elif isinstance(target, list | deque):
+            for _ in old[len(new) :]:
+                target.pop()
+            for index, after in enumerate(new):
+                place = (*path, str(index))
+                if index < len(old):
+                    target[index] = self._patched(target[index], old[index], after, place)
+                else:
+                    target.append(self._patched(None, MISSING, after, place))
+        elif isinstance(target, set) and old != new:
+            target.clear()
+            target.update(thaw(tree))
