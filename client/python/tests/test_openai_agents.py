@@ -702,6 +702,24 @@ def test_a_replay_moves_and_shares_the_same_objects(start):
     assert start(shop).result_sync(20) == "(True, True, [10, 11, 2])"
 
 
+@long
+def test_a_replay_does_not_reset_a_shared_object_that_was_moved(start):
+    account = {"count": 0}
+
+    @function_tool
+    async def use(ctx: RunContextWrapper[dict]):
+        if "free" in ctx.context:
+            ctx.context["used"] = ctx.context.pop("free")
+        ctx.context["used"]["count"] += 1
+
+    async def shop():
+        shared = {"free": account}
+        await ask(Agent("clerk", tools=[use]), calling("use", "use"), context=shared)
+        return shared["used"]["count"], account["count"]
+
+    assert start(shop).result_sync(20) == "(2, 2)"
+
+
 MCP_SERVER = """
 import sys
 from mcp.server.mcpserver import MCPServer

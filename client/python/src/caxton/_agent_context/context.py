@@ -27,7 +27,7 @@ _logs: WeakKeyDictionary[object, dict[int, ContextLog]] = WeakKeyDictionary()
 # A tool that runs an agent also owns the changes of that agent's tools.
 _owners: ContextVar[tuple[tuple[ContextLog, list[Change]], ...]] = ContextVar("owners", default=())
 # The objects that recent changes went to. One that outlives a handler has the change already.
-_targets: OrderedDict[tuple[object, ...], object] = OrderedDict()
+_targets: OrderedDict[tuple[object, ...], tuple[object, dict[str, Any]]] = OrderedDict()
 _TARGETS_MAX = 2_000
 
 
@@ -86,7 +86,9 @@ class ContextLog:
     def _restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
         changes = [Change(*each) for each in recorded if tuple(each[0]) not in self._known]
         changes = [
-            each for each in changes if _targets.get(self._id(each), self) is not self._target(each)
+            self._detached(each)
+            for each in changes
+            if self._earlier(each)[0] is not self._target(each)
         ]
         if not changes:
             return
@@ -148,9 +150,20 @@ class ContextLog:
             self._remember(change)
 
     def _remember(self, change: Change) -> None:
-        _targets[self._id(change)] = self._target(change)
+        named = {name: self._base.named.get(name) for _, name in change.names}
+        _targets[self._id(change)] = self._target(change), self._earlier(change)[1] | named
         if len(_targets) > _TARGETS_MAX:
             _targets.popitem(last=False)
+
+    def _earlier(self, change: Change) -> tuple[object, dict[str, Any]]:
+        return _targets.get(self._id(change), (self, {}))
+
+    def _detached(self, change: Change) -> Change:
+        """Copies the objects that outlive a handler, which must not return to an older state."""
+        earlier, named = self._earlier(change)[1], self._base.named
+        shared = {name for name, each in earlier.items() if named.get(name, self) is each}
+        names = [[path, f"+{name}" if name in shared else name] for path, name in change.names]
+        return change._replace(names=names)
 
     def _id(self, change: Change) -> tuple[object, ...]:
         return self._run_id, *change.order, *change.path

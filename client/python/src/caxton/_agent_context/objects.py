@@ -13,7 +13,7 @@ class Objects:
 
     def __init__(self, base: Any, objects: dict[Path, Any]) -> None:
         self._base = base
-        self._named: dict[str, Any] = {}
+        self.named: dict[str, Any] = {}
         self._names: dict[int, str] = {}
         # A hook creates these again in each pass, under another name.
         self._beside: set[int] = set()
@@ -21,7 +21,7 @@ class Objects:
 
     def name(self, value: Any, new_name: str, own: bool = True) -> str:
         if id(value) not in self._names:
-            self._names[id(value)], self._named[new_name] = new_name, value
+            self._names[id(value)], self.named[new_name] = new_name, value
             if not own:
                 self._beside.add(id(value))
         return self._names[id(value)]
@@ -47,7 +47,7 @@ class Objects:
             return current if same else thaw(new)
         name = self._wanted.get(path)
         spare = id(current) in self._beside and self._names[id(current)] not in self._used
-        target = current if name is None else self._named.get(name, current if spare else None)
+        target = current if name is None else self.named.get(name, current if spare else None)
         if same and isinstance(current, tuple | frozenset):
             return current
         if id(target) in self._done:
@@ -56,8 +56,8 @@ class Objects:
         old = old if target is current else freeze(target)
         if not kind_of(old) or old[:2] != new[:2] or isinstance(target, tuple | frozenset):
             target, old = thaw(new), new
-        if name is not None and name not in self._named:
-            self._names[id(target)], self._named[name] = name, target
+        if name is not None and name not in self.named:
+            self._names[id(target)], self.named[name] = name, target
         self._done[id(target)] = new
         self._fill(target, old[2], new, path)
         return target
