@@ -55,6 +55,106 @@ function refunds(asAgent = false) {
 const customers = ["ann", "bob"];
 
 cases(0, {
+  async "long: a replay stops where the agent stopped"({ call }) {
+    for (const ask of [generate, stream]) {
+      const model = scripted(["end"]);
+      await call(async (run) => {
+        let done = false;
+        const tools = { end: action(() => (done = true)) };
+        await (
+          await ask({ ...loop, model, tools, stopWhen: [() => done] })
+        ).text;
+        replay(run);
+      });
+      assert.equal(model.doGenerateCalls.length + model.doStreamCalls.length, 1);
+    }
+  },
+
+  async "long: a changed prepareStep replays, but makes no new call"({ call }) {
+    const ask = (steps: number) =>
+      call(async (run) => {
+        const { toolResults } = await generate({
+          ...loop,
+          model: scripted(["pay"]),
+          tools: { pay: action(() => "paid") },
+          stopWhen: ai.isStepCount(steps),
+          prepareStep({ stepNumber }) {
+            if (stepNumber) replay(run);
+            return { activeTools: run.attempt === 1 ? ["pay"] : [] };
+          },
+        });
+        replay(run);
+        return toolResults[0]?.output;
+      });
+    assert.equal(await ask(1), "paid");
+    await assert.rejects(ask(2), /prepareStep chose/);
+  },
+
+  async "long: a tool that changes a context is rejected, also after a resume"({ submit }) {
+    let count = 0;
+    const handle = await submit(async () => {
+      const cart: number[] = [];
+      const tools = { add: action(() => cart.push(++count)) };
+      await generate({ ...loop, model: scripted(["add"]), tools, runtimeContext: { cart } });
+    });
+    await assert.rejects(handle.result(), /while tool 'add' ran/);
+    await handle.resume();
+    await assert.rejects(handle.result(), /while tool 'add' ran/);
+    assert.equal(count, 1);
+  },
+
+  async "long: code after a stream does not run when the handler leaves"({ submit, server }) {
+    const tools = { pay: action(() => "paid", { needsApproval: true }) };
+    const agent = durable(new ai.ToolLoopAgent({ model: scripted(["pay"]), tools }));
+    for (const way of ["text", "ui", "consume"]) {
+      let ends = 0;
+      const handle = await submit(async () => {
+        const result = await agent.stream({ prompt: "go" });
+        if (way === "consume") await result.consumeStream();
+        else
+          for await (const part of way === "ui" ? result.toUIMessageStream() : result.textStream)
+            assert(part);
+        ends++;
+      });
+      const question = await handle.question();
+      await untilSuspended(server, handle);
+      await handle.answer(question, true);
+      await handle.result();
+      assert.equal(ends, 1, way);
+    }
+  },
+
+  async "long: an aborted stream delivers its text so far in each pass"({ call }) {
+    const texts: string[] = [];
+    const words = [..."the text so far"];
+    await call(async (run) => {
+      const controller = new AbortController();
+      const model = scripted();
+      const parts = [
+        { type: "text-start", id: "t" },
+        ...words.splice(0).map((delta) => ({ type: "text-delta", id: "t", delta })),
+      ];
+      const pull = (out: ReadableStreamDefaultController) => {
+        if (!parts.length) controller.abort();
+        controller.signal.throwIfAborted();
+        out.enqueue(parts.shift());
+      };
+      model.doStream = () =>
+        Promise.resolve({ stream: new ReadableStream({ pull }, { highWaterMark: 0 }) });
+      let text = "";
+      for await (const part of stream({
+        ...loop,
+        model,
+        streamRetries: 1,
+        abortSignal: controller.signal,
+      }).fullStream)
+        text += part.type === "text-delta" ? part.text : part.type === "abort" ? "!" : "";
+      texts.push(text);
+      replay(run);
+    });
+    assert.deepEqual(texts, ["the text so far!", "the text so far!"]);
+  },
+
   async "equal requests that start in another order keep their records"({ call }) {
     for (const asAgent of [false, true]) {
       const { paid, refund } = refunds(asAgent);

@@ -37,6 +37,9 @@ class CallFailed extends FinalFailure {
   }
 }
 
+/** The caller's signal ended a model call, whose error is the cause. */
+export class ModelAborted extends Error {}
+
 export async function recordCall(
   conversation: Conversation,
   kind: "model" | "tool",
@@ -94,7 +97,7 @@ export async function recordCall(
   } catch (error) {
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
     const original = originalOf(error, error.cause);
-    if (error.cause.aborted && kind === "model") conversation.controller.abort(original);
+    if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });
     throw original;
   }
 }

@@ -7,6 +7,7 @@ import type { Run } from "../run/run.js";
 import { type Branch, currentBranch } from "./branches.js";
 import { identify, type Request } from "./identity.js";
 import type { DurableOptions } from "./options.js";
+import { Outlet } from "./outlet.js";
 import { digest } from "./values.js";
 
 // Longer keys become digests, which leaves room for the keys of sub-agents.
@@ -19,6 +20,9 @@ export class Conversation {
   exit?: HandlerExit;
   /** The AI SDK sees only recorded aborts, so that a replay stops at the same point. */
   readonly controller = new AbortController();
+  readonly outlet = new Outlet(this.controller);
+  /** The current `runtimeContext` and `toolsContext`. */
+  contexts: unknown[] = [];
   readonly #scope: Scope;
   #branch?: Branch;
   #started?: Promise<string>;
@@ -46,8 +50,9 @@ export class Conversation {
     return this.#scope.prefix.length + key.length > READABLE_CHARACTERS_MAX ? digest(key, 8) : key;
   }
 
-  entry(name: string): Entry | undefined {
-    return this.run.live.history.entries.get(this.#scope.prefix + this.key(name));
+  entry(name: string, nested?: string): Entry | undefined {
+    const key = this.#scope.prefix + this.key(name);
+    return this.run.live.history.entries.get(nested ? `${key}/${nested}` : key);
   }
 
   /** Runs durable operations in the caller's scope, whichever code is pulling the stream. */

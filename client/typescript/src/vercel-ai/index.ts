@@ -2,6 +2,7 @@
 import * as ai from "ai";
 import { currentInvocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
+import { handled } from "../latch.js";
 import { type Run, runs } from "../run/run.js";
 import { currentCall } from "./calls.js";
 import { Conversation } from "./conversation.js";
@@ -91,10 +92,23 @@ function intercept(
     const result = inRun(conversation, {
       ...muted(conversation, call),
       abortSignal: conversation.controller.signal,
+      experimental_transform: [
+        conversation.outlet.transform,
+        call.experimental_transform ?? [],
+      ].flat(),
     });
-    if (!(result instanceof Promise)) return result;
-    return result.finally(() => {
+    const leave = () => {
       if (conversation.exit) throw conversation.exit;
-    });
+    };
+    const guarded = (value: unknown) => {
+      // This method swallows the errors of the stream.
+      const stream = value as { consumeStream?: (options?: Settings) => Promise<void> };
+      const consume = stream.consumeStream?.bind(stream);
+      if (consume)
+        stream.consumeStream = (given) =>
+          handled(consume(given && muted(conversation, given)).then(leave));
+      return value;
+    };
+    return result instanceof Promise ? result.finally(leave).then(guarded) : guarded(result);
   };
 }

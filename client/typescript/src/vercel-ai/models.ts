@@ -2,6 +2,7 @@
 import { ReadableStream } from "node:stream/web";
 import { gateway, generateId, type LanguageModel, wrapLanguageModel } from "ai";
 import type { Charge } from "../charge.js";
+import { parse } from "../codec.js";
 import type { EffectCall } from "../engine/effect-call.js";
 import { TRIES_DEFAULT } from "../engine/tries.js";
 import { FinalFailure } from "../errors.js";
@@ -9,14 +10,17 @@ import { isTransient } from "../failure/index.js";
 import { get } from "../failure/responses.js";
 import { describe, warn } from "../failures.js";
 import { markDenials } from "./approvals.js";
-import { recordCall } from "./calls.js";
+import { ModelAborted, recordCall } from "./calls.js";
 import type { Conversation } from "./conversation.js";
 import type { DurableOptions, Generated, MeteredResponse, Model } from "./options.js";
+import { load, store } from "./values.js";
 
 type Params = Parameters<Model["doStream"]>[0];
 type Streamed = Awaited<ReturnType<Model["doStream"]>>;
 type Part = Streamed["stream"] extends ReadableStream<infer T> ? T : never;
-type Reply = Partial<Generated> & { parts?: Part[] };
+type Reply = Partial<Generated> & { parts?: Part[]; aborted?: { reason: unknown } };
+
+const PROSE = /^(text-|reasoning-|stream-start|source)/;
 
 export interface ModelSettings {
   maxRetries?: number;
@@ -38,7 +42,7 @@ export function durableModel(
   model: Model,
   settings: ModelSettings,
 ): Model {
-  const { run, options } = conversation;
+  const { run, options, outlet } = conversation;
   const { maxRetries = TRIES_DEFAULT - 1, streamRetries = 0, runtimeContext, include } = settings;
   const { modelId } = model;
   const record = async (params: Params, streams: boolean): Promise<Reply> => {
@@ -69,15 +73,36 @@ export function durableModel(
         retriesStream = false;
         const streamed = streams && (await model.doStream(request));
         retriesStream = streams && call.number <= streamRetries;
+        const parts: Part[] = [];
+        const keepText = async (error: unknown) => {
+          const end = parts.findLastIndex((part) => part.type === "text-delta" && part.delta) + 1;
+          if (end && conversation.signal?.aborted && outlet.attached) {
+            const stored = await store(
+              run,
+              parts.slice(0, end).filter(({ type }) => PROSE.test(type)),
+            );
+            await run.step(`partial-${call.number}`, () => stored);
+          }
+          throw error;
+        };
         const reply: Reply = streamed
-          ? await collect(streamed, (text) => says && run.say(text))
+          ? await collect(streamed, parts, (text) => says && run.say(text)).catch(keepText)
           : await model.doGenerate(request);
         const { usage, providerMetadata } =
           reply.parts?.find((part) => part.type === "finish") ?? reply;
         if (usage) report(call, charges, options.units, { usage, providerMetadata, modelId });
         return trimmed(reply, include);
       },
-    );
+    ).catch((error: unknown) => {
+      if (!(error instanceof ModelAborted)) throw error;
+      const partial = conversation.entry(name, `partial-${conversation.entry(name)?.tries}`);
+      if (partial && outlet.attached) {
+        const parts = load(run, parse(partial.result, partial.key));
+        return { parts, response: {}, aborted: { reason: error.cause } };
+      }
+      conversation.controller.abort(error.cause);
+      throw error.cause;
+    });
     if (conversation.entry(name)?.settled.startsWith("done") && !get(reply, "response.timestamp"))
       return fromNote(reply);
     if (streams === Boolean(get(reply, "parts"))) return reply as Reply;
@@ -93,7 +118,25 @@ export function durableModel(
       wrapGenerate: ({ params }) =>
         conversation.within(() => record(params, false)) as Promise<Generated>,
       async wrapStream({ params }) {
-        const { parts, ...rest } = await conversation.within(() => record(params, true));
+        let reply;
+        try {
+          reply = await conversation.within(() => record(params, true));
+        } catch (error) {
+          if (!conversation.exit || outlet.attached) throw error;
+          // `streamObject` would hide a thrown error from its reader.
+          return { stream: new ReadableStream<Part>({ start: (out) => out.error(error) }) };
+        }
+        const { parts, aborted, ...rest } = reply;
+        for (const part of parts!)
+          if (part.type === "text-delta") outlet.unread += part.delta.length;
+        outlet.aborted = aborted;
+        // This stream stays open until the outlet aborts it.
+        if (aborted)
+          return {
+            stream: new ReadableStream<Part>({
+              start: (out) => parts!.forEach((part) => out.enqueue(part)),
+            }),
+          };
         const { id, timestamp } = rest.response!;
         // The provider's own metadata follows, and takes precedence.
         const all = parts!.toSpliced(Number(parts![0]?.type === "stream-start"), 0, {
@@ -110,9 +153,9 @@ export function durableModel(
 /** The AI SDK gets a stream only after it is recorded, because it acts on what it reads. */
 async function collect(
   { stream, ...rest }: Streamed,
+  parts: Part[],
   say: (text: string) => unknown,
 ): Promise<Reply> {
-  const parts = [];
   for await (const part of stream) {
     if (part.type === "error") throw part.error;
     if (part.type === "text-delta") say(part.delta);

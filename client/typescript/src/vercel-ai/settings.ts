@@ -4,12 +4,16 @@ import { FinalFailure } from "../errors.js";
 import { attempt } from "../failure/responses.js";
 import { checkInteger } from "../options.js";
 import type { Conversation } from "./conversation.js";
+import { type Choice, type Condition, Decisions } from "./decisions.js";
 import { withoutGuard } from "./guard.js";
 import { durableModel, type ModelSettings, resolve } from "./models.js";
 import { Tools, type ToolSettings } from "./tools.js";
 import { digest, mapValues } from "./values.js";
 
-interface Step {
+interface Step extends Choice {
+  instructions?: unknown;
+  system?: unknown;
+  toolsContext?: unknown;
   model?: LanguageModel;
   runtimeContext?: unknown;
 }
@@ -20,6 +24,7 @@ export interface Settings extends ModelSettings, ToolSettings, Record<string, un
   telemetry?: TelemetryOptions;
   experimental_telemetry?: TelemetryOptions;
   experimental_include?: ModelSettings["include"];
+  stopWhen?: Condition | Condition[];
   prepareStep?: (step: Step) => Step | undefined | Promise<Step | undefined>;
 }
 
@@ -49,10 +54,12 @@ export function muted(conversation: Conversation, settings: Settings): Settings 
 
 export function recorded(conversation: Conversation, settings: Settings): Settings {
   checkSupported(conversation, settings);
-  const { prepareStep, maxRetries, include = settings.experimental_include } = settings;
+  const { prepareStep, stopWhen, maxRetries, include = settings.experimental_include } = settings;
   checkInteger("maxRetries", maxRetries ?? 0, 0);
   const model = resolve(settings.model);
   const tools = new Tools(conversation, settings).settings();
+  const decisions = new Decisions(conversation);
+  conversation.contexts = [settings.runtimeContext, settings.toolsContext];
   conversation.start({
     prompt: digest(settings.prompt ?? settings.messages),
     setup: digest([
@@ -77,12 +84,16 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
     // The effect has the tries, so that its pauses are durable.
     maxRetries: 0,
     telemetry: withoutGuard(settings.telemetry ?? settings.experimental_telemetry),
+    stopWhen: stopWhen && ((state) => decisions.stop([stopWhen].flat(), state)),
     prepareStep:
       prepareStep &&
       (async (step) => {
         const prepared = await prepareStep({ ...step, model });
         const runtimeContext = prepared?.runtimeContext ?? step.runtimeContext;
-        return { ...prepared, model: wrap({ model: prepared?.model, runtimeContext }) };
+        conversation.contexts = [runtimeContext, prepared?.toolsContext ?? step.toolsContext];
+        const chosen = wrap({ model: prepared?.model, runtimeContext });
+        const setup = [chosen.modelId, prepared?.instructions ?? prepared?.system];
+        return { ...prepared, ...(await decisions.choose(prepared ?? {}, setup)), model: chosen };
       }),
   };
 }

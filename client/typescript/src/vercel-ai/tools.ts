@@ -4,6 +4,7 @@ import type { ToolApprovalStatus } from "ai";
 import { FinalFailure } from "../errors.js";
 import { approve } from "./approvals.js";
 import { recordCall } from "./calls.js";
+import { checkContexts, watchContexts } from "./contexts.js";
 import type { Conversation } from "./conversation.js";
 import { type CallOptions, checkCallOptions } from "./options.js";
 import { digest, mapValues, pack, unpack } from "./values.js";
@@ -82,15 +83,17 @@ export class Tools {
           if (digest(asked) !== digest(input)) input = asked;
           await approve(conversation, name, toolName, asked, question.status.reason);
         }
-        return recordCall(conversation, "tool", name, options, async (_, abortSignal) => {
-          let result = tool.execute!(input, { ...context, abortSignal });
-          if (Symbol.asyncIterator in Object(result)) {
-            const outputs = result as AsyncIterable<unknown>;
-            result = undefined;
-            for await (const output of outputs) result = output;
-          }
-          return result;
-        });
+        return recordCall(conversation, "tool", name, options, (_, abortSignal) =>
+          watchContexts(conversation, async () => {
+            let result = tool.execute!(input, { ...context, abortSignal });
+            if (Symbol.asyncIterator in Object(result)) {
+              const outputs = result as AsyncIterable<unknown>;
+              result = undefined;
+              for await (const output of outputs) result = output;
+            }
+            return result;
+          }),
+        ).finally(() => checkContexts(conversation, name, toolName));
       });
     const needsApproval: Hook<unknown> = async (...args) =>
       (await decide(...args)).type === "user-approval";
