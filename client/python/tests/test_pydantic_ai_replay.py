@@ -184,7 +184,7 @@ def test_the_recorded_keys(app):
         (None, "settled"),
         pytest.param('"paid"', "paid", marks=long),
         pytest.param('{"id":7}', "{'id': 7}", marks=long),
-        pytest.param("", "None", marks=long),
+        pytest.param("", "The call succeeded.", marks=long),
         pytest.param('{"kind":"tool_return","result":"paid"}', "paid", marks=long),
     ],
 )

@@ -66,9 +66,11 @@ async def begin_agent_run(
     branch: str | None = None,
     context: object = None,
     caller: asyncio.Task[Any] | None = None,
+    options: object = None,
 ) -> AgentRun:
     """The plain data in `input`, and in the `context` that tools receive, tells runs apart.
 
+    `options`, such as the model, tell runs with equal inputs apart.
     In a task that the framework has started, pass the agent's `caller` and its `current_branch()`.
     """
     (live, numbering), name = _current(), _readable(name)
@@ -78,6 +80,8 @@ async def begin_agent_run(
     branch, ordered = current_branch() if branch is None else branch, live.scope().queue.reacting
     members = await current_members(caller or asyncio.current_task())
     start = _Start(digest, branch, _digest(ascii(_plain(members))) if members else "")
+    if options is not None:
+        start = start._replace(options=_digest(ascii(_plain(options))))
     with live.lock:
         runs = numbering.runs[name] = numbering.runs.get(name) or _Runs(live, name)
         doubtful = runs.is_doubtful(start)
@@ -115,6 +119,7 @@ class _Start(NamedTuple):
     branch: str
     # The members that enclosing loops over sets have reached.
     members: str
+    options: str = ""
 
 
 class _Runs:
@@ -129,7 +134,7 @@ class _Runs:
         self._unclaimed: dict[int, _Start | None] = {}
         # The runs that began after something that the history does not order.
         self._lagged: set[int] = set()
-        self._inputs: set[str] = set()
+        self._inputs: set[tuple[str, str | None]] = set()
         # The recorded starts and inputs whose numbers went to runs that differ from them.
         self._lent: set[_Start | str] = set()
         self._claimed: dict[_Start, int] = {}
@@ -148,6 +153,7 @@ class _Runs:
                 self.legacy = number
         self._unclaimed.update(dict.fromkeys(range(1, self.legacy + 1)))
         self._unclaimed.update(sorted(starts.items()))
+        self._variants = {(each.input, each.options) for each in starts.values()}
         self._last = max(self._unclaimed, default=0)
 
     def is_doubtful(self, start: _Start) -> bool:
@@ -158,15 +164,17 @@ class _Runs:
     def claim(self, live: Invocation, start: _Start, ordered: bool) -> int | None:
         """Returns None if an earlier run took its number, as when prompts contain today's date."""
         by_order = live.key_space().prefix + self.order_key in live.history.entries
+        # Options that no recorded run had, as after a change of model, say nothing.
+        options = start.options if (start.input, start.options) in self._variants else None
         # Equal inputs say nothing about the order.
-        repeated = start.input in self._inputs
-        self._inputs.add(start.input)
+        repeated = (start.input, options) in self._inputs
+        self._inputs.add((start.input, options))
 
         def likeness(number: int) -> int:
             if not (recorded := self._unclaimed[number]):
                 # Release 0.2.0 began its runs before all others.
                 return 7
-            same_input = recorded.input == start.input
+            same_input = recorded.input == start.input and options in (None, recorded.options)
             if recorded.members and start.members and recorded.members != start.members:
                 # Branches may share an iterator, which then shows the member of another branch.
                 return 2 if same_input and start.branch else 0

@@ -30,6 +30,7 @@ from caxton._engine.operations import call_local
 from caxton._protocol import pb
 from caxton.errors import EffectFailed
 from caxton.pydantic_ai import _keys
+from caxton.pydantic_ai._deps import ToolDeps
 from caxton.pydantic_ai._errors import AgentEffect, as_original
 from caxton.pydantic_ai._metering import Metering
 from caxton.pydantic_ai._usage import ToolUsage
@@ -39,6 +40,7 @@ from caxton.run.run import current_run
 Options = Mapping[str, Any]
 
 METADATA_KEY = "caxton"
+_SUCCEEDED = "The call succeeded."
 _RETRIED: Options = {"tries": 5, "backoff": 1}
 # A look-up would have to return Pydantic AI's private encoding of a result.
 _OPTIONS = ("tries", "backoff", "timeout", "retry_if", "hold_for", "charges")
@@ -102,43 +104,49 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         is_model = isinstance(operation_id, ModelRequestId | ModelCompactMessagesId)
         reserved = self._metering.reservations(context) if is_model and context else ()
         usage = ToolUsage(context.usage if is_tool and context else RunUsage())
+        key = _keys.call_key(operation_id, name, params, context)
+        deps = ToolDeps(run, key, context.deps if is_tool and context else None)
+        in_thread = not getattr(getattr(params, "tool", None), "is_async", True)
 
         async def call_once(call: EffectCall) -> object:
             token = _call.set(call)
             try:
                 with usage.counting():
-                    payload = await body()
+                    payload = await deps.watch(body(), in_thread)
             finally:
                 _call.reset(token)
             if reserved:
                 self._metering.report(call, reserved, codec.load(payload))
-            return await split(run, usage.added_to(payload))
+            return await split(run, deps.added_to(usage.added_to(payload)))
 
-        key = _keys.call_key(operation_id, name, params, context)
         _keys.agent_run.get().keep_handled_failure(key)
         live, tries = run._live, tries_for(call_once, (), config, EffectOptions)
         operation = run._begin(key, pb.ENTRY_KIND_EFFECT, call_once)
         charges, hold_for = [*reserved, *config.get("charges", ())], config.get("hold_for")
         effect = AgentEffect(live, operation, tries, Any, charges, None, hold_for, False)
-        effect.is_tool, effect.usage = is_tool, usage
-        try:
-            payload = await call_local(live, operation, effect.run)
-        except EffectFailed as failure:
-            with suppress(ValueError):  # Not every failure has a record.
-                usage.restore(json.loads(live.history.entries[operation.key].result))
-            model = operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
-            raise as_original(failure, model) from failure.__cause__
-        settled = live.history.entries[operation.key].settled
-        if settled.startswith("done") and settled != "done, says the kept result":
-            payload = _from_person(payload, is_tool, is_model)
-        return usage.restore(joined(run, payload))
+        effect.is_tool, effect.usage, effect.deps = is_tool, usage, deps
+        with deps.call():
+            try:
+                payload = await call_local(live, operation, effect.run)
+            except EffectFailed as failure:
+                with suppress(ValueError):  # Not every failure has a record.
+                    record = json.loads(live.history.entries[operation.key].result)
+                    deps.restore(usage.restore(record))
+                model = (
+                    operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
+                )
+                raise as_original(failure, model) from failure.__cause__
+            settled = live.history.entries[operation.key].settled
+            if settled.startswith("done") and settled != "done, says the kept result":
+                payload = _from_person(payload, is_tool, is_model)
+            return deps.restore(usage.restore(joined(run, payload)))
 
 
 def _from_person(note: Any, is_tool: bool, is_model: bool) -> Any:
     """Release 0.2.0 needed the framework's own encoding as the note, which remains valid."""
     kind = note.get("kind") if isinstance(note, dict) else None
     if is_tool and kind != "tool_return":
-        return {"kind": "tool_return", "result": note}
+        return {"kind": "tool_return", "result": _SUCCEEDED if note in (None, "") else note}
     if is_model and kind != "response":
         text = note if isinstance(note, str) else "" if note is None else json.dumps(note)
         return JSON_CODEC.dump(ModelResponse, ModelResponse([TextPart(text)]))

@@ -18,6 +18,7 @@ from caxton._failures.responses import members_of
 from caxton._log import describe, log
 from caxton._protocol import pb
 from caxton.errors import EffectFailed, EffectUnknown, FinalFailure
+from caxton.pydantic_ai._deps import ToolDeps
 from caxton.pydantic_ai._usage import ToolUsage
 
 _RETRY_AFTER_SECONDS_MAX = 365 * 86_400
@@ -36,6 +37,7 @@ class AgentEffect(Effect):
 
     is_tool: bool
     usage: ToolUsage
+    deps: ToolDeps
 
     async def _raised(self, call: EffectCall, error: Exception, in_doubt: bool) -> None:
         verdict, permanent = _failures.classify(error), _is_permanent(error)
@@ -55,7 +57,7 @@ class AgentEffect(Effect):
         ):
             return await super()._raised(call, error, in_doubt)
         log.warning("effect '%s' failed on try %d: %s", self._key, call.number, describe(error))
-        record = self.usage.added_to(json.loads(_failures.record(error)))
+        record = self.deps.added_to(self.usage.added_to(json.loads(_failures.record(error))))
         delay = model_error_retry_after(error, maximum=_RETRY_AFTER_SECONDS_MAX)
         self._error, self._retry_after = error, verdict.retry_after if delay is None else delay
         if self._retry_after is not None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 from contextvars import ContextVar
 from typing import Any
 
@@ -24,24 +25,34 @@ _BEFORE_RUN = AgentRun("agent", legacy=True)
 
 agent_run: ContextVar[AgentRun] = ContextVar("caxton_agent_run", default=_BEFORE_RUN)
 # A run's id is chosen in its caller's task, but its hooks run in another.
-_caller: ContextVar[tuple[str, str, asyncio.Task[Any] | None]] = ContextVar(
-    "caxton_agent_caller", default=("", "", None)
+_caller: ContextVar[tuple[str, str, asyncio.Task[Any] | None, object]] = ContextVar(
+    "caxton_agent_caller", default=("", "", None, None)
 )
 
 
 def next_run_id(run: Run, name: str) -> str:
     id = numbered(f"{run.id}:{run._live.key_space().prefix}{name}")
-    _caller.set((id, current_branch(), asyncio.current_task()))
+    _caller.set((id, current_branch(), asyncio.current_task(), _run_options()))
     return id
 
 
+def _run_options() -> object:
+    """Reads the arguments of `Agent.iter`, which no hook receives before the run's first call."""
+    frame = inspect.currentframe()
+    while frame := frame.f_back if frame else None:
+        if (frame.f_globals.get("__name__"), frame.f_code.co_name) == ("pydantic_ai.agent", "iter"):
+            return [frame.f_locals.get(name) for name in ("instructions", "model_settings")]
+    return None
+
+
 async def begin(name: str, context: RunContext[Any]) -> AgentRun:
-    id, branch, task = _caller.get()
+    id, branch, task, options = _caller.get()
     history = [getattr(part, "content", None) for each in context.messages for part in each.parts]
     input = context.prompt, history
+    model = context.model.model_id
     if id != context.run_id:
-        return await begin_agent_run(name, input, context=context.deps)
-    return await begin_agent_run(name, input, branch, context.deps, task)
+        return await begin_agent_run(name, input, context=context.deps, options=model)
+    return await begin_agent_run(name, input, branch, context.deps, task, (model, options))
 
 
 def tool_call(step: int, id: str | None) -> tuple[object, ...]:

@@ -18,7 +18,6 @@ from pydantic_ai import (
 from pydantic_ai.agent import EventStreamHandler
 from pydantic_ai.capabilities import WrapRunHandler
 from pydantic_ai.durable_exec import (
-    JSON_CODEC,
     BaseDurabilityCapability,
     DurabilityEngineSpec,
     conversation_id_from_run_id,
@@ -32,6 +31,7 @@ from caxton.charge import Charge
 from caxton.errors import FinalFailure, HandlerExit, PayloadError
 from caxton.pydantic_ai import _keys
 from caxton.pydantic_ai._backend import METADATA_KEY, EffectBackend, Options, checked
+from caxton.pydantic_ai._codec import AliasCodec
 from caxton.pydantic_ai._events import SignalWaiter
 from caxton.pydantic_ai._metering import Charges, Metering, Units
 from caxton.run.questions import QuestionOptions
@@ -50,7 +50,7 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         engine_name="Caxton",
         durable_unit_noun="effect",
         durable_container_noun="task",
-        codec=JSON_CODEC,
+        codec=AliasCodec(),
         serialization_failure=lambda error: PayloadError(f"the result is not JSON: {error}"),
         tool_config_key=METADATA_KEY,
         control_flow_error_types=(HandlerExit,),

@@ -1,0 +1,83 @@
+"""Records what a tool changes in `deps`, because a replay skips the tool."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Awaitable, Iterator
+from contextlib import contextmanager, suppress
+from typing import Any
+
+from caxton._agent_context.changes import Change
+from caxton._agent_context.context import ContextLog
+from caxton._agent_context.rejection import rejection
+from caxton._agent_context.values import thaw
+from caxton._log import log
+from caxton.errors import PayloadError
+from caxton.run.run import Run
+
+_FIELD = "caxton_deps"
+_open: set[ToolDeps] = set()
+
+
+class ToolDeps:
+    def __init__(self, run: Run, key: str, deps: object) -> None:
+        self._run, self._key, self._deps = run, run._live.key_space().prefix + key, deps
+        self._log = None if deps is None else ContextLog.of(run, deps)
+        self._changes: list[Change] = []
+        # Another task uses the same object meanwhile, and records its own changes.
+        self._shared = False
+
+    @contextmanager
+    def call(self) -> Iterator[None]:
+        if not self._log:
+            yield
+            return
+        recorded = []
+        with suppress(LookupError, TypeError, ValueError):
+            if not (entry := self._run._live.history.entries[self._key]).failure:
+                recorded = json.loads(entry.result)[_FIELD]["context"]
+        for other in _open.copy():
+            if other._deps is self._deps and other._log is not self._log:
+                self._shared = other._shared = True
+        _open.add(self)
+        try:
+            with self._log.call(recorded) as self._changes:
+                yield
+        finally:
+            _open.remove(self)
+
+    async def watch(self, work: Awaitable[object], in_thread: bool) -> object:
+        if not self._log:
+            return await work
+        if in_thread:
+            self._log.threads._users.add(self._key)
+        return await self._log.watch(work, self._changes)
+
+    def added_to(self, record: Any) -> Any:
+        mine = [each for each in self._changes if each.own or not self._shared]
+        if not self._log or not (changes := [list(each) for each in mine if self._is_data(each)]):
+            return record
+        threads = self._log.threads.beside(self._key)
+        return {**record, _FIELD: {"context": changes, "threads": threads}}
+
+    def restore(self, record: Any) -> Any:
+        """Makes the recorded changes that are missing, and returns the rest of the record."""
+        outcome = record.pop(_FIELD, {}) if isinstance(record, dict) else {}
+        if self._log:
+            try:
+                self._log.restore(outcome.get("context", []), self._changes)
+            except PayloadError as error:
+                raise rejection(f"'{self._key}' changed deps, but {error}") from None
+            self._log.threads.finish(self._key, outcome)
+        return record
+
+    def _is_data(self, change: Change) -> bool:
+        """A tool may open a client on first use, which a later tool then does again."""
+        value = change.value
+        if change.kind in ("set", "append") and isinstance(value, list) and value[0] != "missing":
+            try:
+                thaw(value)
+            except PayloadError as error:
+                log.warning("a replay omits a change of '%s' to deps: %s", self._key, error)
+                return False
+        return True

@@ -1,0 +1,92 @@
+"""A replay keeps a Pydantic AI run's options, `deps` and tool results."""
+
+import asyncio
+import threading
+
+import pytest
+
+pytest.importorskip("pydantic_ai")
+
+import httpx
+from pydantic import BaseModel, Field
+from pydantic_ai import ModelResponse, RunContext, TextPart, Tool, ToolReturn
+from pydantic_ai.models.function import FunctionModel
+from test_pydantic_ai import durable, scripted
+from test_pydantic_ai_replay import answer, passes
+
+from caxton import current_run
+
+pytestmark = pytest.mark.long
+
+
+@pytest.mark.parametrize("concurrent", [True, False])
+@pytest.mark.parametrize("option", ["instructions", "model"])
+def test_runs_that_differ_in_one_option(app, option, concurrent):
+    log = []
+
+    def model(name):
+        async def write(_, info):
+            log.append(name)
+            return ModelResponse([TextPart(info.instructions or name)])
+
+        return FunctionModel(write, model_name=name)
+
+    models = {name: model(name) for name in "abc"}
+    agent = durable(model("default"), models=models)
+
+    async def body(run, replay):
+        values = [models[n] if option == "model" else n for n in ("cab" if replay else "abc")]
+        runs = (answer(agent, **{option: value}) for value in values)
+        return "".join(await asyncio.gather(*runs) if concurrent else [await each for each in runs])
+
+    assert (passes(app, body), len(log)) == (["abc", "cab"], 3)
+
+
+@pytest.mark.parametrize("kind", ["async", "thread", "shared", "failing"])
+def test_changes_to_deps_are_made_once(app, kind):
+    log, shared = [], []
+
+    def add(context: RunContext[dict], n: int) -> None:
+        log.append(n)
+        context.deps.setdefault("lock", threading.Lock())
+        context.deps["cart"].append(n)
+        if kind == "failing":
+            raise ValueError("too late")
+
+    async def add_async(context: RunContext[dict], n: int) -> None:
+        add(context, n)
+
+    amounts = [70] if kind == "failing" else [30, 40]
+    model = scripted([], *(("add", {"n": n}) for n in amounts))
+    agent = durable(model, Tool(add if kind == "thread" else add_async, name="add"))
+
+    async def body(run, replay):
+        async with httpx.AsyncClient() as client:
+            deps = {"cart": shared if kind == "shared" else [], "client": client}
+            result = await answer(agent, deps=deps)
+        assert isinstance(result, ValueError if kind == "failing" else str)
+        return sum(deps["cart"])
+
+    assert (passes(app, body), sorted(log)) == ([70, 70], amounts)
+
+
+def test_the_model_receives_field_aliases(app):
+    class Bill(BaseModel):
+        total_due: int = Field(alias="totalDue")
+
+    async def bill(wrap: bool):
+        value = Bill(totalDue=7)
+        return ToolReturn(value, metadata=value) if wrap else value
+
+    agent = durable(scripted([], ("bill", {"wrap": False}), ("bill", {"wrap": True})), bill)
+    assert passes(app, lambda *_: answer(agent)) == ["{'totalDue': 7} {'totalDue': 7}"] * 2
+
+
+def test_an_effect_in_an_output_function_runs_once(app):
+    log, agent = [], durable(scripted([], ("final_result", {"seat": 7})))
+
+    async def reserve(seat: int) -> int:
+        await current_run().effect(f"book-{seat}", lambda _, seat: log.append(seat), seat)
+        return seat
+
+    assert (passes(app, lambda *_: answer(agent, output_type=reserve)), log) == ([7, 7], [7])
