@@ -1,13 +1,13 @@
 package io.caxton.client.langchain4j;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.langchain4j.exception.ToolArgumentsException;
 import dev.langchain4j.exception.ToolErrorVisibleToLlm;
 import dev.langchain4j.internal.Json;
 import io.caxton.client.agent.failure.Classifier;
 import io.caxton.client.agent.failure.Failure;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -61,20 +61,20 @@ final class ExceptionCodec {
     }
     // The engine reads the delay from its own record. Without a traceback, it lets the adapter
     // restore the exception.
-    JsonObject record = parse(new String(Failure.record(thrown), StandardCharsets.UTF_8));
-    record.addProperty("traceback", "");
-    record.addProperty(NESTED, json);
-    return record.toString();
+    Map<Object, Object> record = parse(new String(Failure.record(thrown), StandardCharsets.UTF_8));
+    record.put("traceback", "");
+    record.put(NESTED, json);
+    return Json.toJson(record);
   }
 
-  private static JsonObject parse(String json) {
-    return JsonParser.parseString(json).getAsJsonObject();
+  private static Map<Object, Object> parse(String json) {
+    Map<?, ?> fields = Json.fromJson(json, Map.class);
+    return new LinkedHashMap<>(fields);
   }
 
   static RuntimeException decode(String json) {
-    JsonObject record = parse(json);
-    Stored stored =
-        Json.fromJson(record.has(NESTED) ? record.get(NESTED).getAsString() : json, Stored.class);
+
+    Stored stored = Json.fromJson((String) parse(json).getOrDefault(NESTED, json), Stored.class);
     return PlainValues.decode(stored.serialized())
         .filter(RuntimeException.class::isInstance)
         .map(RuntimeException.class::cast)

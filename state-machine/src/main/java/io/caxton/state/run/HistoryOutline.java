@@ -108,7 +108,7 @@ final class HistoryOutline {
               : rankByPosition.lowerEntry(entry.getBegunPosition()).getValue();
       if (scope.isEmpty() && origin.getOuterTurn() > 0) {
         // An unfinished step cannot react to what the handler saw after beginning it.
-        seen = origin.getOuterTurn() - 1;
+        seen = origin.getOuterTurn() - 1L;
       }
       if (!Entries.isInternal(entry)) {
         byScope
