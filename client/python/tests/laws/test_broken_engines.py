@@ -12,7 +12,7 @@ from laws.check import check
 FAULTS = [
     ("1", "history.py", "int(entry.outcome) or self._ranks.get(entry.key, -1)", "-1"),
     ("2", "results.py", "_codec.decode(data,", '_codec.decode(data.replace(b"-900", b"900"),'),
-    ("3", "suspension.py", "if paused or _has_running_code(root):", "if paused:"),
+    ("3", "suspension.py", "root.framework or _has_running_code(root):", "root.framework:"),
     ("4", "effects.py", "in_doubt=settled == _REPEATED", "in_doubt=False"),
     ("5", "effects.py", '/{self._key}", number', '/{self._key}/{number}", number'),
     ("6", "exchange.py", "if outcomes.unblocked:", "if False:"),
