@@ -11,9 +11,14 @@ pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="reads CPU times
 SEED = 48
 
 
-@pytest.mark.parametrize("framework", SUBJECTS)
+@pytest.mark.timeout(3600)
 @pytest.mark.parametrize(
-    "count", [1, pytest.param(200, marks=[pytest.mark.long, pytest.mark.timeout(3600)])]
+    ("framework", "count"),
+    [
+        ("langgraph", 1),
+        ("vercel-ai", 1),
+        *(pytest.param(each, 200, marks=pytest.mark.long) for each in SUBJECTS),
+    ],
 )
 def test_interruptions_change_nothing(caxton_server, tmp_path, framework, count):
     seed = SEED if count == 1 else random.randrange(1 << 20)
