@@ -24,6 +24,7 @@ from langgraph.types import Send
 from released.builds import python_path
 from test_langgraph_saver import save, thread
 
+from caxton.errors import NotFound
 from caxton.langgraph import CaxtonSaver, serve_graph
 from caxton.langgraph._records import unpack
 
@@ -219,6 +220,7 @@ def test_a_slower_clock_loses_no_turn(client, monkeypatch):
 
 RELEASED_PROGRAM = """
 from langgraph.graph import START, MessagesState, StateGraph
+from caxton.errors import NotFound
 from caxton.langgraph import CaxtonSaver
 builder = StateGraph(MessagesState).add_node("n", lambda _: {"messages": ["x" * 1_000_000]})
 graph = builder.add_edge(START, "n").compile(CaxtonSaver())
@@ -267,6 +269,15 @@ def test_a_read_that_a_prune_overtakes_is_whole(client, caxton_server, monkeypat
     with caxton_server.client() as other:
         before_calls(other, monkeypatch, interfere)
         assert CaxtonSaver(other).get(thread())["channel_values"] == values
+
+
+def test_a_pruned_checkpoint_does_not_yield_empty_delta_channels(client):
+    saver = CaxtonSaver(client)
+    read = save(saver, thread(), {"a": 1})
+    save(saver, read, {"a": 2})
+    saver.prune(["t"])
+    with pytest.raises(NotFound, match="pruned during a read"):
+        saver.get_delta_channel_history(config=read, channels=["a"])
 
 
 def test_a_next_turn_reads_only_new_pieces(client, monkeypatch):

@@ -201,11 +201,20 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
                 seeds.update(snapshots)
             pieces: Pieces = {}
             if not await self._fetch(thread, head, seeds, writes, pieces):
-                raise NotFound(f"thread {head.thread!r} expired or was pruned during a read")
+                raise _overtaken(config)
+            config = _config(head, head.id)
             for write in writes:
                 histories[write.channel]["writes"].append(self._pending(write, pieces))
             for channel, seed in seeds.items():
                 histories[channel]["seed"] = self._load(seed, pieces)
+        # A prune that overtook the read would otherwise leave the channels empty or incomplete.
+        if (id := get_checkpoint_id(config)) and not await anext(self._scan(config), None):
+            whole: RunnableConfig = {
+                "configurable": {**config["configurable"], "checkpoint_id": ""}
+            }
+            newest = await anext(self._scan(whole), None)
+            if target or (newest and newest[1].id > id):
+                raise _overtaken(config)
         for history in histories.values():
             history["writes"].reverse()
         return histories
@@ -341,6 +350,10 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
 
     def _load(self, value: Record, pieces: Pieces | None = None) -> Any:
         return Codec(self.serde).load(value, pieces or {})
+
+
+def _overtaken(config: RunnableConfig) -> NotFound:
+    return NotFound(f"thread {_place(config)[0]!r} expired or was pruned during a read. Try again")
 
 
 def _by_key(thread: Thread, pieces: Pieces) -> dict[str, Record]:
