@@ -161,7 +161,8 @@ public final class MemberFinder implements AutoCloseable {
         return;
       }
       NodeAddress found = Places.byItsOwnWord(place, answer.get().getAddressesList());
-      if (!Places.isSame(member, found)) {
+      // A node in test mode has no Raft address.
+      if (!Places.isSame(member, found) && !member.getRaftAddress().isEmpty()) {
         LOG.warn("node {} has moved to {}", id, found.getClientAddress());
       }
       quiet.put(id, QUIET_LOOKS);
