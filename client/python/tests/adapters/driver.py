@@ -2,10 +2,13 @@
 
 import difflib
 import json
+import math
 import os
+import re
 import subprocess
 import time
 from pathlib import Path
+from random import Random
 
 from adapters.conversations import generate
 from adapters.provider import JOB, Provider
@@ -14,6 +17,7 @@ from caxton.errors import RunFailed
 
 RUNS_PER_KILL = 64
 PATIENCE_SECONDS = 90
+ANYWHERE = "any point"
 QUIET = {
     "AWS_EC2_METADATA_DISABLED": "true",
     "LANGSMITH_TRACING": "false",
@@ -29,20 +33,30 @@ def compare(server, command, seeds, log):
         driver = Driver(server, provider, App(client).remote("agent"), command, log)
         try:
             plain = [provider.add(generate(seed)) for seed in seeds]
-            cases = [
+            references = list(zip(plain, driver.run_plain(plain), strict=True))
+            held = [
                 (provider.add(trial.conversation, point), trial, result)
-                for trial, result in zip(plain, driver.run_plain(plain), strict=True)
+                for trial, result in references
                 for point in ["", *trial.calls, *approvals(trial.conversation)]
             ]
-            for start in range(0, len(cases), RUNS_PER_KILL):
-                batch = cases[start : start + RUNS_PER_KILL]
-                results = driver.run_interrupted([trial for trial, _, _ in batch])
-                for (trial, reference, expected), result in zip(batch, results, strict=True):
-                    if problem := next(differences(trial, result, reference, expected), None):
-                        yield f"seed {trial.conversation.seed} at '{trial.point}': {problem}"
-                print(f"{start + len(batch)} of {len(cases)} runs compared", flush=True)
+            busy = [(provider.add(t.conversation, ANYWHERE), t, result) for t, result in references]
+            for cases, size in (held, RUNS_PER_KILL), (busy if len(busy) > 1 else [], 20):
+                for start in range(0, len(cases), size):
+                    yield from compare_batch(driver, cases[start : start + size])
+                    print(f"{min(start + size, len(cases))} of {len(cases)} compared", flush=True)
         finally:
             driver.kill()
+
+
+def compare_batch(driver, batch):
+    trials = [trial for trial, _, _ in batch]
+    calls = sum(len(reference.calls) for _, reference, _ in batch)
+    busy = trials[0].point == ANYWHERE
+    kill_after = Random(trials[0].conversation.seed).randrange(1, calls) if busy else None
+    results = driver.run_interrupted(trials, kill_after)
+    for (trial, reference, expected), result in zip(batch, results, strict=True):
+        if problem := next(differences(trial, result, reference, expected), None):
+            yield f"seed {trial.conversation.seed} at '{trial.point}': {problem}"
 
 
 def approvals(conversation):
@@ -53,13 +67,13 @@ def approvals(conversation):
 def differences(trial, result, reference, expected):
     if result != expected:
         yield f"the result is {result}, but was {expected}"
-    if trial.point and not trial.held:
+    if trial.point not in ("", ANYWHERE) and not trial.held:
         yield "the point was not reached"
     questions = approvals(trial.conversation)
     for point in sorted({*trial.calls, *reference.calls, *questions}):
         calls, plain = trial.calls.get(point, []), reference.calls.get(point, [])
         count = 1 if point in questions else len(plain) + (point == trial.point)
-        if len(calls) != count:
+        if len(calls) not in (count, count + (point in trial.unconfirmed)):
             yield f"'{point}' happened {len(calls)} times instead of {count}"
         if point.startswith("tool") and len(set(calls)) > 1:
             yield f"'{point}' had the keys {calls}"
@@ -71,6 +85,24 @@ def differences(trial, result, reference, expected):
     keys = [calls[0] for point, calls in trial.calls.items() if point[0] == "t" and calls[0]]
     if len(set(keys)) < len(keys):
         yield f"different tool calls share a key: {keys}"
+
+
+def unconfirmed(points):
+    """Returns the calls that may not be recorded yet, because no later call depends on them."""
+
+    def place(point):
+        numbers = [*map(int, re.findall(r"\d+", point))]
+        # A turn's model call precedes its tools. The final tool follows all turns.
+        return [*numbers, -1] if point.startswith("model") else numbers or [math.inf]
+
+    def precedes(first, second):
+        for depth, (one, other) in enumerate(zip(place(first), place(second), strict=False)):
+            if one != other:
+                return one < other if depth % 2 == 0 else one < 0
+        return False
+
+    calls = [point for point in points if not point.startswith("question")]
+    return {call for call in calls if not any(precedes(call, other) for other in points)}
 
 
 class Driver:
@@ -98,16 +130,22 @@ class Driver:
         assert process.returncode == 0, f"the plain subject failed; see {self.log.name}"
         return map(json.loads, output.splitlines())
 
-    def run_interrupted(self, trials):
+    def run_interrupted(self, trials, kill_after):
+        """Kills the worker after that many calls, or else when all trials are held."""
         handles = {trial.id: self.agent.submit_sync(trial.request) for trial in trials}
 
         def is_ready(trial):
             return trial.held or handles[trial.id].done_sync()
 
-        self.drive(trials, is_ready, holding=True)
-        self.drive([self.worker], self.is_idle, holding=True)
+        if kill_after:
+            self.drive([kill_after], lambda n: sum(len(t.calls) for t in trials) >= n, holding=True)
+        else:
+            self.drive(trials, is_ready, holding=True)
+            self.drive([self.worker], self.is_idle, holding=True)
         self.kill()
         self.server.advance(15, expire_leases=True, patience=0.1)
+        for trial in trials if kill_after else ():
+            trial.unconfirmed = unconfirmed([*trial.calls])
         self.worker = self.start("worker", stdout=self.log)
         self.drive(handles.values(), lambda handle: handle.done_sync(), holding=False)
         return list(map(outcome, handles.values()))
@@ -122,6 +160,8 @@ class Driver:
                 time.sleep(0.05)
             else:
                 left.pop()
+        if left:
+            print(f"nothing happened for {PATIENCE_SECONDS} s while waiting for {left[-1]}")
 
     def answer(self, holding):
         answered = False

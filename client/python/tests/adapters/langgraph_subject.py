@@ -13,15 +13,15 @@ from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.types import Command
 from openai import BadRequestError
 
-from adapters.python_subject import URL, ToolFailed, call_tool, main
+from adapters.python_subject import URL, ToolFailed, call_tool, call_tool_sync, main
 from caxton import App, current_run
 from caxton.errors import EffectFailed, FinalFailure
 from caxton.langgraph import serve_graph
 
 
-async def work(job: str) -> str:
+def work(job: str) -> str:
     """Does a job."""
-    return await call_tool(job)
+    return call_tool_sync(job)
 
 
 async def pay(job: str) -> str:

@@ -25,6 +25,7 @@ class Trial:
     # The model's requests, the tools' keys and the questions' ids, by point.
     calls: dict[str, list] = field(default_factory=lambda: defaultdict(list))
     overloaded: set[str] = field(default_factory=set)
+    unconfirmed: set[str] = field(default_factory=set)
 
     @property
     def request(self):

@@ -9,6 +9,7 @@ import httpx
 
 MODE, URL = sys.argv[1:]
 _http = httpx.AsyncClient(timeout=None, limits=httpx.Limits(max_keepalive_connections=0))
+_sync_http = httpx.Client(timeout=None, limits=httpx.Limits(max_keepalive_connections=0))
 
 
 class ToolFailed(Exception):
@@ -16,7 +17,14 @@ class ToolFailed(Exception):
 
 
 async def call_tool(job, key=None):
-    response = await _http.post(f"{URL}/tool", json={"job": job, "key": key})
+    return _text(await _http.post(f"{URL}/tool", json={"job": job, "key": key}))
+
+
+def call_tool_sync(job):
+    return _text(_sync_http.post(f"{URL}/tool", json={"job": job}))
+
+
+def _text(response):
     if response.status_code == 422:
         raise ToolFailed(response.text)
     return response.text
