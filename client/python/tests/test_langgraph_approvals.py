@@ -211,3 +211,30 @@ def test_a_rejected_review_is_false(app):
         answer(handle := served.submit_sync(calling(("pay", {"to": "a", "cents": 9}))), "reject")
         handle.result_sync()
     assert paid == []
+
+
+@pytest.mark.parametrize("shrinks", [True, False, "in place"])
+@pytest.mark.long
+def test_equal_interrupts_do_not_share_an_answer(app, shrinks):
+    due, paid = list("abc"), set()
+
+    def node(_):
+        while shrinks == "in place" and interrupt("Pay the next one?"):
+            paid.add(due.pop(0))
+        for _index, item in enumerate(list(due)):
+            if interrupt("Pay the next one?"):
+                paid.add(item)
+                if shrinks:
+                    due.remove(item)
+
+    served = serve_graph(app, parallel(a=node).compile(), name="g")
+    with app.worker():
+        answer(handle := served.submit_sync({"items": []}), "yes")
+        answer(handle, "no")
+        if shrinks:
+            with pytest.raises(RunFailed, match="Name the item"):
+                handle.result_sync(60)
+        else:
+            answer(handle, "no")
+            handle.result_sync()
+    assert paid == {"a"}

@@ -30,7 +30,8 @@ def finish(app, graph, questions=0, input=None):
 
 
 @pytest.mark.parametrize("as_task", [True, False])
-def test_concurrent_calls_keep_their_results(app, as_task):
+@pytest.mark.parametrize("nested", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_concurrent_calls_keep_their_results(app, as_task, nested):
     written, fail, delays = [], fail_once(OSError()), iter([0.1, 0, 0, 0.1])
 
     def write(state):
@@ -43,10 +44,13 @@ def test_concurrent_calls_keep_their_results(app, as_task):
         await asyncio.sleep(next(delays))
         return (await call({"items": [name]}))["items"][-1]
 
-    @entrypoint()
-    async def flow(_):
+    async def both():
         fail(letters := await asyncio.gather(branch("ann"), branch("bob")))
         return letters
+
+    @entrypoint()
+    async def flow(_):
+        return await (task(both) if nested else both)()
 
     assert (finish(app, flow), sorted(written)) == (["for ann", "for bob"], ["ann", "bob"])
 
@@ -166,7 +170,7 @@ def test_an_edit_that_finishes_a_node_gives_its_next_visit_new_keys(app):
 
 @pytest.mark.parametrize("again", [["bob"], ["", "ann"]])
 @pytest.mark.long
-def test_a_turn_that_starts_again_on_another_path_is_rejected(app, again):
+def test_a_turn_that_moves_keeps_its_path(app, again):
     keys, due = [], iter([["ann"], [], again])
     nodes = [
         ("pay", lambda name: charge(keys) if name else None),
@@ -179,8 +183,7 @@ def test_a_turn_that_starts_again_on_another_path_is_rejected(app, again):
         first = served.submit_sync({"items": []})
         served.call_sync({"items": []})
         first.resume_sync()
-        with pytest.raises(RunFailed, match="could repeat or skip"):
-            first.result_sync()
+        first.result_sync()
     assert len(keys) == 1
 
 

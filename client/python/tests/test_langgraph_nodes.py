@@ -133,6 +133,17 @@ def test_blocking_entrypoints_do_not_exhaust_the_threads(app):
         assert [each.result_sync() for each in handles] == list(range(0, 80, 2))
 
 
+@pytest.mark.long
+def test_blocking_tasks_can_all_wait_for_each_other(app):
+    together = threading.Barrier(70)
+    inner = task(lambda: together.wait(60))
+    outer = task(lambda: inner().result())
+    flow = entrypoint()(lambda count: sorted(f.result() for f in [outer() for _ in range(count)]))
+    served = serve_graph(app, flow, name="g", attempts=1)
+    with app.worker():
+        assert served.call_sync(70) == list(range(70))
+
+
 def test_a_subgraph_with_memory_takes_the_new_input_after_a_failure(app):
     class Talk(TypedDict):
         question: str
@@ -193,7 +204,7 @@ def test_an_edit_of_the_state_keeps_effects_and_answers(app, nested):
 
 
 @pytest.mark.long
-def test_a_turn_that_starts_again_keeps_its_effects_but_not_its_used_approvals(app):
+def test_a_turn_that_moves_keeps_its_effects_and_approvals(app):
     keys = []
     nodes = [
         ("pay", lambda _: interrupt("ok?") and charge(keys)),
@@ -206,8 +217,7 @@ def test_a_turn_that_starts_again_keeps_its_effects_but_not_its_used_approvals(a
         answer(second := served.submit_sync({"items": [2]}), "yes")
         second.result_sync()
         first.resume_sync()
-        answer(first, "yes")
-        assert (first.result_sync(), len(keys)) == ({"items": [1, 2, 1]}, 2)
+        assert (first.result_sync(), len(keys)) == ({"items": [2, 1]}, 2)
 
 
 @pytest.mark.parametrize("nested", [False, True])

@@ -71,6 +71,7 @@ def serve_graph(
     async def final_state(run: Run, graph_input: Any) -> Any:
         run._live.framework_keys = node_keys
         fenced = saver._fenced(run.client, run)
+        has_run = "thread" in run._live.history.entries
         # These are recorded, because a fork has a new id.
         ids: dict[str, Any] = await run.step("thread", _new_ids, run, fenced)
         if "keys" not in ids:
@@ -86,7 +87,7 @@ def serve_graph(
                 raise FinalFailure("the input has a context, but serve_graph supplies it")
             request.context = context(run)
         answers = Answers(run, saver.serde, on_interrupt, bind_answers)
-        return await Turn(run, graph, fenced, ids, request, answers).finish()
+        return await Turn(run, graph, fenced, ids, request, answers, has_run).finish()
 
     async def invoke(run: Run, graph_input: Any) -> Any:
         try:

@@ -14,6 +14,7 @@ from pydantic import TypeAdapter, ValidationError
 from caxton.errors import FinalFailure
 from caxton.langgraph._questions import preface
 from caxton.langgraph._records import digest
+from caxton.langgraph._served import loops
 from caxton.langgraph._served.identity import canonical, fingerprint, without_now
 from caxton.langgraph._served.nodes import Node
 from caxton.langgraph.interrupts import InterruptHandler
@@ -80,6 +81,8 @@ class Answers:
         with self._run._live.lock:
             own.interrupt_counts.update(forms)
             numbered = [(form, own.interrupt_counts[form]) for form in forms]
+        if self._by_value:
+            self._check_loop(node, *numbered[1])
         earlier = self._by_asker.get(asker, [])
         adapter = None if schema is None or isinstance(schema, dict) else TypeAdapter(schema)
         problem = ""
@@ -115,6 +118,19 @@ class Answers:
             value, id, response_schema=adapter.json_schema() if adapter else schema
         )
         raise GraphInterrupt((own.raised[id],))
+
+    def _check_loop(self, node: Node, form: str, number: int) -> None:
+        seen, calls, now = node.round().variables, node.owner.calls, loops.variables()
+        key = f"loop/{fingerprint(node.key, form)[:16]}"
+        if loops.has_shifted(now, calls.notes.get(f"{key}/{number}", {}), self.known.values()):
+            raise self._reject(
+                node,
+                "passes the same value to interrupt() for several items, and the items have "
+                "changed, so one would get another's answer. Name the item in the value",
+            )
+        if form in seen and (last := f"{key}/{number - 1}") not in calls.notes:
+            calls.note(last, loops.changes(seen[form], now))
+        seen[form] = now
 
     def _reject(self, node: Node, problem: str) -> BaseException:
         return self._run._fail(FinalFailure(f"node '{'/'.join(node.path)}' {problem}"))

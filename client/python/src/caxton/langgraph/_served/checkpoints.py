@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from copy import copy
 from dataclasses import dataclass, field
 from functools import cache
 from typing import TYPE_CHECKING, Any, cast
@@ -26,7 +27,7 @@ from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
 INVOCATION, _STEP, _COUNTS = "caxton_invocation", "caxton_step", "caxton_counts"
-_NOTES = "__caxton_calls__"
+MOVE, _TURN, _NOTES = "caxton_move", "caxton_turn", "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
 _EDITS = ("update", "fork")
 _STOPS = (hooks.INTERRUPT, hooks.ERROR)
@@ -44,17 +45,37 @@ class Marks:
     notes: dict[str, dict[int, Notes]] = field(default_factory=dict)
     counts: dict[str, Counts] = field(default_factory=dict)
     # The channels that were changed while they were loaded, by namespace.
-    repaired: dict[str, list[str]] = field(default_factory=dict)
+    repaired: dict[str, dict[str, Any]] = field(default_factory=dict)
+    # A checkpoint does not contain the values of these channels.
+    deltas: dict[str, Any] = field(default_factory=dict)
+    # These are set for a turn that has moved behind later ones; see `moves`.
+    move: dict[str, Any] = field(default_factory=dict)
+    rewound: dict[str, Any] = field(default_factory=dict)
+    # The notes from before a move or a fork, by node key.
+    _inherited: dict[str, Notes] = field(default_factory=dict)
 
-    def calls(self, task: hooks.Task) -> Calls:
+    async def inherit_notes(self, thread: str, invocation: str) -> None:
+        """A fork may repeat calls, so it takes only their places."""
+        async for saved in self.saver.alist(
+            {"configurable": {"thread_id": thread}}, filter={_TURN: invocation}
+        ):
+            batches = [each for each in saved.pending_writes or () if each[1] == _NOTES]
+            for _, _, notes in sorted(batches, key=lambda each: -int(each[0].partition("+")[2])):
+                for key, value in notes.items():
+                    if not self.is_fork or key.startswith("call/"):
+                        self._inherited.setdefault(notes["node"], {}).setdefault(key, value)
+
+    def calls(self, node: Node, task: hooks.Task) -> Calls:
         """Its notes are pending writes of the node's checkpoint, which LangGraph ignores."""
 
         async def save(number: int, notes: Notes) -> None:
             if task.is_saved and task.thread == self.thread:
                 config: RunnableConfig = {"configurable": task.place()}
+                notes = notes | {"node": node.key}
                 await self.saver.aput_writes(config, [(_NOTES, notes)], f"{task.id}+{number}")
 
-        return Calls(self.notes.pop(task.id, {}), save)
+        inherited = self._inherited.get(node.key, {}) if node.first_round == 1 else {}
+        return Calls({0: inherited} | self.notes.pop(task.id, {}), save)
 
     def owner(self, node: Node) -> str:
         return self.invocation + node.key[:12]
@@ -77,9 +98,9 @@ async def last_metadata(saver: CaxtonSaver, config: RunnableConfig) -> dict[str,
 
 
 def marking(saver: CaxtonSaver, marks: Marks) -> CaxtonSaver:
-    copy: Any = saver._fenced(marks.run.client, marks.run)
-    copy.__class__, copy._marks = _with_marks(copy.__class__), marks
-    return cast(CaxtonSaver, copy)
+    own: Any = saver._fenced(marks.run.client, marks.run)
+    own.__class__, own._marks = _with_marks(own.__class__), marks
+    return cast(CaxtonSaver, own)
 
 
 @cache
@@ -126,7 +147,13 @@ class _MarkingSaver(CaxtonSaver):
         # The input and the start of a graph take a step each.
         node.first_steps[namespace] = found.metadata["step"] + 2
         versions: Any = found.checkpoint["channel_versions"]
-        marks.repaired[namespace] = close_tool_calls(found, marks.run._grant.payload)
+        rewound = {} if namespace else {c: v for c, v in marks.rewound.items() if c in versions}
+        values = found.checkpoint["channel_values"]
+        if not namespace and hooks.has_next_nodes(found.checkpoint):
+            values.update(await hooks.state(marks.deltas, marks.saver, found))
+        values.update(rewound)
+        changed = [*rewound, *close_tool_calls(found, marks.run._grant.payload)]
+        marks.repaired[namespace] = {channel: copy(values[channel]) for channel in changed}
         for channel in marks.repaired[namespace]:
             versions[channel] = self.get_next_version(versions[channel], None)
         return found
@@ -141,13 +168,17 @@ class _MarkingSaver(CaxtonSaver):
         (node, namespace), marks = self._caller(config), self._marks
         if node:
             step = metadata["step"] - node.first_steps.get(namespace, 0)
-            own = {INVOCATION: marks.owner(node), _STEP: step}
+            own = {INVOCATION: marks.owner(node), _STEP: step, _TURN: marks.invocation}
+            if marks.move:
+                own[MOVE] = marks.move
             if counts := marks.counts.get(namespace):
                 own[_COUNTS] = dict(counts)
             run_id = config.get("metadata", {}).get("run_id", marks.run.id)
             metadata = cast(CheckpointMetadata, {**metadata, **own, "run_id": run_id})
-            for channel in marks.repaired.pop(namespace, ()):
+            for channel, value in marks.repaired.pop(namespace, {}).items():
                 new_versions = {**new_versions, channel: checkpoint["channel_versions"][channel]}
+                if channel in marks.deltas and not namespace:
+                    checkpoint["channel_values"][channel] = hooks.snapshot(value)
         return await super().aput(config, checkpoint, metadata, new_versions)
 
     if not TYPE_CHECKING:

@@ -1,8 +1,8 @@
 """Runs the nodes of one pass, so that no node loses its work because of another."""
 
 import asyncio
+import sys
 import time
-from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -33,7 +33,8 @@ BREAKPOINTS = (
     "a served graph cannot use interrupt_before or interrupt_after. "
     "Call interrupt() in the node instead"
 )
-_THREADS = 32
+# Threads start on demand. Nodes may wait for each other, so a queue for threads could deadlock.
+_THREADS = sys.maxsize
 _POLL_SECONDS = 0.05
 # How long a failure waits for siblings that work, and for those that wait, perhaps for this node.
 _WORKING_SECONDS, _WAITING_SECONDS = 3600, 30
@@ -53,10 +54,7 @@ class Execution:
         self._live, self._root = marks.run._live, Node()
         # The operations whose failures have ended a node, and have not reached its parent yet.
         self._fatal: frozenset[str] = frozenset()
-        # A blocking node waits for deeper ones, which would deadlock in a shared pool.
-        self._pools: dict[int, ThreadPoolExecutor] = defaultdict(
-            lambda: ThreadPoolExecutor(_THREADS, "caxton-node")
-        )
+        self._pool = ThreadPoolExecutor(_THREADS, "caxton-node")
 
     @contextmanager
     def entered(self) -> Iterator[None]:
@@ -68,8 +66,7 @@ class Execution:
             current_node.reset(node)
             hooks.host.reset(host)
             self._live.root.framework = None
-            for pool in list(self._pools.values()):
-                pool.shutdown(wait=False)
+            self._pool.shutdown(wait=False)
 
     def is_working(self) -> bool:
         return self._any_works(self._root.leaves())
@@ -119,7 +116,7 @@ class Execution:
     async def run(self, task: hooks.Task) -> Any:
         parent = current_node.get()
         node = parent.child(task, self._marks.thread)
-        node.calls = self._marks.calls(task)
+        node.calls = self._marks.calls(node, task)
         node.tasks = TaskOrder(node.calls)
         with self._running(parent, node):
             try:
@@ -176,7 +173,7 @@ class Execution:
     def _running(self, parent: Node, node: Node) -> Iterator[None]:
         callers_round = parent.round()
         parent.children.add(node)
-        own, pool = current_node.set(node), own_executor.set(self._pools[len(node.path)])
+        own, pool = current_node.set(node), own_executor.set(self._pool)
         try:
             yield
         except GraphInterrupt as stop:

@@ -16,6 +16,7 @@ from types import FunctionType
 from typing import Any, Protocol
 
 from langchain_core.runnables import RunnableConfig
+from langgraph.channels import BinaryOperatorAggregate, DeltaChannel
 from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
 from langgraph.types import interrupt
@@ -186,7 +187,11 @@ async def _run(
             input=task.input,
             writes=task.writes,
             thread=str(configurable.get("thread_id")),
-            namespace=configurable["checkpoint_ns"].rpartition("|")[0],
+            namespace=(
+                loop.checkpoint_config["configurable"]["checkpoint_ns"]
+                if is_call
+                else configurable["checkpoint_ns"].rpartition("|")[0]
+            ),
             checkpoint_id=runtime.execution_info.checkpoint_id,
             step=task.config["metadata"]["langgraph_step"],
             position=[
@@ -216,6 +221,29 @@ def subgraph_number(namespace: str) -> int:
 def take_input(config: RunnableConfig) -> None:
     """Keeps a subgraph from resuming its last checkpoint just because its parent resumes."""
     config["configurable"].pop("__pregel_resuming", None)
+
+
+async def state(declared: Any, saver: Any, saved: Any) -> dict[str, Any]:
+    """Returns the declared fields at a checkpoint, without its pending writes."""
+    channels, _ = await import_module("langgraph.pregel._checkpoint").achannels_from_checkpoint(
+        declared, saved.checkpoint, saver=saver, config=saved.config
+    )
+    fields = state_writes(list(channels.items()))
+    return {name: each.get() for name, each in fields if each.is_available() and name != "__end__"}
+
+
+def is_delta(channel: Any) -> bool:
+    return isinstance(channel, DeltaChannel)
+
+
+def snapshot(value: Any) -> Any:
+    return import_module("langgraph.checkpoint.serde.types")._DeltaSnapshot(value)
+
+
+def reducer(channel: Any) -> Callable[[Any, Any], Any] | None:
+    if is_delta(channel):
+        return lambda value, update: channel.reducer(value, [update])
+    return channel.operator if isinstance(channel, BinaryOperatorAggregate) else None
 
 
 def has_next_nodes(checkpoint: Checkpoint) -> bool:

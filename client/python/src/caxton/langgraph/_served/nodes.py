@@ -21,6 +21,7 @@ from caxton._engine.keys import KeySpace
 from caxton.langgraph._served.calls import Calls, Slot
 from caxton.langgraph._served.hooks import Task, subgraph_number
 from caxton.langgraph._served.identity import fingerprint
+from caxton.langgraph._served.loops import Variables
 from caxton.langgraph._served.task_order import TaskOrder
 
 current_node: ContextVar[Node] = ContextVar("caxton_node")
@@ -34,6 +35,8 @@ class Round(KeySpace):
         self.rounds = number
         self.slots: list[Slot] = []
         self.interrupt_counts: Counter[str] = Counter()
+        # The variables at the last interrupt with each value.
+        self.variables: dict[str, Variables] = {}
         self.used_answers: set[str] = set()
         self.raised: dict[str, Interrupt[Any]] = {}
 
@@ -59,6 +62,7 @@ class Node:
         self.is_foreign = False
         self.is_saved = True
         self.has_failed = self.has_response = self.tool_has_failed = False
+        self.has_unrecorded_call = False
         self.tool_count = 0
         # The subgraphs that it has invoked, which have no running node between their steps.
         self.graphs: dict[UUID, asyncio.Task[Any] | None] = {}

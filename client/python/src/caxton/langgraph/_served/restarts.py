@@ -20,8 +20,8 @@ class Restarts:
         while f"restart/{self._count + 1}" in self._live.history.entries:
             self._count += 1
 
-    async def note_start(self) -> None:
-        if not self._live.history.entries["thread"].reused:
+    async def note_start(self, keeps_nodes: bool) -> None:
+        if not keeps_nodes:
             self._live.output.forget(re.compile(r"node-\w+/"))
         earlier = [e for e in self._live.history.entries.values() if e.origin.arguments_digest]
         if any(not entry.reused for entry in earlier):

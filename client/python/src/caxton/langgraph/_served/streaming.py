@@ -69,11 +69,16 @@ class Streams(BaseCallbackHandler):
         self, *_: Any, run_id: UUID, tags: Sequence[str] | None = None, **__: Any
     ) -> None:
         node = current_node.get(None)
+        self.on_llm_start()
         if node and self._has_tokens_of(node) and TAG_NOSTREAM not in (tags or ()):
             space = self._live.key_space()
             self._responses[run_id] = _Response(
                 node, space, space.said, is_repeat=self._live.output.has_more(space)
             )
+
+    def on_llm_start(self, *_: Any, **__: Any) -> None:
+        if (node := current_node.get(None)) and self._live.key_space() is node.round():
+            node.has_unrecorded_call = True
 
     def on_llm_new_token(self, token: Any, *, run_id: UUID, chunk: Any = None, **_: Any) -> None:
         if (response := self._responses.get(run_id)) and hasattr(chunk, "message"):

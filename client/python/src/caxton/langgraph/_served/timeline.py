@@ -4,34 +4,52 @@ import json
 import re
 from typing import Any
 
+from langchain_core.messages import BaseMessage, RemoveMessage
+from langgraph.constants import START
+
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import hooks
+from caxton.langgraph._served.checkpoints import Marks
+from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
-from caxton.langgraph.saver import CaxtonSaver
-from caxton.run.run import Run
 
 # Leaves most of the 10,000 entries of a history to the graph's own operations.
 _ENTRIES_MAX = 2000
+_AGAIN, _GAPS = ":again-", "later-nodes-omitted"
+_NO_RESULTS = (hooks.INTERRUPT, "__error", "__caxton")
 
 
 class Timeline:
-    def __init__(self, run: Run, saver: CaxtonSaver) -> None:
-        self._live, self._saver = run._live, saver
+    def __init__(self, marks: Marks) -> None:
+        self._live, self._marks = marks.run._live, marks
         # Where the checkpointer has each finished node's writes.
-        self._places: dict[str, dict[str, str]] = {
-            key: json.loads(entry.result)
+        self.places: dict[str, dict[str, Any]] = {
+            key.partition(_AGAIN)[0]: json.loads(entry.result)
             for key, entry in list(self._live.history.entries.items())
             if key.startswith("node/") and entry.result
         }
+        self.has_gaps = _GAPS in self._live.history.entries
+        if self.has_gaps and self._live.history.entries[_GAPS].reused:
+            raise FinalFailure(
+                f"this fork would repeat finished nodes. Fork from '{_GAPS}' or an earlier entry"
+            )
 
     async def record(self, node: Node, task: hooks.Task, seconds: float) -> None:
         live, key = self._live, _key(node)
         with live.lock:
-            full = max(len(live.history.entries), len(self._places)) >= _ENTRIES_MAX
-            if full or not task.is_saved or key in self._places:
+            earlier = self.places.get(key)
+            if self.has_gaps or not task.is_saved or (earlier and earlier["task_id"] == task.id):
                 return
-            self._places[key] = place = {**task.place(), "task_id": task.id}
+            place: dict[str, Any] = {**task.place(), "task_id": task.id, **_sent(task)}
+            # Such a node records its calls, so it can run again.
+            if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
+                place["replayable"] = True
+            self.places[key] = place
+            if earlier:
+                key, place["is_repeat"] = f"{key}{_AGAIN}{task.id[-8:]}", True
+            if max(len(live.history.entries), len(self.places)) >= _ENTRIES_MAX:
+                key, self.has_gaps = _GAPS, True
             step = {"result": json.dumps(place).encode(), "duration_millis": int(1000 * seconds)}
             # With a site, a resume does not take the step for a reaction that it should repeat.
             unseen = live.root.framework.unseen_failure() if live.root.framework else 0
@@ -44,26 +62,58 @@ class Timeline:
 
     def visit(self, node: Node) -> str:
         """Is not empty if the node has finished before, which has used up its approvals."""
-        place = self._places.get(_key(node))
-        return node.task_id if place and place["task_id"] != node.task_id else ""
+        place = self.places.get(_key(node))
+        is_repeat = place and (place["task_id"] != node.task_id or "is_repeat" in place)
+        return node.task_id if is_repeat else ""
 
     async def inherited(self, node: Node, task: hooks.Task) -> list[tuple[str, Any]]:
-        """Returns the writes of a node that the original of this fork had finished."""
-        place = self._places.get(_key(node))
-        if not place or place["thread_id"] == task.thread:
+        """Returns the writes of a node that had finished before a fork or a move."""
+        place, move = self.places.get(_key(node)), self._marks.move
+        if move and node.path == (START,):
+            return await self.writes(task.place() | {"checkpoint_id": move["start"]})
+        if not place:
             return []
-        saved = await self._saver.aget_tuple({"configurable": place})
-        writes = [
-            (channel, value)
-            for task_id, channel, value in (saved and saved.pending_writes) or ()
-            if task_id == place["task_id"] and channel not in (hooks.INTERRUPT, hooks.ERROR)
-        ]
-        if not writes:
+        is_fork = place["thread_id"] != task.thread
+        has_moved = move and place["checkpoint_id"] < move["behind"] and node.first_round == 1
+        if not is_fork and (not has_moved or _key(node) in move["again"]):
+            return []
+        # The start of an unfinished subgraph also runs again, and may send other items.
+        may_differ = not is_fork and (move["again"] or (task.namespace and node.step == 1))
+        if may_differ and not _sent(task).items() <= place.items():
+            problem = f"'{_key(node)}' has finished, but now gets another input from its Send"
+            raise self._live.fail(FinalFailure(f"{problem}. Submit a new turn instead"))
+        if not (writes := await self.writes(place, task.input)) and is_fork:
             problem = f"thread '{place['thread_id']}' no longer has the result of '{_key(node)}'"
             raise self._live.fail(
                 FinalFailure(f"{problem}. Fork from that entry or an earlier one")
             )
         return writes
+
+    async def writes(self, place: dict[str, Any], state: Any = None) -> list[tuple[str, Any]]:
+        if not (saved := await self._marks.saver.aget_tuple({"configurable": place})):
+            return []
+        given = saved.checkpoint["channel_values"]
+        fields = state if isinstance(state, dict) else getattr(state, "__dict__", {})
+        return [
+            (channel, _without_echoes(value, given.get(channel), fields.get(channel)))
+            for task_id, channel, value in saved.pending_writes or ()
+            if task_id == place.get("task_id", task_id) and not channel.startswith(_NO_RESULTS)
+        ]
+
+
+def _without_echoes(written: Any, given: Any, current: Any) -> Any:
+    """A subgraph also returns the messages of the input, which now have other ids."""
+    if not all(isinstance(each, list) for each in (written, given, current)) or any(
+        not isinstance(each, BaseMessage) or isinstance(each, RemoveMessage) for each in written
+    ):
+        return written
+    old, new = ({getattr(each, "id", None) for each in side} for side in (given, current))
+    return [each for each in written if not each.id or each.id in new or each.id not in old]
+
+
+def _sent(task: hooks.Task) -> dict[str, str]:
+    is_sent = not task.is_call and isinstance(task.position[0], int)
+    return {"sent": fingerprint(task.input)[:12]} if is_sent else {}
 
 
 def _key(node: Node) -> str:

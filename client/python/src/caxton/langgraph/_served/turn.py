@@ -9,8 +9,9 @@ from langgraph.pregel import Pregel
 from langgraph.types import Interrupt
 
 from caxton.errors import FinalFailure
+from caxton.langgraph._served import hooks, moves
 from caxton.langgraph._served.answers import Answers
-from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata, marking
+from caxton.langgraph._served.checkpoints import INVOCATION, MOVE, Marks, last_metadata, marking
 from caxton.langgraph._served.execution import Execution
 from caxton.langgraph._served.request import Request
 from caxton.langgraph._served.restarts import Restarts
@@ -29,24 +30,33 @@ class Turn:
         ids: dict[str, Any],
         request: Request,
         answers: Answers,
+        has_run: bool,
     ) -> None:
         self._saver, self._ids, self._request, self._answers = saver, ids, request, answers
         if run._live.history.entries["thread"].reused:
             self._marks = Marks(run, run.id, run.id, is_fork=True, saver=saver)
         else:
             self._marks = Marks(run, ids["thread"], ids["invocation"], is_fork=False, saver=saver)
+        self._marks.deltas = {n: c for n, c in graph.channels.items() if hooks.is_delta(c)}
         self._graph = graph.copy({"checkpointer": marking(saver, self._marks)})
-        self._timeline, self._streams = Timeline(run, saver), Streams(run._live, request.stream)
-        self._restarts = Restarts(run)
+        self._timeline, self._streams = Timeline(self._marks), Streams(run._live, request.stream)
+        self._restarts, self._has_run = Restarts(run), has_run
         self._asking: dict[str, asyncio.Task[None]] = {}
 
     async def finish(self) -> Any:
         await self._answers.load()
         input, place = None, {}
         last = await last_metadata(self._saver, self._config())
-        if last.get(INVOCATION) != self._marks.invocation:
+        marks, has_run = self._marks, self._has_run
+        if last.get(INVOCATION) == marks.invocation:
+            marks.move = last.get(MOVE, {})
+        else:
             input, place = self._request.input, await self._starting_point()
-            await self._restarts.note_start()
+            if not marks.is_fork and has_run:
+                await moves.prepare(self._graph, marks, self._timeline, self._ids["after"])
+            await self._restarts.note_start(marks.is_fork or bool(marks.move))
+        if marks.is_fork or marks.move:
+            await marks.inherit_notes(self._ids["thread"], self._ids["invocation"])
         try:
             while True:
                 delivered = len(self._answers.known)
