@@ -18,9 +18,13 @@ _EXACT = frozenset((str, int, bool, NONE))
 # Keys often contain ids, so the number of places has no limit of its own.
 _PLACES_PER_TYPE_MAX = 20
 _warned: dict[str, set[str]] = {}
+# The descriptions of values whose conversion is part of their API.
+expected_as_json: set[str] = set()
 
 
 def warn_if_converted(value: Any, hint: Any, what: str) -> None:
+    if what in expected_as_json:
+        return
     try:
         _check(value, hint)
     except RecursionError:

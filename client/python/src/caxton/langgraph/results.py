@@ -47,4 +47,4 @@ def _last_messages(value: Any) -> Any:
 
 
 def _size(value: Any) -> int:
-    return len(_codec.encode(value, Any, "the graph's state", False))
+    return len(_codec.encode(value, Any, "the graph's state"))

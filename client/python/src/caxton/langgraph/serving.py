@@ -12,6 +12,7 @@ from langgraph.graph.state import CompiledStateGraph
 from langgraph.pregel import Pregel
 
 from caxton import _failures
+from caxton._codec.untyped import expected_as_json
 from caxton._log import describe
 from caxton._time import Duration
 from caxton.app import App
@@ -67,6 +68,7 @@ def serve_graph(
             raise ValueError(BREAKPOINTS)
     modes = stream_modes(stream)
     hooks.install()
+    expected_as_json.add(f"the result of '{name}'")
 
     async def final_state(run: Run, graph_input: Any) -> Any:
         run._live.framework_keys = node_keys
