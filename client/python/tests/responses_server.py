@@ -17,7 +17,7 @@ class ResponsesServer(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}/v1"
         self.requests = []
-        # What the next requests get: a status, "cut" for half a response, or output items.
+        # What the next requests get: an HTTP or response status, "cut" for half of it, or items.
         self.script = []
         threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
 
@@ -40,12 +40,13 @@ class Handler(BaseHTTPRequestHandler):
             self.send_header("Retry-After", "3600")
         self.end_headers()
         text, output = ("", step) if isinstance(step, list) else answer(body["input"])
-        response = {"id": "r", "status": "completed", "output": output, "usage": USAGE}
+        status = step if step in ("incomplete", "failed") else "completed"
+        response = {"id": "r", "status": status, "output": output, "usage": USAGE}
         if not body.get("stream"):
             return self.wfile.write(json.dumps(response).encode()[: 9 if step == "cut" else None])
         deltas = "draft" if step == "cut" else text
         events = [{"type": "response.output_text.delta", "delta": each} for each in deltas]
-        events += [] if step == "cut" else [{"type": "response.completed", "response": response}]
+        events += [] if step == "cut" else [{"type": f"response.{status}", "response": response}]
         self.wfile.write("".join(f"data: {json.dumps(each)}\n\n" for each in events).encode())
 
 

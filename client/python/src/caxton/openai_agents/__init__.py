@@ -9,7 +9,10 @@ if find_spec("agents") is None:
 
 from caxton.openai_agents._calls import current_call
 from caxton.openai_agents._tools import with_options
+from caxton.openai_agents._unrecorded import watch_model_calls
 from caxton.openai_agents.agent import Agent
 from caxton.openai_agents.runner import CaxtonRunner, Runner
 
 __all__ = ["Agent", "CaxtonRunner", "Runner", "current_call", "with_options"]
+
+watch_model_calls()

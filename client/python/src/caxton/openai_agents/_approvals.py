@@ -1,14 +1,19 @@
 """Asks a person before a tool runs, while the other calls of the turn continue."""
 
 import json
+from dataclasses import replace
 from typing import Any
 
 from agents import (
+    Agent,
     FunctionTool,
     MCPToolApprovalFunctionResult,
     MCPToolApprovalRequest,
+    RunConfig,
+    Runner,
     ToolErrorFormatterArgs,
 )
+from agents.testing import ScriptedModel, function_call
 from agents.tool import DEFAULT_APPROVAL_REJECTION_MESSAGE as NOT_APPROVED
 
 from caxton._approval_text import permits_for, shortened
@@ -25,14 +30,29 @@ async def is_needed(state: State, tool: FunctionTool, wrapper: Any, args: str, i
         return policy is not False
 
     async def decide(own: Any) -> Record:
-        # Like the framework, ask if the policy would not see the values that the tool gets.
-        prepare = getattr(tool.on_invoke_tool, "prepare_arguments", None)
-        prepared, parsed = prepare and prepare(args, tool.name), _parsed(args)
-        unclear = not isinstance(parsed, dict) or (prepared and not prepared.unchanged)
-        return {"needed": bool(unclear or await resolved(policy(own, parsed, id)))}
+        parsed = await _policy_arguments(tool, args)
+        return {"needed": parsed is None or bool(await resolved(policy(own, parsed, id)))}
 
     key = await state.key("needs-approval", id)
     return bool((await record_with_context(state, key, wrapper, decide, {}))["needed"])
+
+
+async def _policy_arguments(tool: FunctionTool, args: str) -> dict[str, Any] | None:
+    """None if the framework asks without consulting the policy, as it does for coerced values.
+
+    Its rules are private, so a scripted run applies them and stops before the call.
+    """
+    seen = []
+
+    async def stop(_wrapper: Any, parsed: dict[str, Any], _id: str) -> bool:
+        seen.append(parsed)
+        return True
+
+    probe = FunctionTool("probe", "", {}, tool.on_invoke_tool, needs_approval=stop)
+    model = ScriptedModel([[function_call("probe", args, call_id="probe")]])
+    agent = Agent[None]("probe", model=model, tools=[probe])
+    await Runner.run(agent, "", run_config=RunConfig(tracing_disabled=True))
+    return seen[0] if seen else None
 
 
 async def tool_denial(state: State, tool: FunctionTool, context: Any, needed: bool) -> str | None:
@@ -72,9 +92,17 @@ async def ask_hosted(request: MCPToolApprovalRequest) -> MCPToolApprovalFunction
     return {"approve": False, "reason": reason} if reason else {"approve": True}
 
 
+async def decide_hosted(policy: Any, request: MCPToolApprovalRequest) -> Any:
+    async def decide(own: Any) -> Record:
+        return {"decision": await resolved(policy(replace(request, ctx_wrapper=own)))}
+
+    key = await (state := running()).key("mcp-approval", request.data.id)
+    return (await record_with_context(state, key, request.ctx_wrapper, decide, {}))["decision"]
+
+
 def _parsed(args: str) -> Any:
     try:
-        # `int` rejects NaN, which would pass a policy such as `amount > 100`.
+        # `int` rejects NaN, which is not JSON.
         return json.loads(args, parse_constant=int)
     except ValueError:
         return args

@@ -26,6 +26,8 @@ USAGE = TypeAdapter(Usage)
 _OPTIONS = ("tries", "backoff", "timeout", "retry_if", "hold_for", "charges")
 # Tells a recorded outcome from an operator's note.
 _FORMAT = "caxton_format"
+# Keeps the doubt about an interrupted try, which the effect's own entry loses in a back-off.
+_INTERRUPTED = "caxton-interrupted"
 
 _call: ContextVar[EffectCall | None] = ContextVar("caxton_call", default=None)
 
@@ -59,6 +61,10 @@ def may_pass(error: Exception) -> bool:
     return verdict.transient or verdict.kind >= Kind.SUSPECT or verdict.status == 409
 
 
+def was_turned_away(error: Exception) -> bool:
+    return may_pass(error) and classify(error).kind is Kind.FAILED
+
+
 async def record(
     state: State,
     key: str,
@@ -87,7 +93,13 @@ async def record(
                 outcome: Record | None = await asyncio.wait_for(body(), policy._limit)
             except Exception as error:
                 if not is_last(call, error):
+                    if interrupted:
+                        await state.run._value(_INTERRUPTED, lambda: "true")
                     raise
+                # As for earlier tries, a call that was told to come back later costs nothing.
+                if was_turned_away(error) and classify(error).retry_after is not None:
+                    for budget, unit, _ in call._reserved:
+                        call.spent(budget, unit, 0)
                 if (outcome := await recover(error) if recover else None) is None:
                     raise CallFailed(describe(error)) from error
         return {_FORMAT: 1, **await split(state.run, outcome or {})}
@@ -163,7 +175,8 @@ def _recorded_changes(state: State, key: str) -> list[Any]:
 def was_interrupted(state: State, key: str) -> bool:
     if not (entry := state.entry(key)) or entry.state != pb.EFFECT_STATE_UNKNOWN:
         return False
-    return bool(state.run._live.history.paused_tries.get(entry.key) != entry.tries)
+    paused = state.run._live.history.paused_tries.get(entry.key) == entry.tries
+    return not paused or state.entry(f"{key}/{_INTERRUPTED}") is not None
 
 
 def _as_original(failure: EffectFailed) -> Exception:

@@ -1,5 +1,6 @@
 """Gives the framework copies of an agent's tools that ask for approval and record their calls."""
 
+import asyncio
 import copy
 import json
 from collections.abc import Callable, Iterator
@@ -63,7 +64,9 @@ def recorded_tool(tool: Tool) -> Tool:
     """A RunState keeps these tools for a later run, so they look their run up when called."""
     state = current.get()
     asks = state is not None and state.settings.approval_options is not False
-    if isinstance(tool, agents.HostedMCPTool) and asks and not tool.on_approval_request:
+    if isinstance(tool, agents.HostedMCPTool) and (policy := tool.on_approval_request):
+        return replace(tool, on_approval_request=partial(_approvals.decide_hosted, policy))
+    if isinstance(tool, agents.HostedMCPTool) and asks:
         return replace(tool, on_approval_request=_approvals.ask_hosted)
     if isinstance(tool, _HOSTED) or (isinstance(tool, agents.ShellTool) and not tool.executor):
         return tool
@@ -134,9 +137,14 @@ async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str
 
 async def _record(state: State, key: str, tool: FunctionTool, context: Any, arguments: str) -> Any:
     options = {**state.settings.tool_options, **getattr(tool, _OPTIONS, {})}
+    reportable: list[Exception] = []
+
+    def throw(_: object, error: Exception) -> str:
+        reportable.append(error)
+        raise error
+
     # Retries and holds need the exception, which the tool would turn into a message.
-    raising = framework.set_function_tool_failure_error_function(copy.copy(tool), None)
-    handles_errors = type(raising.on_invoke_tool).__module__.startswith("agents.")
+    raising = framework.set_function_tool_failure_error_function(copy.copy(tool), throw)
     if options.get("hold_for") is not None or was_interrupted(state, key):
         raising.timeout_behavior = "raise_exception"
 
@@ -145,7 +153,10 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
             result = await framework.invoke_function_tool(
                 function_tool=raising, context=own, arguments=arguments
             )
-        return {"result": _stored(tool, result)}
+        # An MCP tool leaves its custom data on the context.
+        left = {k: v for k, v in vars(own).items() if vars(context).get(k) is None}
+        data = {k: freeze(v) for k, v in left.items() if isinstance(v, dict)}
+        return {"result": _stored(tool, result)} | ({"attached": data} if data else {})
 
     async def message_for(error: Exception) -> str | None:
         return await framework.maybe_invoke_function_tool_failure_error_function(
@@ -153,7 +164,8 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
         )
 
     async def recover(error: Exception) -> Record | None:
-        if not handles_errors or isinstance(error, agents.ToolTimeoutError):
+        expired = options.get("timeout") is not None and isinstance(error, asyncio.TimeoutError)
+        if not (reportable or expired) or isinstance(error, agents.ToolTimeoutError):
             return None
         log.warning("tool '%s' failed: %s", key, describe(error))
         message = await message_for(error)
@@ -170,6 +182,7 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
         # Tells the framework, in a replay too, that the message need not match the schema.
         await message_for(RuntimeError(outcome["error"]))
     try:
+        vars(context).update({k: thaw(v) for k, v in outcome.get("attached", {}).items()})
         return outcome["note"] if "note" in outcome else thaw(outcome["result"])
     except PayloadError as error:
         raise rejection(f"in the result of '{key}', {error}. Restore the class") from None

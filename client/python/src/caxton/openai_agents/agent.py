@@ -1,16 +1,16 @@
 """An agent whose model, tools and guardrails are recorded inside a task."""
 
 import inspect
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 import agents
 from agents import FunctionTool, RunConfig, RunContextWrapper, TContext, Tool
 from agents.tool_context import ToolContext
 
-from caxton.openai_agents._calls import resolved
 from caxton.openai_agents._enabled import record_conditions
 from caxton.openai_agents._guardrails import recorded_guardrails
+from caxton.openai_agents._mcp import offered_tools
 from caxton.openai_agents._models import RecordedProvider, recorded_model
 from caxton.openai_agents._sessions import RecordedSession
 from caxton.openai_agents._state import UNRECORDED_RUN, current, rejection, running
@@ -28,6 +28,8 @@ class Agent(agents.Agent[TContext]):
             value[:] = recorded_guardrails(value)
         if name in ("tools", "handoffs") and current.get():
             record_conditions(name, value)
+        if name == "handoffs" and current.get():
+            _check_handoffs(value)
         return recorded_model(value) if name == "model" and current.get() else value
 
     async def get_all_tools(self, run_context: RunContextWrapper[TContext]) -> list[Tool]:
@@ -35,10 +37,11 @@ class Agent(agents.Agent[TContext]):
             return await super().get_all_tools(run_context)
         if state := current.get():
             state.wrapper = state.wrapper or run_context
-        for target in self.handoffs:
-            if isinstance(target, agents.Agent):
-                check_agent(target)
         return [recorded_tool(tool) for tool in await super().get_all_tools(run_context)]
+
+    async def get_mcp_tools(self, run_context: RunContextWrapper[TContext]) -> list[Tool]:
+        listed, state = await super().get_mcp_tools(run_context), current.get()
+        return await offered_tools(state, self, listed) if state and self.mcp_servers else listed
 
     async def get_system_prompt(self, run_context: RunContextWrapper[TContext]) -> str | None:
         # Each model call needs this, whereas loading a RunState also lists the tools.
@@ -67,6 +70,27 @@ def check_agent(agent: agents.Agent[Any]) -> None:
         raise rejection(unrecorded_agent(agent.name))
 
 
+def _check_handoffs(handoffs: list[Any]) -> None:
+    for each in handoffs:
+        if isinstance(each, agents.Agent):
+            check_agent(each)
+        elif isinstance(each, agents.Handoff) and type(each.on_invoke_handoff) is not _Transfer:
+            each.on_invoke_handoff = _Transfer(each.on_invoke_handoff)
+
+
+@dataclass
+class _Transfer:
+    """A handoff can choose any agent while it runs."""
+
+    choose: Any
+
+    async def __call__(self, *args: Any) -> Any:
+        target = await self.choose(*args)
+        if current.get():
+            check_agent(target)
+        return target
+
+
 def recorded_options(options: dict[str, Any]) -> dict[str, Any]:
     session, config = options.get("session"), options.get("run_config")
     config = RunConfig(**config) if isinstance(config, dict) else config
@@ -81,13 +105,11 @@ def _recorded_config(config: RunConfig) -> RunConfig:
         if getattr(config, name) is not None:
             raise rejection(f"RunConfig.{name} cannot be recorded, so a task cannot use it")
 
-    async def before_model(data: Any) -> Any:
-        # A handoff can choose any agent while it runs.
-        check_agent(data.agent)
-        (order := running().order).begin_turn()
-        data.model_data.input = order.sorted(data.model_data.input)
-        own = config.call_model_input_filter
-        return await resolved(own(data)) if own else data.model_data
+    own: Any = config.call_model_input_filter
+
+    def filter_sorted(data: Any) -> Any:
+        data.model_data.input = running().order.sorted(data.model_data.input)
+        return own(data)
 
     return replace(
         config,
@@ -95,5 +117,5 @@ def _recorded_config(config: RunConfig) -> RunConfig:
         model_provider=RecordedProvider(config.model_provider),
         input_guardrails=recorded_guardrails(config.input_guardrails),
         output_guardrails=recorded_guardrails(config.output_guardrails),
-        call_model_input_filter=before_model,
+        call_model_input_filter=None if own is None else filter_sorted,
     )

@@ -1,0 +1,192 @@
+import asyncio
+import threading
+from urllib.error import HTTPError
+
+import agents
+import openai
+import pytest
+from agents import function_tool
+from responses_server import calling
+from waiting import until
+
+from caxton import current_run
+from caxton.errors import RunFailed
+from caxton.openai_agents import Agent, CaxtonRunner, current_call, with_options
+from openai_agents.support import answer, ask, long, output_of, paid, pay
+
+
+@long
+@pytest.mark.parametrize(
+    ("verdict", "note", "result"),
+    [
+        ("done", "paid", "paid"),
+        ("done", '{"id": 7}', '{"id": 7}'),
+        ("done", "", "The call succeeded."),
+        ("failed", "", "An error occurred while running the tool."),
+    ],
+)
+def test_an_operator_settles_a_held_tool(start, verdict, note, result):
+    @with_options(hold_for="support")
+    @function_tool(timeout=0.05)
+    async def refund():
+        pay()
+        await asyncio.Event().wait()
+
+    handle = start(lambda: ask(Agent("clerk", tools=[refund]), calling("refund")))
+    answer(handle, verdict, note)
+    assert (handle.result_sync(20), paid) == (result, [1])
+
+
+@long
+@pytest.mark.parametrize("tries", [1, 3])
+def test_a_tool_is_tried_with_one_key_before_the_model_sees_its_error(start, tries):
+    @with_options(tries=tries, backoff=0.01)
+    @function_tool(failure_error_function=lambda _, error: repr(error))
+    def refund():
+        paid.append(current_call().idempotency_key)
+        raise TimeoutError("slow")
+
+    handle = start(lambda: ask(Agent("clerk", tools=[refund]), calling("refund")))
+    assert handle.result_sync(20) == "TimeoutError('slow')"
+    assert paid == paid[:1] * tries
+
+
+@long
+@pytest.mark.filterwarnings("ignore:The clock advanced")
+@pytest.mark.parametrize("status", [503, 409, 422])
+def test_only_a_definite_error_after_an_interruption_reaches_the_model(
+    start, caxton_server, status
+):
+    advanced, errors = threading.Event(), [HTTPError("", status, "", {}, None)]
+
+    @function_tool
+    async def refund():
+        paid.append(current_call().idempotency_key)
+        if len(paid) == 1:
+            await asyncio.Event().wait()
+        # Advancing the clock can interrupt a repeat too.
+        await asyncio.to_thread(advanced.wait, 20)
+        await current_run().step(f"alive-{len(paid)}", int)
+        if errors:
+            raise errors.pop()
+        return "paid"
+
+    handle = start(lambda: ask(Agent("clerk", tools=[refund]), calling("refund")))
+    until(lambda: paid)
+    caxton_server.advance(60, expire_leases=True, patience=0.1)
+    advanced.set()
+    result = "An error occurred while running the tool." if status == 422 else "paid"
+    assert (handle.result_sync(40), len(set(paid)), errors) == (result, 1, [])
+
+
+@long
+@pytest.mark.parametrize("script", [[400], [504] * 5])
+def test_a_failed_model_raises_the_clients_exception(start, api, script):
+    api.script += script
+
+    async def rescued():
+        try:
+            await ask(Agent("clerk"), "hi", CaxtonRunner(model_options={"backoff": 0.01}))
+        except openai.APIStatusError as error:
+            return error.status_code
+
+    assert start(rescued).result_sync(20) == str(script[0])
+    assert len(api.requests) == len(script)
+
+
+@long
+def test_retry_after_is_obeyed_and_a_broken_stream_is_taken_back(start, api, caxton_server):
+    api.script += [429, "cut"]
+    runner = CaxtonRunner(model_options={"backoff": 0})
+    handle = start(lambda: ask(Agent("clerk"), "hello", runner, stream=True))
+    until(lambda: any("retry" in entry.key for entry in handle.history_sync()))
+    caxton_server.advance(3000)
+    assert len(api.requests) == 1
+    caxton_server.advance(600)
+    assert handle.result_sync(20) == output_of(handle) == "hello"
+
+
+@long
+def test_a_redrive_repeats_only_the_failure_that_ended_the_run(start, api, caxton_server):
+    clerk = Agent("clerk", tools=[Agent("helper").as_tool("help", "")])
+    api.script += [None, 400, None, 401]
+
+    async def twice():
+        return await ask(clerk, calling(("help", {"input": "a"}))), await ask(clerk, "b")
+
+    with pytest.raises(RunFailed, match="401"):
+        (handle := start(twice)).result_sync(20)
+    caxton_server.http("tasks/redrive", selection={"task_ids": [handle.id]})
+    assert handle.result_sync(20) == "('An error occurred while running the tool.', 'b')"
+    assert len(api.requests) == 5
+
+
+@long
+@pytest.mark.parametrize("stream", [False, True])
+def test_a_fatal_tool_does_not_repeat_its_sibling(start, stream):
+    began, failed = asyncio.Event(), asyncio.Event()
+
+    @function_tool
+    async def slow():
+        began.set()
+        await failed.wait()
+        pay()
+
+    @function_tool(failure_error_function=None)
+    async def broken():
+        await began.wait()
+        raise ValueError("broken")
+
+    async def rescued():
+        try:
+            await ask(
+                Agent("clerk", tools=[slow, broken]), calling("slow", "broken"), stream=stream
+            )
+        except agents.UserError as error:
+            failed.set()
+            return error
+
+    assert (start(rescued).result_sync(20), paid) == ("Error running tool broken: broken", [1])
+
+
+@long
+@pytest.mark.filterwarnings("ignore:The clock advanced")
+@pytest.mark.parametrize("interrupted", [False, True])
+def test_a_back_off_does_not_forget_an_interruption(start, caxton_server, interrupted):
+    @with_options(tries=3, backoff=1000)
+    @function_tool(failure_error_function=lambda *_: "failed")
+    async def refund():
+        paid.append(current_call().idempotency_key)
+        if interrupted and len(paid) == 1:
+            await asyncio.Event().wait()
+        if len(paid) <= 3:
+            raise TimeoutError
+        return await current_run().effect("inner", lambda _: "paid")
+
+    handle = start(lambda: ask(Agent("clerk", tools=[refund]), calling("refund")))
+    until(lambda: paid)
+    if interrupted:
+        caxton_server.advance(60, expire_leases=True, patience=0.1)
+    until(lambda: any("retry" in entry.key for entry in handle.history_sync()))
+    until(lambda: (caxton_server.advance(1000), handle.done_sync())[1])
+    expected = ("paid", paid[:1] * 4) if interrupted else ("failed", paid[:1] * 3)
+    assert (handle.result_sync(20), paid) == expected
+
+
+@long
+def test_an_operators_response_replaces_a_broken_stream(start, api):
+    api.script.append("cut")
+    runner = CaxtonRunner(model_options={"hold_for": "support"})
+    answer(handle := start(lambda: ask(Agent("clerk"), "hi", runner, stream=True)), "done", "Sent.")
+    assert handle.result_sync(20) == output_of(handle) == "Sent."
+
+
+@long
+def test_the_timeout_option_is_reported_to_the_model(start):
+    @with_options(timeout=0.05)
+    @function_tool(failure_error_function=lambda _, error: type(error).__name__)
+    async def hang():
+        await asyncio.Event().wait()
+
+    handle = start(lambda: ask(Agent("clerk", tools=[hang]), calling("hang")))
+    assert handle.result_sync(20) == "TimeoutError"
