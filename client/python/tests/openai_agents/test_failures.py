@@ -152,7 +152,7 @@ def test_a_fatal_tool_does_not_repeat_its_sibling(start, stream):
 @long
 @pytest.mark.filterwarnings("ignore:The clock advanced")
 @pytest.mark.parametrize("interrupted", [False, True])
-def test_a_back_off_does_not_forget_an_interruption(start, caxton_server, interrupted):
+def test_a_back_off_does_not_forget_an_interruption(app, api, caxton_server, interrupted):
     @with_options(tries=3, backoff=1000)
     @function_tool(failure_error_function=lambda *_: "failed")
     async def refund():
@@ -163,12 +163,18 @@ def test_a_back_off_does_not_forget_an_interruption(start, caxton_server, interr
             raise TimeoutError
         return await current_run().effect("inner", lambda _: "paid")
 
-    handle = start(lambda: ask(Agent("clerk", tools=[refund]), calling("refund")))
-    until(lambda: paid)
+    @app.task
+    async def job(run) -> str:
+        return await ask(Agent("clerk", tools=[refund]), calling("refund"))
+
+    handle = job.submit_sync()
     if interrupted:
-        caxton_server.advance(60, expire_leases=True, patience=0.1)
-    until(lambda: any("retry" in entry.key for entry in handle.history_sync()))
-    until(lambda: (caxton_server.advance(1000), handle.done_sync())[1])
+        with app.worker(grace=0):
+            until(lambda: paid)
+    with app.worker():
+        until(lambda: any("retry" in entry.key for entry in handle.history_sync()))
+    with app.worker():
+        until(lambda: (caxton_server.advance(1000), handle.done_sync())[1])
     expected = ("paid", paid[:1] * 4) if interrupted else ("failed", paid[:1] * 3)
     assert (handle.result_sync(20), paid) == expected
 
