@@ -11,8 +11,8 @@ import httpx
 from pydantic import BaseModel, Field
 from pydantic_ai import ModelResponse, RunContext, TextPart, Tool, ToolReturn
 from pydantic_ai.models.function import FunctionModel
+from pydantic_ai_passes import answer, passes
 from test_pydantic_ai import durable, scripted
-from test_pydantic_ai_replay import answer, passes
 
 from caxton import current_run
 
@@ -90,3 +90,38 @@ def test_an_effect_in_an_output_function_runs_once(app):
         return seat
 
     assert (passes(app, lambda *_: answer(agent, output_type=reserve)), log) == ([7, 7], [7])
+
+
+@pytest.mark.parametrize("in_thread", [False, True])
+def test_the_deps_of_concurrent_runs_share_a_list(app, in_thread):
+    barrier = threading.Barrier(2, timeout=20)
+
+    def add(context: RunContext[dict]) -> None:
+        barrier.wait()
+        context.deps["ledger"].append(context.prompt)
+        barrier.wait()
+
+    async def add_async(context: RunContext[dict]) -> None:
+        await asyncio.to_thread(barrier.wait)
+        context.deps["ledger"].append(context.prompt)
+        await asyncio.to_thread(barrier.wait)
+
+    agent = durable(scripted([], ("add",)), Tool(add if in_thread else add_async, name="add"))
+
+    async def body(*_):
+        ledger = []
+        await asyncio.gather(*(agent.run(n, deps={"name": n, "ledger": ledger}) for n in "ab"))
+        return sorted(ledger)
+
+    assert passes(app, body) == [["a", "b"]] * 2
+
+
+def test_deps_that_outlive_the_handler_have_many_changes(app):
+    counts = dict.fromkeys(range(2100), 0)
+
+    async def count() -> None:
+        counts.update({key: value + 1 for key, value in counts.items()})
+
+    agent = durable(scripted([], ("count",)), count)
+    passes(app, lambda *_: agent.run("go", deps=counts))
+    assert set(counts.values()) == {1}

@@ -2,6 +2,7 @@
 
 Each agent run records digests of its input and its branch, by which a replay finds its number.
 Neither is enough alone: a prompt may contain the time, and new code may move a branch.
+If unrecorded I/O may have given a branch another item, its variables must confirm the match.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ import json
 import re
 from collections import Counter
 from collections.abc import Mapping
+from contextvars import Context
 from dataclasses import dataclass, field, is_dataclass
 from datetime import date
 from decimal import Decimal
@@ -21,6 +23,7 @@ from pathlib import PurePath
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from caxton._agent_callers import current_item
 from caxton._engine.call_sites import branch_site
 from caxton._engine.invocation import Invocation, current_invocation
 from caxton._engine.places import place
@@ -33,7 +36,12 @@ from caxton.run.run import Run
 _READABLE_MAX = 64
 _DEPTH_MAX, _ITEMS_MAX = 6, 1000
 _YIELDS = 500
+_POLLS, _POLL_SECONDS = 100, 0.05
 _SCALARS = (str, bytes, int, float, Decimal, UUID, date, Enum, PurePath)
+_CLOCK = re.compile(
+    r"(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(\.\d+)?|\d+\.\d{5,}|datetime\.datetime\([^)]*"
+)
+_BOUND = "="
 
 
 @dataclass(frozen=True)
@@ -41,6 +49,8 @@ class AgentRun:
     prefix: str
     # Release 0.2.0 began it, and recorded no start.
     legacy: bool = False
+    # The framework's own id.
+    id: str | None = None
 
     def key(self, name: str, *identity: object) -> str:
         """Calls that may overlap must differ in name or identity. Equal ones are numbered."""
@@ -74,14 +84,14 @@ async def begin_agent_run(
     In a task that the framework has started, pass the agent's `caller` and its `current_branch()`.
     """
     (live, numbering), name = _current(), _readable(name)
-    # A replay skips the tools that change a context, so only its first state counts.
-    _, first = numbering.contexts.setdefault(id(context), (context, _plain(context)))
-    digest = _digest(ascii((_plain(input), first)))
+    digest = _digest(text := ascii((_plain(input), numbering.first_state(context))))
     branch, ordered = current_branch() if branch is None else branch, live.scope().queue.reacting
+    branch, _, item = branch.partition(" ")
     members = await current_members(caller or asyncio.current_task())
     start = _Start(digest, branch, _digest(ascii(_plain(members))) if members else "")
     if options is not None:
         start = start._replace(options=_digest(ascii(_plain(options))))
+    clues = _Clues(_digest(_CLOCK.sub("", text)), item)
     with live.lock:
         runs = numbering.runs[name] = numbering.runs.get(name) or _Runs(live, name)
         doubtful = runs.is_doubtful(start)
@@ -89,22 +99,37 @@ async def begin_agent_run(
         # The branches that are ready claim their own numbers first.
         for _ in range(_YIELDS):
             await asyncio.sleep(0)
+    for _ in range(_POLLS):
+        with live.lock:
+            if not runs.may_overtake(start, clues):
+                break
+        # A timer in the handler's context would be recorded.
+        due = asyncio.Event()
+        Context().run(asyncio.get_running_loop().call_later, _POLL_SECONDS, due.set)
+        await due.wait()
     with live.lock:
-        number = runs.claim(live, start, ordered)
+        number = runs.claim(live, start, clues, ordered)
     run = Run(live, live.grant)
     if number is None:
         await run._value(runs.order_key, lambda: "true")
         raise live.fail(RetryAfter(0, f"the prompts of agent '{name}' have changed", charged=False))
     if number > runs.legacy:
-        await run._value(f"{runs.stem}{number}/run", lambda: json.dumps(start))
+        await run._value(f"{runs.stem}{number}/run", lambda: json.dumps([*start, *clues]))
     return AgentRun(f"{name}.{number}", number <= runs.legacy)
 
 
 def current_branch() -> str:
-    """Is empty in a handler's or step's own task, and in a graph, whose tasks vary on a resume."""
-    live, _ = _current()
+    """Identifies the caller's branch, followed by the item that it works on."""
+    live, numbering = _current()
+    # The tasks of a graph vary on a resume.
     is_branch = branch_site.get() and live.key_space() is live.scope()
-    return _digest(place.get().after) if is_branch else ""
+    branch = _digest(place.get().after) if is_branch else ""
+    if not (item := current_item(bool(is_branch))):
+        return branch
+    values, bound = item
+    states = map(numbering.first_state if bound else _plain, values)
+    texts = {_CLOCK.sub("", ascii(each)) for each in states} - {"None"}
+    return f"{branch} {_BOUND * bound}{_digest(ascii(sorted(texts)))}"
 
 
 def numbered(name: str) -> str:
@@ -120,6 +145,14 @@ class _Start(NamedTuple):
     # The members that enclosing loops over sets have reached.
     members: str
     options: str = ""
+
+
+class _Clues(NamedTuple):
+    """Digests that leave out the time."""
+
+    input: str = ""
+    # It is empty in sequential code, and begins with _BOUND in a branch that has only one item.
+    item: str = ""
 
 
 class _Runs:
@@ -138,14 +171,22 @@ class _Runs:
         # The recorded starts and inputs whose numbers went to runs that differ from them.
         self._lent: set[_Start | str] = set()
         self._claimed: dict[_Start, int] = {}
-        starts, used = {}, set()
+        self._clues: dict[int, _Clues] = {}
+        self._raced = False
+        # The inputs that have identified a run although its item differed.
+        self._trusted: set[tuple[str, str]] = set()
+        starts: dict[int, _Start] = {}
+        self._starts, used = starts, set()
         pattern = re.compile(re.escape(prefix + self.stem) + r"(\d+)/(run$)?")
         for match in filter(None, map(pattern.match, entries)):
             used.add(number := int(match[1]))
             if match[2] and (entry := entries[match.string]).result:
-                starts[number] = _Start(*json.loads(entry.result))
+                fields = json.loads(entry.result)
+                starts[number], self._clues[number] = _Start(*fields[:4]), _Clues(*fields[4:])
                 if entry.origin.lag_millis:
                     self._lagged.add(number)
+                    # The first operations of a step always lag.
+                    self._raced |= not entry.origin.scope_length or entry.origin.turn > 1
         # A run that failed before its first call leaves a gap, and long keys are only digests.
         self.legacy = number = 0
         while (number := number + 1) <= self.legacy + 32 and number not in starts:
@@ -161,7 +202,15 @@ class _Runs:
         inputs = {each.input for each in self._unclaimed.values() if each}
         return bool(inputs) and start.input not in inputs
 
-    def claim(self, live: Invocation, start: _Start, ordered: bool) -> int | None:
+    def may_overtake(self, start: _Start, clues: _Clues) -> bool:
+        """Whether all runs have one input, and the missing ones belong to other items."""
+        if not (self._raced and start.branch and clues.item):
+            return False
+        items = {each.item for n, each in self._clues.items() if n in self._unclaimed}
+        uniform = all(each.input == clues.input for each in self._clues.values())
+        return uniform and any(items) and clues.item not in items
+
+    def claim(self, live: Invocation, start: _Start, clues: _Clues, ordered: bool) -> int | None:
         """Returns None if an earlier run took its number, as when prompts contain today's date."""
         by_order = live.key_space().prefix + self.order_key in live.history.entries
         # Options that no recorded run had, as after a change of model, say nothing.
@@ -185,16 +234,21 @@ class _Runs:
             return int(ordered and number not in self._lagged)
 
         number = max(self._unclaimed, key=likeness, default=0)
+        self._raced |= not ordered and not live.scope().owner
+        if self._raced and clues.item:
+            if {(start.input, start.options), (clues.input, start.options)} & self._trusted:
+                raise self._rejection(live)
+            if number in self._clues and self._clues[number].item:
+                found = self._confirmed(live, start, clues, number if likeness(number) else 0)
+                if found:
+                    del self._unclaimed[found]
+                    return found
         skipped = number and likeness(number) == 3 and number < self._claimed.get(start, 0)
         taken = start in self._lent and self._unclaimed.get(number) != start
         if not by_order and (skipped or taken):
             return None
         if self._unclaimed.get(number) != start and self._lent & {start, start.input}:
-            problem = (
-                f"a replay started the runs of agent '{self._name}' in another order, and cannot "
-                "tell them apart. Give each run its own step, as in run.step(item.id, ask, item)"
-            )
-            raise live.fail(FinalFailure(problem))
+            raise self._rejection(live)
         if not number or not likeness(number):
             self._last += 1
             return self._last
@@ -202,6 +256,37 @@ class _Runs:
         if (recorded := self._unclaimed.pop(number)) and recorded != start and not repeated:
             self._lent.add(recorded if recorded.input == start.input else recorded.input)
         return number
+
+    def _confirmed(self, live: Invocation, start: _Start, clues: _Clues, guess: int) -> int:
+        """Returns the number of a run whose place proves nothing, or 0 if it is new."""
+        starts, bound = self._starts, clues.item.startswith(_BOUND)
+        peers = [n for n in starts if starts[n].options == start.options] or [*starts]
+        equal = [n for n in peers if starts[n].input == start.input]
+        alike = [n for n in peers if self._clues[n].input == clues.input]
+        same = [n for n in starts if n in self._unclaimed and self._clues[n].item == clues.item]
+        placed = guess in same and starts[guess].branch == start.branch
+        if placed and guess in alike:
+            return guess
+        if both := [n for n in equal or alike if n in same and (guess or bound)]:
+            return both[0]
+        if bound and not guess:
+            return 0
+        if len(only := equal or alike) == 1 and only[0] in self._unclaimed:
+            self._trusted.add((start.input if equal else clues.input, start.options))
+            return only[0]
+        if placed and bound:
+            return guess
+        if guess or any(n in self._unclaimed for n in alike):
+            raise self._rejection(live)
+        return 0
+
+    def _rejection(self, live: Invocation) -> BaseException:
+        problem = (
+            f"a replay may have started the runs of agent '{self._name}' in another order, and "
+            "cannot tell them apart. Put the I/O that precedes them in steps, or give each run "
+            "its own step, as in run.step(item.id, ask, item)"
+        )
+        return live.fail(FinalFailure(problem))
 
 
 @dataclass
@@ -211,6 +296,10 @@ class _Numbering:
     counts: Counter[str] = field(default_factory=Counter)
     runs: dict[str, _Runs] = field(default_factory=dict)
     contexts: dict[int, tuple[object, object]] = field(default_factory=dict)
+
+    def first_state(self, value: object) -> object:
+        """The later states of a shared object depend on how far the other runs are."""
+        return self.contexts.setdefault(id(value), (value, _plain(value)))[1]
 
 
 def _current() -> tuple[Invocation, _Numbering]:

@@ -27,15 +27,22 @@ _logs: WeakKeyDictionary[object, dict[int, ContextLog]] = WeakKeyDictionary()
 # A tool that runs an agent also owns the changes of that agent's tools.
 _owners: ContextVar[tuple[tuple[ContextLog, list[Change]], ...]] = ContextVar("owners", default=())
 # The objects that recent changes went to. One that outlives a handler has the change already.
-_targets: OrderedDict[tuple[object, ...], tuple[object, dict[str, Any]]] = OrderedDict()
-_TARGETS_MAX = 2_000
+_applied: OrderedDict[int, tuple[object, OrderedDict[tuple[object, ...], None]]] = OrderedDict()
+# The objects that recent changes brought.
+_brought: OrderedDict[tuple[object, ...], dict[str, Any]] = OrderedDict()
+_TARGETS_MAX, _CHANGES_MAX = 2_000, 100_000
 
 
 class ContextLog:
     def __init__(self, context: object, run: Run) -> None:
         self.threads = ThreadChanges()
         self._run_id = run._live.history.run_id
-        self._context, self._fence, self._numbers = context, run.fence, count()
+        self._context, self._fence = context, run.fence
+        # The other contexts of this pass may contain the same objects.
+        self._peers = _logs.setdefault(run._live, {})
+        self._numbers: Iterator[int] = next(
+            (each._numbers for each in [*self._peers.values()]), count()
+        )
         self._look()
         self._base = Objects(self._seen, self._objects)
         # What has happened since the base, which may arrive out of order in a replay.
@@ -50,6 +57,9 @@ class ContextLog:
     def of(run: Run, context: object) -> ContextLog:
         logs = _logs.setdefault(run._live, {})
         return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run))
+
+    def overlaps(self, other: ContextLog) -> bool:
+        return not self._ids.isdisjoint(other._ids)
 
     @contextmanager
     def call(self, recorded: list[Any]) -> Iterator[list[Change]]:
@@ -88,7 +98,7 @@ class ContextLog:
         changes = [
             self._detached(each)
             for each in changes
-            if self._earlier(each)[0] is not self._target(each)
+            if self._id(each) not in _applied.get(id(self._target(each)), (None, ()))[1]
         ]
         if not changes:
             return
@@ -106,6 +116,13 @@ class ContextLog:
         self._look()
         for change in changes:
             self._remember(change)
+        self._tell_peers()
+
+    def _tell_peers(self) -> None:
+        """Keeps their calls from recording the same changes, unless they enclose this call."""
+        for peer in [*self._peers.values()]:
+            if peer is not self and peer._open and self.overlaps(peer):
+                peer._compare(bool(peer._callers()), self._ids)
 
     @types.coroutine
     def _stepped(self, steps: Generator[Any, Any, Any]) -> Generator[Any, Any, Any]:
@@ -126,8 +143,9 @@ class ContextLog:
     def _look(self) -> None:
         self._seen: Any = freeze(self._context)
         self._objects: dict[Path, Any] = dict(_changes.containers(self._context, self._seen))
+        self._ids: frozenset[int] = frozenset(map(id, self._objects.values()))
 
-    def _compare(self, own: bool) -> None:
+    def _compare(self, own: bool, foreign: frozenset[int] = frozenset()) -> None:
         before, objects = self._seen, self._objects
         self._look()
         differences = _changes.differences(before, self._seen, [])
@@ -146,21 +164,27 @@ class ContextLog:
             elif objects.get(place) is not value:
                 replaced.append(Change(self._now(), own, [*place], "replace", None, [[[], name]]))
         for change in (*found.values(), *replaced):
-            self._add(change, self._callers() if own else list(self._open.values()))
+            changed = self._target(change), self._objects.get(tuple(change.path))
+            beside = [*self._open.values()] if foreign.isdisjoint(map(id, changed)) else []
+            self._add(change, self._callers() if own else beside)
             self._remember(change)
+        if found and self._open and not foreign:
+            self._tell_peers()
 
     def _remember(self, change: Change) -> None:
         named = {name: self._base.named.get(name) for _, name in change.names}
-        _targets[self._id(change)] = self._target(change), self._earlier(change)[1] | named
-        if len(_targets) > _TARGETS_MAX:
-            _targets.popitem(last=False)
-
-    def _earlier(self, change: Change) -> tuple[object, dict[str, Any]]:
-        return _targets.get(self._id(change), (self, {}))
+        key, target = self._id(change), self._target(change)
+        _brought[key] = _brought.get(key, {}) | named
+        _, keys = _applied.setdefault(id(target), (target, OrderedDict()))
+        _applied.move_to_end(id(target))
+        keys[key] = None
+        for table in (_brought, _applied, keys):
+            if len(table) > (_CHANGES_MAX if table is keys else _TARGETS_MAX):
+                table.popitem(last=False)
 
     def _detached(self, change: Change) -> Change:
         """Copies the objects that outlive a handler, which must not return to an older state."""
-        earlier, named = self._earlier(change)[1], self._base.named
+        earlier, named = _brought.get(self._id(change), {}), self._base.named
         shared = {name for name, each in earlier.items() if named.get(name, self) is each}
         names = [[path, f"+{name}" if name in shared else name] for path, name in change.names]
         return change._replace(names=names)

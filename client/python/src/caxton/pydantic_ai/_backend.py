@@ -9,7 +9,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from typing import Any, Literal, cast
 
-from pydantic_ai import ModelResponse, RunUsage, TextPart, ToolsetTool
+from pydantic_ai import ModelResponse, RunContext, RunUsage, TextPart, ToolsetTool
 from pydantic_ai.durable_exec import (
     JSON_CODEC,
     BoundDurableOperation,
@@ -35,7 +35,7 @@ from caxton.pydantic_ai._errors import AgentEffect, as_original
 from caxton.pydantic_ai._metering import Metering
 from caxton.pydantic_ai._usage import ToolUsage
 from caxton.run.options import EffectOptions, tries_for
-from caxton.run.run import current_run
+from caxton.run.run import Run, current_run
 
 Options = Mapping[str, Any]
 
@@ -103,10 +103,36 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         is_tool = isinstance(operation_id, ToolsetCallToolId)
         is_model = isinstance(operation_id, ModelRequestId | ModelCompactMessagesId)
         reserved = self._metering.reservations(context) if is_model and context else ()
-        usage = ToolUsage(context.usage if is_tool and context else RunUsage())
         key = _keys.call_key(operation_id, name, params, context)
-        deps = ToolDeps(run, key, context.deps if is_tool and context else None)
         in_thread = not getattr(getattr(params, "tool", None), "is_async", True)
+
+        async def metered() -> object:
+            payload = await body()
+            if reserved:
+                self._metering.report(current_call(), reserved, codec.load(payload))
+            return payload
+
+        config = {**config, "charges": [*reserved, *config.get("charges", ())]}
+        model = operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
+        _keys.agent_run.get().keep_handled_failure(key)
+        tool = context if is_tool else None
+        return await self.record(run, key, metered, config, tool, in_thread, is_model, model)
+
+    async def record(
+        self,
+        run: Run,
+        key: str,
+        body: Callable[[], Awaitable[object]],
+        config: Options,
+        tool: RunContext[Any] | None,
+        in_thread: bool = False,
+        is_model: bool = False,
+        model: str | None = None,
+    ) -> Any:
+        """Runs `body` as an effect, with its changes to the usage and deps of a `tool`."""
+        is_tool = tool is not None
+        usage = ToolUsage(tool.usage if tool else RunUsage())
+        deps = ToolDeps(run, key, tool.deps if tool else None)
 
         async def call_once(call: EffectCall) -> object:
             token = _call.set(call)
@@ -115,14 +141,11 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
                     payload = await deps.watch(body(), in_thread)
             finally:
                 _call.reset(token)
-            if reserved:
-                self._metering.report(call, reserved, codec.load(payload))
             return await split(run, deps.added_to(usage.added_to(payload)))
 
-        _keys.agent_run.get().keep_handled_failure(key)
         live, tries = run._live, tries_for(call_once, (), config, EffectOptions)
         operation = run._begin(key, pb.ENTRY_KIND_EFFECT, call_once)
-        charges, hold_for = [*reserved, *config.get("charges", ())], config.get("hold_for")
+        charges, hold_for = config.get("charges", ()), config.get("hold_for")
         effect = AgentEffect(live, operation, tries, Any, charges, None, hold_for, False)
         effect.is_tool, effect.usage, effect.deps = is_tool, usage, deps
         with deps.call():
@@ -132,9 +155,6 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
                 with suppress(ValueError):  # Not every failure has a record.
                     record = json.loads(live.history.entries[operation.key].result)
                     deps.restore(usage.restore(record))
-                model = (
-                    operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
-                )
                 raise as_original(failure, model) from failure.__cause__
             settled = live.history.entries[operation.key].settled
             if settled.startswith("done") and settled != "done, says the kept result":

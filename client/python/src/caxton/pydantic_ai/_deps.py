@@ -21,7 +21,7 @@ _open: set[ToolDeps] = set()
 
 class ToolDeps:
     def __init__(self, run: Run, key: str, deps: object) -> None:
-        self._run, self._key, self._deps = run, run._live.key_space().prefix + key, deps
+        self._run, self._key = run, run._live.key_space().prefix + key
         self._log = None if deps is None else ContextLog.of(run, deps)
         self._changes: list[Change] = []
         # Another task uses the same object meanwhile, and records its own changes.
@@ -37,7 +37,11 @@ class ToolDeps:
             if not (entry := self._run._live.history.entries[self._key]).failure:
                 recorded = json.loads(entry.result)[_FIELD]["context"]
         for other in _open.copy():
-            if other._deps is self._deps and other._log is not self._log:
+            if (
+                other._run._live is not self._run._live
+                and other._log
+                and other._log.overlaps(self._log)
+            ):
                 self._shared = other._shared = True
         _open.add(self)
         try:
