@@ -28,7 +28,7 @@ def server():
 
 def responses_model(server):
     client = AsyncOpenAI(base_url=server.url, api_key="test", max_retries=0)
-    return OpenAIResponsesModel("gpt-5", provider=OpenAIProvider(openai_client=client))
+    return OpenAIResponsesModel("gpt-5-scripted", provider=OpenAIProvider(openai_client=client))
 
 
 def test_a_chat_sends_the_same_requests(app, server):
