@@ -98,19 +98,19 @@ def test_the_deps_of_concurrent_runs_share_a_list(app, in_thread):
 
     def add(context: RunContext[dict]) -> None:
         barrier.wait()
-        context.deps["ledger"].append(context.prompt)
+        context.deps[context.prompt].append(context.prompt)
         barrier.wait()
 
     async def add_async(context: RunContext[dict]) -> None:
         await asyncio.to_thread(barrier.wait)
-        context.deps["ledger"].append(context.prompt)
+        context.deps[context.prompt].append(context.prompt)
         await asyncio.to_thread(barrier.wait)
 
     agent = durable(scripted([], ("add",)), Tool(add if in_thread else add_async, name="add"))
 
     async def body(*_):
         ledger = []
-        await asyncio.gather(*(agent.run(n, deps={"name": n, "ledger": ledger}) for n in "ab"))
+        await asyncio.gather(*(agent.run(n, deps={n: ledger}) for n in "ab"))
         return sorted(ledger)
 
     assert passes(app, body) == [["a", "b"]] * 2
