@@ -4,6 +4,7 @@ import asyncio
 import threading
 
 import pytest
+from waiting import until
 
 pytest.importorskip("pydantic_ai")
 
@@ -125,3 +126,35 @@ def test_deps_that_outlive_the_handler_have_many_changes(app):
     agent = durable(scripted([], ("count",)), count)
     passes(app, lambda *_: agent.run("go", deps=counts))
     assert set(counts.values()) == {1}
+
+
+def test_a_repeated_tool_changes_a_list_that_another_run_shares(app):
+    started, added = asyncio.Event(), asyncio.Event()
+
+    async def add(context: RunContext[dict]) -> None:
+        context.deps["ledger"].append(context.prompt)
+        (started if context.prompt == "a" else added).set()
+        await added.wait()
+
+    async def slow(context: RunContext[dict]) -> None:
+        await started.wait()
+        await add(context)
+        await current_run().signal("go")
+
+    first = durable(scripted([], ("add",)), add, name="first")
+    second = durable(scripted([], ("slow",)), slow, name="second")
+
+    @app.task
+    async def both(run) -> list[str]:
+        ledger = []
+        await asyncio.gather(
+            first.run("a", deps={"ledger": ledger}), second.run("b", deps={"ledger": ledger})
+        )
+        return ledger
+
+    with app.worker():
+        handle = both.submit_sync()
+        until(lambda: any(e.key == "first.1/model.2" and e.result for e in handle.history_sync()))
+    with app.worker():
+        handle.signal_sync("go", 1)
+        assert handle.result_sync(30) == ["a", "b"]
