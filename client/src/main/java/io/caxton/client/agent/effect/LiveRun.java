@@ -12,6 +12,7 @@ import io.caxton.v1.EntryKind;
 import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
+import io.caxton.v1.RecordedEffect;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.Spending;
 import io.caxton.v1.TaskOutcome;
@@ -187,6 +188,37 @@ public final class LiveRun implements Run {
   /** Identifies the try that this thread is in, for adapters that number their calls. */
   public Object scopeIdentity() {
     return live.keySpace();
+  }
+
+  /** Lets a framework's thread work for a {@link #scopeIdentity}, unless it is in its own try. */
+  public <T> T within(Object identity, Supplier<T> work) {
+    Scope scope = (Scope) identity;
+    if (scope.isRoot() || !scope.live.equals(live) || !live.keySpace().isRoot()) {
+      return work.get();
+    }
+    ThreadScope before = ThreadScope.current();
+    new ThreadScope(scope, true, false).bind();
+    try {
+      return work.get();
+    } finally {
+      before.bind();
+      before.seen();
+    }
+  }
+
+  /** Reads an effect's result without using its key. The bytes are empty unless it succeeded. */
+  public Optional<ByteString> peek(String key) {
+    live.load();
+    Optional<RecordedEffect> entry;
+    synchronized (live.lock) {
+      entry = live.history.find(live.keySpace().prefix + Keys.escape(key));
+    }
+    try {
+      return entry.map(
+          own -> History.isDone(own) ? references().load(own.getResult()) : ByteString.EMPTY);
+    } catch (RuntimeException unreadable) {
+      throw fail(unreadable);
+    }
   }
 
   /** Ends the attempt with this exception, even if the handler catches it. */
