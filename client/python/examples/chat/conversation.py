@@ -18,6 +18,7 @@ from caxton import (
 )
 
 from .agent import app, chat_reply
+from .refunds import refunds_of
 from .turns import Turn, turn_key
 
 POLL_SECONDS = 0.3
@@ -79,7 +80,8 @@ async def watch(chat: str, send: Send) -> None:
                 await follow(chat_reply.handle(key), send)
             # This write succeeds only if the run has ended without saving its reply.
             with suppress(RevisionMismatch):
-                failed = replace(turn, reply="This reply could not be finished.")
+                notes = ["This reply could not be finished.", *await refunds_of(app.client, turn)]
+                failed = replace(turn, reply=" ".join(notes))
                 await documents.put(key, failed, if_revision=stored.revision)
             turn = (await documents.get(key) or stored).decode(Turn)
         await send("output", {"text": turn.reply, "replaces": True})
