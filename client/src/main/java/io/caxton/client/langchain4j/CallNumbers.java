@@ -4,6 +4,7 @@ import com.google.common.collect.MapMaker;
 import dev.langchain4j.agent.tool.ToolExecutionRequest;
 import dev.langchain4j.agent.tool.ToolSpecification;
 import dev.langchain4j.data.message.AiMessage;
+import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.LiveRun;
@@ -14,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Numbers calls so that a replay gives each the same key. Calls inside an effect are counted
@@ -29,7 +32,8 @@ final class CallNumbers {
       int count,
       long threadId,
       WeakReference<Object> scope,
-      Optional<CallOrigin> origin) {}
+      Optional<CallOrigin> origin,
+      AtomicBoolean used) {}
 
   /** Keyed by identity. The request is all that LangChain4j passes from a model to a tool. */
   private static final Map<ToolExecutionRequest, Place> PLACES =
@@ -37,6 +41,9 @@ final class CallNumbers {
 
   /** The id of the thread that created each recorded tool, also keyed by identity. */
   private static final Map<ToolSpecification, Long> CREATORS = new MapMaker().weakKeys().makeMap();
+
+  private static final ThreadLocal<WeakReference<ToolExecutionRequest>> LAST_TOOL =
+      ThreadLocal.withInitial(() -> new WeakReference<>(null));
 
   private final Run run;
   private final long creator = Thread.currentThread().threadId();
@@ -80,7 +87,8 @@ final class CallNumbers {
               Collections.frequency(names, copy.name()),
               Thread.currentThread().threadId(),
               new WeakReference<>(scope()),
-              origin));
+              origin,
+              new AtomicBoolean()));
       copies.add(copy);
     }
     return message.toBuilder().toolExecutionRequests(copies).build();
@@ -90,16 +98,48 @@ final class CallNumbers {
     return reserve(name, 1);
   }
 
+  /**
+   * Runs work in the step or tool in which the model made the request, so that its keys do not
+   * depend on the thread that an executor chooses. An older client's response keeps its keys.
+   */
+  <T> T inScopeOf(ToolExecutionRequest request, boolean byAiService, Supplier<T> work) {
+    Place place = PLACES.get(request);
+    if (place == null
+        || place.origin().isEmpty()
+        || (!byAiService && place.threadId() == Thread.currentThread().threadId())
+        || !(run instanceof LiveRun live)) {
+      return work.get();
+    }
+    Object scope = place.scope().get();
+    try {
+      return scope == null ? work.get() : live.within(scope, work);
+    } finally {
+      LAST_TOOL.set(new WeakReference<>(request));
+    }
+  }
+
+  /** The same for an asynchronous service, which continues on the thread of its last tool. */
+  <T> T continuing(ChatRequest request, Supplier<T> work) {
+    // A chat memory may return copies of the tool requests, which have no place.
+    ToolExecutionRequest last = LAST_TOOL.get().get();
+    return request.messages().reversed().stream()
+        .dropWhile(ToolExecutionResultMessage.class::isInstance)
+        .limit(1)
+        .filter(AiMessage.class::isInstance)
+        .flatMap(message -> ((AiMessage) message).toolExecutionRequests().stream())
+        .map(tool -> !PLACES.containsKey(tool) && tool.equals(last) ? last : tool)
+        .filter(PLACES::containsKey)
+        .findFirst()
+        .map(tool -> inScopeOf(tool, true, work))
+        .orElseGet(work);
+  }
+
   synchronized String next(ToolExecutionRequest request, boolean byAiService) {
-    // A program that runs tools itself may skip requests or wrap them in effects. It does so on
-    // the thread that asked the model, where the order of the calls is already deterministic.
-    Place place = PLACES.remove(request);
-    if (place == null || (place.threadId() == Thread.currentThread().threadId() && !byAiService)) {
+    Place place = PLACES.get(request);
+    if (place == null || place.used().getAndSet(true) || (!byAiService && isInOrder(place))) {
       return String.valueOf(next(request.name()));
     }
-    // The concurrent tools of a sub-agent run outside the key space of the enclosing tool.
-    Optional<CallOrigin> origin =
-        place.origin().filter(call -> call.sharedTools() || !place.scope().refersTo(scope()));
+    Optional<CallOrigin> origin = place.origin().filter(CallOrigin::sharedTools);
     if (origin.isPresent()) {
       return origin.get().id() + '-' + (place.index() + 1);
     }
@@ -107,6 +147,16 @@ final class CallNumbers {
         firstNumbers.computeIfAbsent(
             List.of(scope(), place.response()), unseen -> reserve(request.name(), place.count()));
     return String.valueOf(first + place.index());
+  }
+
+  /**
+   * A program that runs tools itself may wrap them in effects, which count their own calls. Older
+   * clients counted in this way on the thread that asked the model.
+   */
+  private boolean isInOrder(Place place) {
+    return place.origin().isPresent()
+        ? !place.scope().refersTo(scope())
+        : place.threadId() == Thread.currentThread().threadId();
   }
 
   private int reserve(String name, int count) {

@@ -5,7 +5,10 @@ package io.caxton.client.langchain4j;
  *
  * @param id identifies the call within its run
  * @param request the digest of the request's messages
- * @param sharedModel whether several threads had started conversations with the model
+ * @param wording the digest without digits, which is the same at another time
+ * @param twin whether a concurrent thread had sent an equal request
+ * @param sharedModel whether concurrent threads had started conversations with the model
  * @param sharedTools whether another thread had created the request's tools
  */
-record CallOrigin(String id, String request, boolean sharedModel, boolean sharedTools) {}
+record CallOrigin(
+    String id, String request, String wording, boolean twin, boolean sharedModel, boolean sharedTools) {}

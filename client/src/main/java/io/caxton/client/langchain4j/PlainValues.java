@@ -8,6 +8,7 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -61,6 +62,14 @@ final class PlainValues {
       return "";
     }
     return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
+
+  /** Returns nothing if the decoded value would differ. Exceptions have no equality to check. */
+  static Optional<String> encodeWhole(Object value) {
+    String text = encode(value);
+    return decode(text)
+        .filter(copy -> copy instanceof Throwable || Objects.deepEquals(copy, value))
+        .map(copy -> text);
   }
 
   /** Returns nothing if the value was not written or its class has changed incompatibly. */

@@ -8,8 +8,10 @@ import dev.langchain4j.internal.CurrentInvocation;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.AdapterCall;
+import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.failure.Classifier;
 import io.caxton.client.agent.failure.Kind;
 import java.util.List;
@@ -106,6 +108,12 @@ abstract class RecordedCall<T> implements AdapterCall {
   @Override
   public boolean resultCaused(List<Throwable> failure) {
     return false;
+  }
+
+  /** Ends the run even if a framework or the handler catches the returned exception. */
+  static RuntimeException reject(Run run, String problem) {
+    FinalFailure failure = new FinalFailure(problem);
+    return run instanceof LiveRun live ? live.fail(failure) : failure;
   }
 
   static RuntimeException original(EffectFailed failed) {

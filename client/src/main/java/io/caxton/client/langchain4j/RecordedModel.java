@@ -92,20 +92,23 @@ public final class RecordedModel implements ChatModel {
   @Override
   public CompletableFuture<ChatResponse> chatAsync(
       ChatRequest request, ChatRequestOptions options) {
-    return RecordedCall.completed(
-        () -> respond(request, () -> RecordedCall.await(model.chatAsync(request, options))));
+    Supplier<ChatResponse> work =
+        () -> respond(request, () -> RecordedCall.await(model.chatAsync(request, options)));
+    return RecordedCall.completed(() -> numbers.continuing(request, work));
   }
 
   ChatResponse respond(ChatRequest request, Supplier<ChatResponse> ask) {
     SwapGuard guard = guards.computeIfAbsent(numbers.scope(), unseen -> new SwapGuard(run, name));
-    ModelCall call = new ModelCall(ask, guard, request);
+    SwapGuard.Call sent = guard.begin(numbers.next(name), request, numbers.isOnOtherThread());
+    ModelCall call = new ModelCall(() -> RetryAfterHttpClient.reporting(ask), guard, sent, request);
     ChatResponse response;
     try {
-      response = call.perform(run, name + '/' + numbers.next(name), policy);
+      response = call.perform(run, name + '/' + sent.number, policy);
     } catch (EffectFailed failed) {
       throw originalExceptions ? RecordedCall.original(failed) : failed;
+    } finally {
+      sent.end();
     }
-    call.origin.ifPresent(origin -> guard.check(call.digest, origin, numbers.isOnOtherThread()));
     response
         .aiMessage()
         .toolExecutionRequests()
@@ -121,17 +124,17 @@ public final class RecordedModel implements ChatModel {
   private final class ModelCall extends RecordedCall<ChatResponse> {
     final Set<String> unknownTools = ConcurrentHashMap.newKeySet();
     final SwapGuard guard;
-    final String digest;
+    final SwapGuard.Call sent;
     final boolean sharedTools;
     volatile boolean unusable;
 
     /** Stays empty if an older client recorded the response. */
     volatile Optional<CallOrigin> origin = Optional.empty();
 
-    ModelCall(Supplier<ChatResponse> ask, SwapGuard guard, ChatRequest request) {
+    ModelCall(Supplier<ChatResponse> ask, SwapGuard guard, SwapGuard.Call sent, ChatRequest request) {
       super(ask);
       this.guard = guard;
-      digest = guard.begin(request);
+      this.sent = sent;
       sharedTools = CallNumbers.hasSharedTools(request);
     }
 
@@ -139,7 +142,8 @@ public final class RecordedModel implements ChatModel {
     String encode(ChatResponse response, EffectCall.Try effect) {
       charge(response, effect);
       String id = Hashing.sha256().hashUnencodedChars(effect.idempotencyKey()).toString();
-      CallOrigin own = new CallOrigin(id.substring(0, 12), digest, guard.isShared(), sharedTools);
+      CallOrigin own =
+          new CallOrigin(id.substring(0, 12), sent.request, sent.wording, sent.twin, guard.isShared(), sharedTools);
       origin = Optional.of(own);
       return ResponseCodec.encode(response, own);
     }

@@ -14,6 +14,7 @@ import dev.langchain4j.service.tool.DefaultToolExecutor;
 import dev.langchain4j.service.tool.ToolExecutionResult;
 import dev.langchain4j.service.tool.ToolExecutor;
 import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.Run;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -32,15 +33,20 @@ import java.util.function.Supplier;
 final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   private static final String MARKER = "caxton-tool-result-1:";
 
+  /** Stands for a parameter that cannot be restored. An older client's record only warns. */
+  private static final String LOST = "!";
+
   private record Stored(String message, Map<String, String> parameters, List<String> removed) {}
 
+  private final Run run;
   private final Optional<Type> returnType;
   private final Map<String, Object> parameters;
   private final Map<String, Object> parametersBefore;
 
   RecordedToolCall(
-      ToolExecutor tool, InvocationContext context, Supplier<ToolExecutionResult> work) {
+      Run run, ToolExecutor tool, InvocationContext context, Supplier<ToolExecutionResult> work) {
     super(work);
+    this.run = run;
     returnType =
         tool instanceof DefaultToolExecutor method
             ? Optional.of(valueType(method.originalMethod()))
@@ -66,7 +72,7 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
     parameters.forEach(
         (name, value) -> {
           if (!value.equals(parametersBefore.get(name))) {
-            changed.put(name, PlainValues.encode(value));
+            changed.put(name, PlainValues.encodeWhole(value).orElse(LOST));
           }
         });
     List<String> removed =
@@ -100,27 +106,28 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
     }
     Stored stored = Json.fromJson(text.substring(MARKER.length()), Stored.class);
     stored.removed().forEach(parameters::remove);
-    stored
-        .parameters()
-        .forEach(
-            (name, value) ->
-                PlainValues.decode(value)
-                    .ifPresentOrElse(
-                        decoded -> parameters.put(name, decoded),
-                        () ->
-                            System.getLogger(RecordedTools.class.getName())
-                                .log(
-                                    System.Logger.Level.WARNING,
-                                    "Invocation parameter '"
-                                        + name
-                                        + "' cannot be restored in a replay. Use a string, number,"
-                                        + " enum or collection of these.")));
+    stored.parameters().forEach(this::restore);
     ToolExecutionResultMessage message =
         (ToolExecutionResultMessage) ChatMessageDeserializer.messageFromJson(stored.message());
     return result(message.contents())
         .isError(Boolean.TRUE.equals(message.isError()))
         .attributes(message.attributes())
         .build();
+  }
+
+  private void restore(String name, String value) {
+    String problem =
+        "invocation parameter '%s' cannot be restored in a replay. Use a string, number, enum or collection of these"
+            .formatted(name);
+    if (value.equals(LOST)) {
+      throw reject(run, problem);
+    }
+    PlainValues.decode(value)
+        .ifPresentOrElse(
+            decoded -> parameters.put(name, decoded),
+            () ->
+                System.getLogger(RecordedTools.class.getName())
+                    .log(System.Logger.Level.WARNING, problem));
   }
 
   private ToolExecutionResult.Builder result(List<Content> contents) {

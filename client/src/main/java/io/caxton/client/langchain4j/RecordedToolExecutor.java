@@ -44,10 +44,14 @@ record RecordedToolExecutor(
         NOT_IN_KEYS
             .matcher(request.name())
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
-    String number = numbers.next(request, context != null && context.interfaceName() != null);
+    boolean byAiService = context != null && context.interfaceName() != null;
+    RecordedToolCall call = new RecordedToolCall(run, tool, context, work);
+    String prefix = key + '/' + name + '/';
     try {
-      return new RecordedToolCall(tool, context, work)
-          .perform(run, key + '/' + name + '/' + number, policy);
+      return numbers.inScopeOf(
+          request,
+          byAiService,
+          () -> call.perform(run, prefix + numbers.next(request, byAiService), policy));
     } catch (EffectFailed failed) {
       throw RecordedCall.original(failed);
     }

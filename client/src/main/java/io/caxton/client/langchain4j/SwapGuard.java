@@ -3,6 +3,7 @@ package io.caxton.client.langchain4j;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import dev.langchain4j.data.message.AiMessage;
 import dev.langchain4j.data.message.ChatMessage;
 import dev.langchain4j.data.message.ChatMessageSerializer;
@@ -12,13 +13,18 @@ import dev.langchain4j.data.message.TextContent;
 import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.data.message.UserMessage;
 import dev.langchain4j.model.chat.request.ChatRequest;
-import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.LiveRun;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -29,61 +35,149 @@ final class SwapGuard {
   /** How long a doubtful response is held back for a thread that may be its real owner. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+  private static final Pattern DIGITS = Pattern.compile("\\d+");
+
+  private record Recorded(int number, CallOrigin origin, AiMessage message) {}
+
+  /** A call of this pass. */
+  static final class Call {
+    final int number;
+    final String request;
+    final String wording;
+    volatile boolean twin;
+    private final long thread = Thread.currentThread().threadId();
+
+    /** Thread ids increase, so a thread with a higher id was created after this call. */
+    private volatile long lastThread = Long.MAX_VALUE;
+
+    Call(int number, ChatRequest sent) {
+      this.number = number;
+      List<String> texts = sent.messages().stream().flatMap(SwapGuard::texts).toList();
+      request = digest(texts.stream());
+      wording = digest(texts.stream().map(text -> DIGITS.matcher(text).replaceAll("")));
+    }
+
+    void end() {
+      lastThread =
+          Thread.ofVirtual().inheritInheritableThreadLocals(false).unstarted(() -> {}).threadId();
+    }
+
+    private boolean mayOvertake(Call earlier) {
+      return thread != earlier.thread && thread < earlier.lastThread;
+    }
+  }
+
   private final Run run;
   private final String model;
-  private final Set<Long> threads = new HashSet<>();
+  private final Map<Integer, Recorded> recorded = new HashMap<>();
+  private final List<Call> starts = new ArrayList<>();
   private final CountDownLatch rejected = new CountDownLatch(1);
+  private volatile boolean shared;
 
-  /** The recorded requests whose responses this pass has given to other requests. */
+  /** The digests of the recorded requests whose responses this pass has given to others. */
   private final Set<String> displaced = new HashSet<>();
 
+  /** Reads ahead, because only a later response may show that an earlier one is in doubt. */
   SwapGuard(Run run, String model) {
     this.run = run;
     this.model = model;
-  }
-
-  /** Returns the request's digest. */
-  synchronized String begin(ChatRequest request) {
-    // An asynchronous service continues its conversation on the thread of a tool.
-    if (!(request.messages().getLast() instanceof ToolExecutionResultMessage)) {
-      threads.add(Thread.currentThread().threadId());
+    int number = 1;
+    while (read(number)) {
+      number++;
     }
-    rejectIf(isShared() && !displaced.isEmpty());
-    Hasher hasher = Hashing.murmur3_128().newHasher();
-    request.messages().stream()
-        .flatMap(SwapGuard::texts)
-        .forEach(text -> hasher.putInt(text.length()).putUnencodedChars(text));
-    return Long.toHexString(hasher.hash().asLong());
   }
 
-  synchronized boolean isShared() {
-    return threads.size() > 1;
-  }
-
-  void check(String request, CallOrigin recorded, boolean expectsThreads) {
-    if (request.equals(recorded.request())) {
-      return;
+  private boolean read(int number) {
+    Optional<ByteString> entry =
+        run instanceof LiveRun live ? live.peek(model + '/' + number) : Optional.empty();
+    Optional<String> stored = entry.map(ByteString::toStringUtf8).filter(ResponseCodec::isResponse);
+    Optional<CallOrigin> origin = stored.flatMap(ResponseCodec::origin);
+    if (origin.isPresent()) {
+      AiMessage message = ResponseCodec.decode(stored.get()).aiMessage();
+      recorded.put(number, new Recorded(number, origin.get(), message));
+      if (origin.get().sharedModel()) {
+        shared = true;
+      }
     }
-    boolean first;
+    return entry.isPresent();
+  }
+
+  /** Rejects a doubtful call before it is made or replayed. */
+  Call begin(int number, ChatRequest request, boolean onOtherThread) {
+    Call call = new Call(number, request);
+    boolean firstChange;
     synchronized (this) {
-      rejectIf(isShared() || recorded.sharedModel() || displaced.contains(request));
-      first = displaced.isEmpty();
-      displaced.add(recorded.request());
+      // An asynchronous service continues its conversation on the thread of a tool.
+      if (!(request.messages().getLast() instanceof ToolExecutionResultMessage)) {
+        List<Call> rivals = starts.stream().filter(call::mayOvertake).toList();
+        if (!rivals.isEmpty()) {
+          shared = true;
+        }
+        call.twin = rivals.stream().anyMatch(rival -> rival.request.equals(call.request));
+        starts.add(call);
+      }
+      // A crash can leave a gap in the numbers, at which reading ahead has stopped.
+      if (!recorded.containsKey(number)) {
+        read(number);
+      }
+      boolean unchanged = displaced.isEmpty();
+      check(call, onOtherThread);
+      firstChange = unchanged && !displaced.isEmpty();
     }
-    rejectIf(first && expectsThreads && Uninterruptibles.awaitUninterruptibly(rejected, PATIENCE));
+    rejectIf(
+        firstChange && onOtherThread && Uninterruptibles.awaitUninterruptibly(rejected, PATIENCE));
+    return call;
+  }
+
+  boolean isShared() {
+    return shared;
+  }
+
+  private void check(Call call, boolean onOtherThread) {
+    Recorded own = recorded.get(call.number);
+    List<Recorded> equal =
+        recorded.values().stream()
+            .filter(each -> each.origin().request().equals(call.request))
+            .toList();
+    if (call.twin || equal.stream().anyMatch(each -> each.origin().twin())) {
+      rejectIf(!equal.stream().allMatch(each -> own != null && areInterchangeable(own, each)));
+    }
+    if (own == null || !own.origin().request().equals(call.request)) {
+      boolean reworded = own == null || !call.wording.equals(own.origin().wording());
+      rejectIf(displaced.contains(call.request) || (reworded && displaced.contains(call.wording)));
+      rejectIf(
+          (shared || (onOtherThread && own != null))
+              && equal.stream().anyMatch(each -> each.number() > call.number));
+      if (own != null) {
+        displaced.add(own.origin().request());
+        if (reworded) {
+          displaced.add(own.origin().wording());
+        }
+      }
+    }
+    rejectIf(shared && !displaced.isEmpty());
+  }
+
+  private static boolean areInterchangeable(Recorded one, Recorded other) {
+    return one.message().equals(other.message()) && !one.message().hasToolExecutionRequests();
   }
 
   private void rejectIf(boolean swapped) {
     if (swapped) {
       rejected.countDown();
-      FinalFailure failure =
-          new FinalFailure(
-              ("a replay sent the requests of model '%s' in another order or with other text, so"
-                      + " its responses could be swapped. Run each conversation in its own step,"
-                      + " or give each its own recorded model with a unique name")
-                  .formatted(model));
-      throw run instanceof LiveRun live ? live.fail(failure) : failure;
+      throw RecordedCall.reject(
+          run,
+          ("the requests of model '%s' are reordered, changed or equal in a replay, so its"
+                  + " responses could be swapped. Run each conversation in its own step, or give"
+                  + " each its own recorded model with a unique name")
+              .formatted(model));
     }
+  }
+
+  private static String digest(Stream<String> texts) {
+    Hasher hasher = Hashing.murmur3_128().newHasher();
+    texts.forEach(text -> hasher.putInt(text.length()).putUnencodedChars(text));
+    return Long.toHexString(hasher.hash().asLong());
   }
 
   /** For text, avoids LangChain4j's serialization, which an upgrade may change. */

@@ -17,6 +17,7 @@ import dev.langchain4j.model.openai.OpenAiTokenUsage;
 import dev.langchain4j.model.output.FinishReason;
 import dev.langchain4j.service.AiServices;
 import dev.langchain4j.service.Result;
+import dev.langchain4j.service.TokenStream;
 import dev.langchain4j.service.UserMessage;
 import dev.langchain4j.service.tool.ToolArgumentsErrorHandler;
 import dev.langchain4j.service.tool.ToolExecutionErrorHandler;
@@ -24,6 +25,7 @@ import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedTools;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +40,8 @@ final class LangChain4jProgram implements ChatModel {
     Result<String> chat(@UserMessage String text, InvocationParameters parameters);
 
     CompletableFuture<String> later(String text);
+
+    TokenStream stream(String text);
 
     int count(String text);
   }
@@ -84,6 +88,11 @@ final class LangChain4jProgram implements ChatModel {
     String user(InvocationParameters parameters) {
       parameters.put("seen", List.of(1L));
       return log(parameters.get("user"));
+    }
+
+    @Tool
+    void remember(InvocationParameters parameters) {
+      parameters.put("orders", new ArrayList<>(orders()));
     }
 
     @Tool(returnBehavior = ReturnBehavior.IMMEDIATE)

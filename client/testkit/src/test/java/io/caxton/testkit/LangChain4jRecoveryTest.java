@@ -2,10 +2,16 @@ package io.caxton.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import com.sun.net.httpserver.HttpServer;
 import dev.langchain4j.data.message.AiMessage;
 import dev.langchain4j.data.message.ChatMessageDeserializer;
+import dev.langchain4j.http.client.jdk.JdkHttpClient;
+import dev.langchain4j.model.openai.OpenAiChatModel;
+import dev.langchain4j.model.openai.OpenAiStreamingChatModel;
 import dev.langchain4j.service.AiServices;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
@@ -13,7 +19,9 @@ import io.caxton.client.agent.Run;
 import io.caxton.client.agent.StatefulAgent;
 import io.caxton.client.agent.state.Step;
 import io.caxton.client.langchain4j.RecordedModel;
+import io.caxton.client.langchain4j.RecordedStreamingModel;
 import io.caxton.client.langchain4j.RecordedTools;
+import io.caxton.client.langchain4j.RetryAfterHttpClient;
 import io.caxton.client.langchain4j.StepMemory;
 import io.caxton.v1.AnswerQuestionRequest;
 import io.caxton.v1.ChangeTasksRequest;
@@ -24,10 +32,14 @@ import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpHeaders;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -173,6 +185,68 @@ class LangChain4jRecoveryTest extends RunTestBase {
 
     String threw = "threw " + Throttled.class.getName();
     assertThat(calls).containsExactly("try", "try", "try", "try", "try", threw, threw);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"blocking", "async", "streaming"})
+  void shouldFollowAModelsRetryAfter(String style) throws IOException {
+    List<Long> nanos = new CopyOnWriteArrayList<>();
+    HttpServer provider = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    provider.createContext(
+        "/",
+        exchange -> {
+          exchange.getRequestBody().readAllBytes();
+          nanos.add(System.nanoTime());
+          exchange.getResponseHeaders().add("Retry-After", nanos.size() == 2 ? "0.3" : "0");
+          exchange.sendResponseHeaders(429, -1);
+          exchange.close();
+        });
+    String url = "http://127.0.0.1:" + provider.getAddress().getPort();
+    var http = JdkHttpClient.builder().httpClientBuilder(RetryAfterHttpClient.newBuilder());
+    var model = OpenAiChatModel.builder().baseUrl(url).httpClientBuilder(http).maxRetries(0).build();
+    var stream = OpenAiStreamingChatModel.builder().baseUrl(url).httpClientBuilder(http).build();
+    agent(
+        "q",
+        task -> {
+          Run run = task.recorded();
+          var assistant =
+              AiServices.builder(LangChain4jProgram.Assistant.class)
+                  .chatModel(new RecordedModel(run, "model", model, EffectPolicy.REPEAT))
+                  .streamingChatModel(
+                      new RecordedStreamingModel(run, "stream", stream, EffectPolicy.REPEAT))
+                  .build();
+          Consumer<Throwable> note = error -> called(Throwables.getCausalChain(error).toString());
+          switch (style) {
+            case "blocking" -> note.accept(catchThrowable(() -> assistant.count("hi")));
+            case "async" -> note.accept(catchThrowable(() -> assistant.later("hi").join()));
+            default -> assistant.stream("hi").onError(note).start();
+          }
+          throw new IOException("replay");
+        });
+
+    provider.start();
+    try {
+      ended(submit(retried("q", 2)));
+    } finally {
+      provider.stop(0);
+    }
+
+    assertThat(nanos).hasSize(5);
+    assertThat(Duration.ofNanos(nanos.get(2) - nanos.get(1)).toMillis()).isGreaterThan(290);
+    assertThat(calls).hasSize(2).allMatch(error -> error.contains("RateLimitException"));
+  }
+
+  @Test
+  void shouldRejectAReplayThatWouldLoseAnInvocationParameter() {
+    LangChain4jProgram program = new LangChain4jProgram("remember");
+    agent(
+        "q",
+        task -> {
+          LangChain4jProgram.observe(program.recorded(task.recorded()));
+          throw new IOException("replay");
+        });
+
+    assertThat(ended(submit(retried("q", 2))).toString()).contains("cannot be restored");
   }
 
   @Test
