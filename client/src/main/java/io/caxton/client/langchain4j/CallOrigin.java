@@ -11,4 +11,9 @@ package io.caxton.client.langchain4j;
  * @param sharedTools whether another thread had created the request's tools
  */
 record CallOrigin(
-    String id, String request, String wording, boolean twin, boolean sharedModel, boolean sharedTools) {}
+    String id,
+    String request,
+    String wording,
+    boolean twin,
+    boolean sharedModel,
+    boolean sharedTools) {}

@@ -131,7 +131,8 @@ public final class RecordedModel implements ChatModel {
     /** Stays empty if an older client recorded the response. */
     volatile Optional<CallOrigin> origin = Optional.empty();
 
-    ModelCall(Supplier<ChatResponse> ask, SwapGuard guard, SwapGuard.Call sent, ChatRequest request) {
+    ModelCall(
+        Supplier<ChatResponse> ask, SwapGuard guard, SwapGuard.Call sent, ChatRequest request) {
       super(ask);
       this.guard = guard;
       this.sent = sent;
@@ -143,7 +144,13 @@ public final class RecordedModel implements ChatModel {
       charge(response, effect);
       String id = Hashing.sha256().hashUnencodedChars(effect.idempotencyKey()).toString();
       CallOrigin own =
-          new CallOrigin(id.substring(0, 12), sent.request, sent.wording, sent.twin, guard.isShared(), sharedTools);
+          new CallOrigin(
+              id.substring(0, 12),
+              sent.request,
+              sent.wording,
+              sent.twin,
+              guard.isShared(),
+              sharedTools);
       origin = Optional.of(own);
       return ResponseCodec.encode(response, own);
     }

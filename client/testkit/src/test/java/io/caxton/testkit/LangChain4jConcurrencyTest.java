@@ -165,7 +165,8 @@ class LangChain4jConcurrencyTest extends RunTestBase {
                     switch (style) {
                       case "blocking" -> LangChain4jProgram.observe(service);
                       case "async" -> service.build().later("hello").join();
-                      case "memory" -> service.chatMemory(copyingMemory()).build().later("hello").join();
+                      case "memory" ->
+                          service.chatMemory(copyingMemory()).build().later("hello").join();
                       default -> runTools(run, program, executor);
                     });
                 if (calls.size() == 1) {
@@ -200,7 +201,12 @@ class LangChain4jConcurrencyTest extends RunTestBase {
             .orElseThrow()
             .toolExecutor();
     var model = new RecordedModel(run, "model", program, EffectPolicy.REPEAT);
-    return model.chat(UserMessage.from("hi")).aiMessage().toolExecutionRequests().reversed().stream()
+    return model
+        .chat(UserMessage.from("hi"))
+        .aiMessage()
+        .toolExecutionRequests()
+        .reversed()
+        .stream()
         .map(each -> CompletableFuture.supplyAsync(() -> pay.execute(each, ""), executor).join())
         .toList()
         .toString();

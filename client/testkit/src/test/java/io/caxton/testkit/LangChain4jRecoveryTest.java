@@ -203,7 +203,8 @@ class LangChain4jRecoveryTest extends RunTestBase {
         });
     String url = "http://127.0.0.1:" + provider.getAddress().getPort();
     var http = JdkHttpClient.builder().httpClientBuilder(RetryAfterHttpClient.newBuilder());
-    var model = OpenAiChatModel.builder().baseUrl(url).httpClientBuilder(http).maxRetries(0).build();
+    var model =
+        OpenAiChatModel.builder().baseUrl(url).httpClientBuilder(http).maxRetries(0).build();
     var stream = OpenAiStreamingChatModel.builder().baseUrl(url).httpClientBuilder(http).build();
     agent(
         "q",
