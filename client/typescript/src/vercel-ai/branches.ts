@@ -27,7 +27,17 @@ export function currentBranch(live: Invocation): Branch {
 
 /** Whether neither the order of the calls nor their paths show that they are the same call. */
 export function mayDiffer(a: Branch, b: Branch): boolean {
-  return (a.unordered || b.unordered) && a.path !== b.path;
+  // A lock that was requested after I/O is passed on in an order that only looks recorded.
+  return areSiblings(a, b) || ((a.unordered || b.unordered) && a.path !== b.path);
+}
+
+/** Whether they are the same call even if their requests differ. */
+export function areSame(a: Branch, b: Branch): boolean {
+  return !mayDiffer(a, b) && !isUntraced(a) && !isUntraced(b);
+}
+
+export function isUntraced({ path, unordered }: Branch): boolean {
+  return unordered && path === undefined;
 }
 
 export function areSiblings({ path: a }: Branch, { path: b }: Branch): boolean {

@@ -28,7 +28,7 @@ export function checkContexts(conversation: Conversation, name: string, tool: st
 }
 
 /** Lists all keys and values, without entering instances of classes or calling getters. */
-function flatten(root: unknown): unknown[] {
+export function flatten(root: unknown): unknown[] {
   const all = [root];
   const seen = new Set();
   for (const value of all) {

@@ -1,3 +1,4 @@
+import { generateId } from "ai";
 import type { Entry } from "../engine/history.js";
 import { escape } from "../engine/keys.js";
 import { current, type Scope } from "../engine/scope.js";
@@ -9,6 +10,7 @@ import { identify, type Request } from "./identity.js";
 import type { DurableOptions } from "./options.js";
 import { Outlet } from "./outlet.js";
 import { digest } from "./values.js";
+import { Variables } from "./variables.js";
 
 // Longer keys become digests, which leaves room for the keys of sub-agents.
 const READABLE_CHARACTERS_MAX = 64;
@@ -23,10 +25,14 @@ export class Conversation {
   readonly outlet = new Outlet(this.controller);
   /** The current `runtimeContext` and `toolsContext`. */
   contexts: unknown[] = [];
+  readonly variables = new Variables(this);
+  /** The tool call that the AI SDK is deciding about, and the ids generated since. */
+  ids = { call: "", count: 0 };
   readonly #scope: Scope;
   #branch?: Branch;
-  #started?: Promise<string>;
+  #started?: Promise<[id: string, seed: string]>;
   #id = "";
+  #seed = "";
 
   constructor(
     readonly run: Run,
@@ -44,6 +50,10 @@ export class Conversation {
     this.#started = handled(identify(this.run, this.options.name ?? "agent", request, branch));
   }
 
+  /** Gives an approval request the same id in each pass. */
+  readonly generateId = (): string =>
+    this.#seed ? digest([this.#seed, this.ids.call, this.ids.count++]) : generateId();
+
   key(name: string): string {
     // The engine suspects a lost async context if a nested effect is named like one of the handler.
     const key = escape(`${this.#id}${this.#scope.owner ? ":" : "/"}${name}`);
@@ -58,7 +68,7 @@ export class Conversation {
   /** Runs durable operations in the caller's scope, whichever code is pulling the stream. */
   async within<T>(work: () => Promise<T>): Promise<T> {
     try {
-      this.#id = await this.#started!;
+      [this.#id, this.#seed] = await this.#started!;
       return await current.run(this.#scope, work);
     } catch (error) {
       // The AI SDK would report this to the model as a tool's error, and continue.

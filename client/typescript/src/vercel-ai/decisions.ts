@@ -23,6 +23,8 @@ export class Decisions {
     const { conversation } = this;
     const name = `stop-${conversation.turn}`;
     return conversation.within(async () => {
+      if (!conversation.entry(name))
+        for (const each of conditions) conversation.variables.check("stopWhen", each);
       let stops = false;
       try {
         stops = (await Promise.all(conditions.map((each) => each(state)))).some(Boolean);
@@ -31,6 +33,31 @@ export class Decisions {
       }
       return conversation.run.step(conversation.key(name), () => stops);
     });
+  }
+
+  async prepare<T extends { toolsContext?: unknown }>(
+    prepareStep: (step: T) => T | undefined | Promise<T | undefined>,
+    step: T,
+  ): Promise<T | undefined> {
+    const { conversation } = this;
+    const check = () => conversation.variables.check("prepareStep", prepareStep);
+    return conversation.within(async () => {
+      if (this.#nextCallIsNew()) check();
+      try {
+        const prepared = await prepareStep(step);
+        // The tools of a recorded model call may still have to run.
+        if (prepared?.toolsContext) check();
+        return prepared;
+      } catch (error) {
+        check();
+        throw error;
+      }
+    });
+  }
+
+  #nextCallIsNew(): boolean {
+    const call = this.conversation.entry(`model-${this.conversation.turn + 1}`);
+    return !call?.result.length && call?.state !== pb.EffectState.FAILED;
   }
 
   choose({ activeTools, toolChoice }: Choice, setup: unknown): Promise<Choice> {
@@ -45,8 +72,7 @@ export class Decisions {
       const first = await run.step(conversation.key(`prepare-${turn + 1}`), () => now);
       if (!turn) this.#edited = first.setup !== now.setup;
       this.#diverged ||= first.tools !== now.tools || (first.setup !== now.setup && !this.#edited);
-      const call = conversation.entry(`model-${turn + 1}`);
-      if (this.#diverged && !call?.result.length && call?.state !== pb.EffectState.FAILED)
+      if (this.#diverged && this.#nextCallIsNew())
         throw run.live.fail(
           new FinalFailure(
             "prepareStep chose other tools, instructions or another model in a replay, so the agent cannot continue. " +

@@ -1,17 +1,30 @@
-// Fails a run whose handler calls the AI SDK without a record, because each replay would pay again.
+// Fails a run that uses a durable agent and also calls the AI SDK without a record, because each
+// replay would pay again. Other handlers in the process may have their own way to record calls.
 import * as ai from "ai";
 import type { Telemetry, TelemetryOptions } from "ai";
-import { currentInvocation } from "../engine/invocation.js";
+import { currentInvocation, type Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
+import { warn } from "../failures.js";
+
+const PROBLEM =
+  "the handler called the AI SDK without recording the call. Wrap the function or agent with durable(), or call it inside run.effect";
+
+const guarded = new WeakSet<Invocation>();
+const unrecorded = new WeakSet<Invocation>();
+let warned = false;
+
+export function guardRun(live: Invocation): void {
+  guarded.add(live);
+  if (unrecorded.has(live)) throw live.fail(new FinalFailure(PROBLEM));
+}
 
 function check(): void {
   const live = currentInvocation();
   if (!live || live.scope().owner || live.root.returned) return;
-  throw live.fail(
-    new FinalFailure(
-      "the handler called the AI SDK without recording the call. Wrap the function or agent with durable(), or call it inside run.effect",
-    ),
-  );
+  unrecorded.add(live);
+  if (guarded.has(live)) throw live.fail(new FinalFailure(PROBLEM));
+  if (!warned) warn(`in run ${live.grant.taskId}, ${PROBLEM}`);
+  warned = true;
 }
 
 const guard: Telemetry = {

@@ -1,16 +1,27 @@
 // Matches each call of an agent with its record, even if a replay starts them in another order.
+import { randomUUID } from "node:crypto";
 import { parse } from "../codec.js";
 import { escape } from "../engine/keys.js";
 import type { Scope } from "../engine/scope.js";
 import { FinalFailure } from "../errors.js";
+import { attempt } from "../failure/responses.js";
 import type { pb } from "../protocol/index.js";
 import type { Run } from "../run/run.js";
-import { areDistinct, areSiblings, type Branch, mayDiffer } from "./branches.js";
+import {
+  areDistinct,
+  areSame,
+  areSiblings,
+  type Branch,
+  isUntraced,
+  mayDiffer,
+} from "./branches.js";
 
 /** Digests of what the agent was given. */
 export interface Request {
   prompt: string;
   setup: string;
+  /** What its tools have captured. This may change in a replay, but not to that of another call. */
+  owner: string;
 }
 
 interface Start extends Request, Branch {
@@ -31,21 +42,25 @@ interface Starts {
   unclaimed: Set<Start>;
   /** The records that went to a call with another request. */
   adopted: Start[];
+  /** The records that went to a call with another owner. */
+  foreign: Start[];
   last: number;
 }
 
 const scopes = new WeakMap<Scope, Map<string, Starts>>();
 
-/** Records the request, and returns the name that its calls are recorded under. */
+/** Records the request, and returns the name that its calls are recorded under and a random seed. */
 export async function identify(
   run: Run,
   name: string,
   request: Request,
   branch: Branch,
-): Promise<string> {
+): Promise<[id: string, seed: string]> {
   const { live } = run;
   const scope = live.scope();
   const starts = startsOf(scope, name);
+  // A limiter starts its next job after an outcome, but I/O may have ordered its queue.
+  if (branch.path === undefined && starts.callers.some(isUntraced)) branch = { unordered: true };
   const unclear = () =>
     live.fail(
       new FinalFailure(
@@ -67,29 +82,72 @@ export async function identify(
   const caller = { ...request, ...branch, recent: true, moved: false };
   starts.callers.push(caller);
   process.nextTick(() => (caller.recent = false));
-  const claim = async (start?: Start) => {
-    caller.moved = Boolean(start && mayDiffer(start, branch));
+  const claim = async (start?: Start): Promise<[string, string]> => {
+    if (start?.owner !== request.owner) {
+      const others = [...starts.foreign, ...(start ? starts.unclaimed : [])];
+      const rivals = start && same(start) ? others.filter(same) : others;
+      if (rivals.some(({ owner }) => owner === request.owner) && request.owner) throw unclear();
+      if (start) starts.foreign.push(start);
+    }
+    caller.moved = Boolean(
+      start && (same(start) ? mayDiffer(start, branch) : !areSame(start, branch)),
+    );
     if (start) starts.unclaimed.delete(start);
     if (start && !same(start)) starts.adopted.push(start);
     const id = `${name}-${start?.number ?? ++starts.last}`;
-    await run.step(`${id}/start`, () => ({ ...request, ...branch }));
-    return id;
+    const { seed } = await run.step(`${id}/start`, () => ({
+      ...request,
+      ...branch,
+      seed: randomUUID(),
+    }));
+    return [id, seed];
   };
-  const fits = (start: Start) => !(mayDiffer(start, branch) && areSiblings(start, branch));
+  const fits = (start: Start) =>
+    !((start.unordered || branch.unordered) && areSiblings(start, branch));
   const turn = scope.queue.position + 1;
   const due = () =>
     [...starts.unclaimed].filter(({ origin }) => origin.turn <= turn && !origin.insertedAt);
-  const exact = [...starts.unclaimed].filter(same).find(fits);
-  if (exact ? twins.length && mayDiffer(exact, branch) : starts.adopted.some(same)) throw unclear();
+  const equal = [...starts.unclaimed].filter(same).filter(fits);
+  const exact = equal.find((each) => !areSiblings(each, branch)) ?? equal[0];
+  const contested = exact
+    ? twins.length + equal.length > 1 && mayDiffer(exact, branch)
+    : starts.adopted.some(same) ||
+      starts.callers.some((each) => each.moved && each.prompt === request.prompt);
+  if (contested) throw unclear();
   // If nothing unrecorded decided the order, the next record is this call before an edit.
-  const edited = due().find((each) => fits(each) && scope.queue.reacting && !each.origin.lagMillis);
-  const id = await claim(exact ?? edited);
-  if (!live.history.known(scope.prefix + escape(`${id}/start`)).origin.insertedAt || !due().length)
-    return id;
+  const edited = due().find(
+    (each) => areSame(each, branch) && scope.queue.reacting && !each.origin.lagMillis,
+  );
+  const claimed = await claim(exact ?? edited);
+  if (!live.history.known(scope.prefix + escape(`${claimed[0]}/start`)).origin.insertedAt)
+    return claimed;
+  if (!due().length) {
+    checkNotRenamed(run, name, turn, same);
+    return claimed;
+  }
   // The replay has waited in vain for a recorded call, which this one would probably repeat.
   const similar = due().filter(({ prompt }) => prompt === request.prompt);
   if (similar.length !== 1 || !fits(similar[0]!)) throw unclear();
   return claim(similar[0]);
+}
+
+function checkNotRenamed(
+  { live }: Run,
+  name: string,
+  turn: number,
+  same: (request: Request) => boolean,
+): void {
+  const { prefix, queue } = live.scope();
+  for (const { key, result, origin } of live.history.begunIn(prefix)) {
+    const old = /^(.+)-\d+\/start$/.exec(key.slice(prefix.length))?.[1];
+    if (!old || old === escape(name) || queue.begun.has(key) || origin.turn > turn) continue;
+    if (attempt(() => same(parse(result, key) as Request)))
+      throw live.fail(
+        new FinalFailure(
+          `'${name}' would repeat the calls recorded for '${old}'. Restore that name, or put the change behind run.version`,
+        ),
+      );
+  }
 }
 
 function startsOf(scope: Scope, name: string): Starts {
@@ -112,6 +170,7 @@ function startsOf(scope: Scope, name: string): Starts {
       callers: [],
       unclaimed: new Set(found),
       adopted: [],
+      foreign: [],
       last: found.at(-1)?.number ?? 0,
     });
   }

@@ -6,7 +6,7 @@ import { handled } from "../latch.js";
 import { type Run, runs } from "../run/run.js";
 import { currentCall } from "./calls.js";
 import { Conversation } from "./conversation.js";
-import { installGuard } from "./guard.js";
+import { guardRun, installGuard } from "./guard.js";
 import { checkDurableOptions, type DurableOptions } from "./options.js";
 import { checkSupported, muted, recorded, type Settings } from "./settings.js";
 
@@ -79,6 +79,7 @@ function intercept(
   return (call) => {
     const run = currentRun();
     if (!run) return plain(call);
+    guardRun(run.live);
     const says = options.says ?? !currentCall();
     // A transform may remove text that the reader must not see.
     if (says && !options.says && call.experimental_transform)

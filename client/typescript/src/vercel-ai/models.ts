@@ -13,6 +13,7 @@ import { markDenials } from "./approvals.js";
 import { ModelAborted, recordCall } from "./calls.js";
 import type { Conversation } from "./conversation.js";
 import type { DurableOptions, Generated, MeteredResponse, Model } from "./options.js";
+import type { Tools } from "./tools.js";
 import { load, store } from "./values.js";
 
 type Params = Parameters<Model["doStream"]>[0];
@@ -39,6 +40,7 @@ export function resolve(model: LanguageModel): Model {
 
 export function durableModel(
   conversation: Conversation,
+  tools: Tools,
   model: Model,
   settings: ModelSettings,
 ): Model {
@@ -46,6 +48,7 @@ export function durableModel(
   const { maxRetries = TRIES_DEFAULT - 1, streamRetries = 0, runtimeContext, include } = settings;
   const { modelId } = model;
   const record = async (params: Params, streams: boolean): Promise<Reply> => {
+    tools.checkReplayed();
     const says = streams && options.says;
     const { charges: given = [], modelOptions } = options;
     const charges = [
@@ -105,7 +108,11 @@ export function durableModel(
     });
     if (conversation.entry(name)?.settled.startsWith("done") && !get(reply, "response.timestamp"))
       return fromNote(reply);
-    if (streams === Boolean(get(reply, "parts"))) return reply as Reply;
+    if (streams === Boolean(get(reply, "parts"))) {
+      const { parts, content = [] } = reply as Reply;
+      for (const part of parts ?? content) if (part.type === "tool-call") tools.expect(part);
+      return reply as Reply;
+    }
     throw run.live.fail(
       new FinalFailure(
         `'${conversation.key(name)}' was recorded ${streams ? "without" : "with"} streaming. Put the change behind run.version`,

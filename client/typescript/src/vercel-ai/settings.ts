@@ -57,11 +57,14 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
   const { prepareStep, stopWhen, maxRetries, include = settings.experimental_include } = settings;
   checkInteger("maxRetries", maxRetries ?? 0, 0);
   const model = resolve(settings.model);
-  const tools = new Tools(conversation, settings).settings();
+  const tools = new Tools(conversation, settings);
+  const toolSettings = tools.settings();
+  for (const each of [stopWhen, prepareStep].flat()) conversation.variables.readers.add(each);
   const decisions = new Decisions(conversation);
   conversation.contexts = [settings.runtimeContext, settings.toolsContext];
   conversation.start({
     prompt: digest(settings.prompt ?? settings.messages),
+    owner: tools.owner(),
     setup: digest([
       model.modelId,
       settings.instructions ?? settings.system,
@@ -71,7 +74,7 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
     ]),
   });
   const wrap = (step: Step) =>
-    durableModel(conversation, resolve(step.model ?? model), {
+    durableModel(conversation, tools, resolve(step.model ?? model), {
       maxRetries,
       streamRetries: settings.streamRetries,
       include,
@@ -79,7 +82,9 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
     });
   return {
     ...settings,
-    ...tools,
+    ...toolSettings,
+    // No public option sets the ids of approval requests.
+    _internal: { generateId: conversation.generateId, ...(settings._internal as object) },
     model: wrap(settings),
     // The effect has the tries, so that its pauses are durable.
     maxRetries: 0,
@@ -88,7 +93,7 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
     prepareStep:
       prepareStep &&
       (async (step) => {
-        const prepared = await prepareStep({ ...step, model });
+        const prepared = await decisions.prepare(prepareStep, { ...step, model });
         const runtimeContext = prepared?.runtimeContext ?? step.runtimeContext;
         conversation.contexts = [runtimeContext, prepared?.toolsContext ?? step.toolsContext];
         const chosen = wrap({ model: prepared?.model, runtimeContext });

@@ -4,6 +4,7 @@ import type { ToolApprovalStatus } from "ai";
 import { FinalFailure } from "../errors.js";
 import { approve } from "./approvals.js";
 import { recordCall } from "./calls.js";
+import { captured } from "./closures.js";
 import { checkContexts, watchContexts } from "./contexts.js";
 import type { Conversation } from "./conversation.js";
 import { type CallOptions, checkCallOptions } from "./options.js";
@@ -37,6 +38,8 @@ export interface ToolSettings {
 
 export class Tools {
   readonly #names = new Set<string>();
+  /** The tools of the recorded calls that this pass has yet to replay. */
+  readonly #expected = new Map<string, string>();
   readonly #pending: (Call & { name: string; turn: number; question?: Decision })[] = [];
 
   constructor(
@@ -46,6 +49,7 @@ export class Tools {
 
   settings(): ToolSettings {
     const { tools, toolApproval: policy } = this.given;
+    this.conversation.variables.readers.add(policy);
     return {
       tools: tools && mapValues(tools, (tool, name) => this.#wrap(tool, name)),
       toolApproval:
@@ -55,13 +59,39 @@ export class Tools {
     };
   }
 
+  /** Identifies whom the tools act for, such as a customer that only their closures know. */
+  owner(): string {
+    const constants = Object.values(this.given.tools ?? {})
+      .flatMap((tool) => [...captured(tool?.execute)])
+      .filter(([path, { assigned }]) => !assigned && !path.endsWith(".length"))
+      .map(([, { value }]) => value)
+      .filter((value) => value !== Object(value));
+    return constants.length ? digest(constants, 8) : "";
+  }
+
+  expect(call: Call): void {
+    const name = this.#nameOf(call, 0);
+    if (this.conversation.entry(name)) this.#expected.set(name, call.toolName);
+  }
+
+  /** The model would be told that the call was invalid, and would make it again. */
+  checkReplayed(): void {
+    for (const tool of this.#expected.values())
+      throw this.conversation.run.live.fail(
+        new FinalFailure(
+          `tool '${tool}' has a recorded call, but is now missing or rejects that input. Restore its name and schema, and resume the run`,
+        ),
+      );
+  }
+
   #hook(toolName: string, policy: unknown): Hook<Promise<Decision["status"]>> {
+    this.conversation.variables.readers.add(policy);
     return (input, context) =>
       this.#decide({ toolName, toolCallId: context.toolCallId, input }, policy, input, context);
   }
 
   #wrap(tool: Tool, toolName: string): Tool {
-    if (!tool?.execute) return tool;
+    if (!tool?.execute && !tool?.needsApproval) return tool;
     const { conversation } = this;
     const { needsApproval: needs } = tool;
     const options = {
@@ -72,7 +102,8 @@ export class Tools {
     const decide = this.#hook(
       toolName,
       typeof needs === "function"
-        ? async (...args: Parameters<typeof needs>) => statusOf(await needs.apply(tool, args))
+        ? async (...args: Parameters<typeof needs>) =>
+            statusOf(await Reflect.apply(needs, tool, args))
         : statusOf(needs),
     );
     const execute: Hook<unknown> = (input, context) =>
@@ -83,6 +114,7 @@ export class Tools {
           if (digest(asked) !== digest(input)) input = asked;
           await approve(conversation, name, toolName, asked, question.status.reason);
         }
+        const variables = conversation.variables.watch(name, toolName);
         return recordCall(conversation, "tool", name, options, (_, abortSignal) =>
           watchContexts(conversation, async () => {
             let result = tool.execute!(input, { ...context, abortSignal });
@@ -92,19 +124,26 @@ export class Tools {
               for await (const output of outputs) result = output;
             }
             return result;
-          }),
-        ).finally(() => checkContexts(conversation, name, toolName));
+          }).finally(variables.record),
+        ).finally(() => {
+          variables.compare();
+          checkContexts(conversation, name, toolName);
+        });
       });
     const needsApproval: Hook<unknown> = async (...args) =>
       (await decide(...args)).type === "user-approval";
     // A tool may be an instance of a class.
-    return Object.setPrototypeOf({ ...tool, execute, needsApproval }, tool) as Tool;
+    return Object.setPrototypeOf(
+      { ...tool, execute: tool.execute && execute, needsApproval },
+      tool,
+    ) as Tool;
   }
 
   #decide(call: Call, policy: unknown, ...args: unknown[]): Promise<Decision["status"]> {
     const { conversation } = this;
     const { run, turn, options } = conversation;
     const name = this.#name(call);
+    this.#expected.delete(name);
     const evaluate = async (): Promise<Decision> => {
       const given = (
         typeof policy === "function" ? await Reflect.apply(policy, undefined, args) : policy
@@ -114,6 +153,8 @@ export class Tools {
     };
     return conversation.within(async () => {
       const none = { type: "not-applicable" };
+      if (!conversation.entry(`${name}.policy`) && !conversation.entry(name))
+        conversation.variables.check("an approval policy", policy);
       // A policy that new code has added or removed does not change what was decided.
       const decision =
         conversation.entry(`${name}.policy`) || (policy && !conversation.entry(name))
@@ -126,18 +167,23 @@ export class Tools {
         options.approvalOptions !== false &&
         this.given.tools?.[call.toolName]?.execute;
       this.#pending.push({ ...call, name, turn, question: asks ? decision : undefined });
+      conversation.ids = { call: name, count: 0 };
       return asks ? none : decision.status;
     });
   }
 
   /** Some providers give several calls the same id. */
-  #name({ toolName, toolCallId }: Call): string {
+  #name(call: Call): string {
     for (let count = 0; ; count++) {
-      const name = `${toolName}-${this.conversation.turn}.${digest([toolCallId, count], 5)}`;
+      const name = this.#nameOf(call, count);
       if (this.#names.has(name)) continue;
       this.#names.add(name);
       return name;
     }
+  }
+
+  #nameOf({ toolName, toolCallId }: Call, count: number): string {
+    return `${toolName}-${this.conversation.turn}.${digest([toolCallId, count], 5)}`;
   }
 
   #take({ toolName, toolCallId, input }: Call) {

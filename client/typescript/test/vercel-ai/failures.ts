@@ -1,0 +1,152 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import * as ai from "ai";
+import { App, EffectUnknown } from "caxton-sdk";
+import { currentCall, durable } from "caxton-sdk/vercel-ai";
+import { action, httpError, loop, scripted } from "../scripted-ai.js";
+import { cases, replay } from "../serving.js";
+import { until } from "../until.js";
+import { generate, never, output, stream, timedOut } from "./fixtures.js";
+
+test("outside a run nothing changes, and bad options are rejected", async () => {
+  assert.equal((await generate({ model: scripted(), prompt: "hi" })).text, "hi");
+  assert.throws(() => durable(ai.embed), /run\.effect/);
+  assert.throws(() => durable(durable(new ai.ToolLoopAgent({ model: scripted() }))), /already/);
+  assert.throws(() => durable(ai.generateText, { toolOptions: { tries: 0 } }), /tries/);
+  assert.throws(() => durable(ai.generateText, { charge: [] } as object), /charge/);
+});
+
+cases(0, {
+  async "an error after EffectUnknown is not reported as the tool's failure"({ call }) {
+    const errors = [new EffectUnknown("no response"), httpError(409)];
+    const pay = action(() => (errors.length ? Promise.reject(errors.shift()!) : "paid"), {
+      metadata: { caxton: { backoff: 0 } },
+    });
+    const ask = () => generate({ ...loop, model: scripted(["pay"]), tools: { pay } });
+    assert.equal(await call(async () => (await ask()).text), "text:paid");
+  },
+
+  async "the model sees a tool's errors as it does without Caxton"({ call }) {
+    const errors = [new RangeError("x".repeat(5000)), "text", { code: 7 }, httpError(502)];
+    let count = 0;
+    const tools = {
+      fail: action(({ n }) => {
+        count++;
+        throw errors[n] as Error;
+      }),
+      slow: action(timedOut),
+    };
+    const model = scripted([...errors.map(() => "fail"), "slow"]);
+    const ask = async () => (await generate({ ...loop, model, tools })).text;
+    assert.equal(await call((run) => ask().finally(() => replay(run))), await ask());
+    assert.equal(count, 2 * errors.length);
+  },
+
+  async "an operator's note is the result of a held call"({ submit }) {
+    const pay = action(timedOut, { metadata: { caxton: { holdFor: "support" } } });
+    const held = durable(ai.streamText, { modelOptions: { holdFor: "support" } });
+    for (const [ask, expected] of [
+      [() => stream({ ...loop, model: scripted(["pay"]), tools: { pay } }).text, "go text:paid"],
+      [() => held({ ...loop, model: scripted([], timedOut) }).text, "paid"],
+    ] as const) {
+      const handle = await submit(ask);
+      await handle.answer(await handle.question(), "done", { note: "paid" });
+      assert.equal(await output(handle), expected);
+      assert.match(String(await handle.result()), /paid$/);
+    }
+  },
+
+  async "a model's timeouts use up its tries and can be caught"({ call }) {
+    const quick = durable(ai.generateText, { modelOptions: { timeout: 20, backoff: 0 } });
+    for (const model of [scripted([], never), scripted([], timedOut)]) {
+      const name = await call((run) =>
+        quick({ ...loop, model, maxRetries: 1 }).catch((error: Error) => (replay(run), error.name)),
+      );
+      assert.deepEqual([name, model.doGenerateCalls.length], ["TimeoutError", 2]);
+    }
+  },
+
+  async "an abort stops a replay at the same point"({ call }) {
+    const model = scripted(["stop"]);
+    const name = await call((run) => {
+      const controller = new AbortController();
+      const tools = { stop: action(() => controller.abort()) };
+      return generate({ ...loop, model, tools, abortSignal: controller.signal }).catch(
+        (error: Error) => (replay(run), error.name),
+      );
+    });
+    assert.deepEqual([name, model.doGenerateCalls.length], ["AbortError", 1]);
+  },
+
+  async "what cannot be replayed fails before it is paid for"({ call }) {
+    const settings = { ...loop, model: scripted() };
+    const first = () => generate({ ...loop, model: scripted() });
+    await assert.rejects(
+      call(() => first().then(() => ai.generateText(settings).catch(() => ""))),
+      /durable\(\)/,
+    );
+    await assert.rejects(
+      call(() => first().then(() => ai.streamText(settings).text)),
+      /durable\(\)/,
+    );
+    await assert.rejects(
+      call(() => generate({ ...settings, timeout: 5 })),
+      /modelOptions/,
+    );
+    await assert.rejects(
+      call(() => stream({ ...settings, experimental_transform: ai.smoothStream() })),
+      /says/,
+    );
+    assert.deepEqual([settings.model.doGenerateCalls, settings.model.doStreamCalls], [[], []]);
+    await call((run) => run.effect("own", async () => (await ai.generateText(settings)).text));
+  },
+
+  async "long: a resume repeats only the model call that failed"({ submit }) {
+    for (const ask of [generate, stream]) {
+      let [broken, count] = [true, 0];
+      const model = scripted(
+        ["fail"],
+        ({ prompt }) => broken && prompt[1] && Promise.reject(httpError(401)),
+      );
+      const tools = { fail: action(() => Promise.reject(new Error(`no ${++count}`))) };
+      const handle = await submit(async () => {
+        const result = await ask({ ...loop, model, tools });
+        if ("fullStream" in result)
+          for await (const part of result.fullStream) if (part.type === "error") throw part.error;
+        return result.text;
+      }, 2);
+      await assert.rejects(handle.result(), /AI_APICallError: scripted/);
+      broken = false;
+      await handle.resume();
+      assert.equal(await handle.result(), "error-text:Error: no 1");
+    }
+  },
+
+  async "long: an error after an interruption is not reported as the tool's failure"({ server }) {
+    const keys: string[] = [];
+    const pay = action(() => {
+      const count = keys.push(currentCall()!.idempotencyKey);
+      return count === 1 ? never() : count === 2 ? Promise.reject(httpError(409)) : "paid";
+    });
+    const app = new App();
+    const task = app.task(
+      "interrupted",
+      async () => (await generate({ ...loop, model: scripted(["pay"]), tools: { pay } })).text,
+    );
+    const worker = await server.serve(app, { grace: 0 });
+    const handle = await task.submit();
+    await until(() => keys.length);
+    await worker.stop();
+    await server.serve(app);
+    assert.deepEqual([await handle.result(), new Set(keys).size], ["text:paid", 1]);
+  },
+
+  async "the guard applies only to runs with a durable agent"({ call }) {
+    const settings = { ...loop, model: scripted() };
+    assert.equal(await call(async () => (await ai.generateText(settings)).text), "go ");
+    await assert.rejects(
+      call(() => ai.generateText(settings).then(() => generate(settings))),
+      /durable\(\)/,
+    );
+  },
+});
