@@ -36,7 +36,7 @@ export function captured(root: unknown): Map<string, Captured> {
       for (const name of names) {
         const field = Object.getOwnPropertyDescriptor(Object(value), name);
         // A method or getter stands for its whole object.
-        if (field ? field.get : name in Object(value)) break;
+        if (field ? "get" in field : name in Object(value)) break;
         value = field?.value;
       }
       const assigned = assigns || Boolean(found.get(path)?.assigned);
