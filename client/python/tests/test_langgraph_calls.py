@@ -170,7 +170,7 @@ def test_an_edit_that_finishes_a_node_gives_its_next_visit_new_keys(app):
 
 @pytest.mark.parametrize("again", [["bob"], ["", "ann"]])
 @pytest.mark.long
-def test_a_turn_that_moves_keeps_its_path(app, again):
+def test_an_overtaken_turn_keeps_its_path(app, again):
     keys, due = [], iter([["ann"], [], again])
     nodes = [
         ("pay", lambda name: charge(keys) if name else None),

@@ -204,7 +204,7 @@ def test_an_edit_of_the_state_keeps_effects_and_answers(app, nested):
 
 
 @pytest.mark.long
-def test_a_turn_that_moves_keeps_its_effects_and_approvals(app):
+def test_an_overtaken_turn_keeps_its_effects_and_approvals(app):
     keys = []
     nodes = [
         ("pay", lambda _: interrupt("ok?") and charge(keys)),
@@ -217,7 +217,7 @@ def test_a_turn_that_moves_keeps_its_effects_and_approvals(app):
         answer(second := served.submit_sync({"items": [2]}), "yes")
         second.result_sync()
         first.resume_sync()
-        assert (first.result_sync(), len(keys)) == ({"items": [2, 1]}, 2)
+        assert (first.result_sync(), len(keys)) == ({"items": [1]}, 2)
 
 
 @pytest.mark.parametrize("nested", [False, True])

@@ -262,8 +262,10 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
         if self._threads.ttl:
             self._sweeper.start(self._threads.client, self._records.root)
 
-    async def _find(self, config: RunnableConfig) -> AsyncIterator[tuple[Head, Sequence[Write]]]:
-        async for _, head, writes in self._scan(config):
+    async def _find(
+        self, config: RunnableConfig, before: RunnableConfig | None = None
+    ) -> AsyncIterator[tuple[Head, Sequence[Write]]]:
+        async for _, head, writes in self._scan(config, before):
             yield head, writes
 
     async def _scan(

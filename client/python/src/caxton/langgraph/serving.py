@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import secrets
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -14,6 +15,7 @@ from langgraph.pregel import Pregel
 from caxton import _failures
 from caxton._codec.untyped import expected_as_json
 from caxton._log import describe
+from caxton._protocol import pb
 from caxton._time import Duration
 from caxton.app import App
 from caxton.errors import CaxtonError, FinalFailure, RetryAfter
@@ -117,7 +119,21 @@ def _thread(id: str) -> RunnableConfig:
     return {"configurable": {"thread_id": id, "checkpoint_ns": ""}}
 
 
+async def _original_ids(run: Run) -> dict[str, Any]:
+    """A fork from the first entry inherits no history, but has a run id from its beginning."""
+    call, grant = run.client._transport.call, run._grant
+    own = pb.GetRunRequest(run_id=grant.run_id, keys=["thread"])
+    if not grant.run_id or not (original := (await call("GetRun", own)).run.forked_from):
+        return {}
+    found = (await call("GetRun", pb.GetRunRequest(task_id=original, keys=["thread"]))).entries
+    if not found or not found[0].result:
+        return {}
+    return dict(json.loads(await run.client._references.load(found[0].result)))
+
+
 async def _new_ids(run: Run, saver: CaxtonSaver) -> dict[str, Any]:
+    if "after" in (original := await _original_ids(run)):
+        return original | {"is_fork": True}
     thread = run.ordering_key or run.id
     last = await anext(saver._find(_thread(thread)), None)
     after = last[0].id if last else ""

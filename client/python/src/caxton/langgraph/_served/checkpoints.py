@@ -27,9 +27,9 @@ from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
 INVOCATION, _STEP, _COUNTS = "caxton_invocation", "caxton_step", "caxton_counts"
-MOVE, _TURN, _NOTES = "caxton_move", "caxton_turn", "__caxton_calls__"
+TURN, _NOTES = "caxton_turn", "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
-_EDITS = ("update", "fork")
+EDITS = ("update", "fork")
 _STOPS = (hooks.INTERRUPT, hooks.ERROR)
 
 
@@ -48,21 +48,20 @@ class Marks:
     repaired: dict[str, dict[str, Any]] = field(default_factory=dict)
     # A checkpoint does not contain the values of these channels.
     deltas: dict[str, Any] = field(default_factory=dict)
-    # These are set for a turn that has moved behind later ones; see `moves`.
-    move: dict[str, Any] = field(default_factory=dict)
-    rewound: dict[str, Any] = field(default_factory=dict)
-    # The notes from before a move or a fork, by node key.
+    # The namespace that stands in for the root's after later turns; see `branches`.
+    branch: str = ""
+    # The notes from before a fork, by node key.
     _inherited: dict[str, Notes] = field(default_factory=dict)
 
     async def inherit_notes(self, thread: str, invocation: str) -> None:
         """A fork may repeat calls, so it takes only their places."""
         async for saved in self.saver.alist(
-            {"configurable": {"thread_id": thread}}, filter={_TURN: invocation}
+            {"configurable": {"thread_id": thread}}, filter={TURN: invocation}
         ):
             batches = [each for each in saved.pending_writes or () if each[1] == _NOTES]
             for _, _, notes in sorted(batches, key=lambda each: -int(each[0].partition("+")[2])):
                 for key, value in notes.items():
-                    if not self.is_fork or key.startswith("call/"):
+                    if key.startswith("call/"):
                         self._inherited.setdefault(notes["node"], {}).setdefault(key, value)
 
     def calls(self, node: Node, task: hooks.Task) -> Calls:
@@ -70,21 +69,42 @@ class Marks:
 
         async def save(number: int, notes: Notes) -> None:
             if task.is_saved and task.thread == self.thread:
-                config: RunnableConfig = {"configurable": task.place()}
+                config: RunnableConfig = self.stored({"configurable": task.place()})
                 notes = notes | {"node": node.key}
                 await self.saver.aput_writes(config, [(_NOTES, notes)], f"{task.id}+{number}")
 
         inherited = self._inherited.get(node.key, {}) if node.first_round == 1 else {}
         return Calls({0: inherited} | self.notes.pop(task.id, {}), save)
 
+    def stored(self, config: RunnableConfig) -> RunnableConfig:
+        return self._renamed(config, "", self.branch)
+
+    def shown(self, config: RunnableConfig) -> RunnableConfig:
+        return self._renamed(config, self.branch, "")
+
+    def _renamed(self, config: RunnableConfig, old: str, new: str) -> RunnableConfig:
+        place = config["configurable"]
+        if (place.get("thread_id"), place.get("checkpoint_ns") or "") != (self.thread, old):
+            return config
+        return {**config, "configurable": place | {"checkpoint_ns": new}}
+
     def owner(self, node: Node) -> str:
         return self.invocation + node.key[:12]
 
 
-async def last_metadata(saver: CaxtonSaver, config: RunnableConfig) -> dict[str, Any]:
+def refusal(reason: str) -> FinalFailure:
+    return FinalFailure(
+        f"the thread has changed since this turn stopped, and the turn cannot continue because "
+        f"{reason}. Submit a new turn for the remaining work"
+    )
+
+
+async def last_metadata(
+    saver: CaxtonSaver, config: RunnableConfig, before: RunnableConfig | None = None
+) -> dict[str, Any]:
     """Returns the metadata of the newest checkpoint that a graph has written."""
-    async for head, writes in saver._find(config):
-        if (metadata := saver._load(head.metadata)).get("source") not in _EDITS:
+    async for head, writes in saver._find(config, before):
+        if (metadata := saver._load(head.metadata)).get("source") not in EDITS:
             stopped = {each.task_id for each in writes if each.channel in _STOPS}
             if (
                 _STEP in metadata
@@ -119,7 +139,10 @@ class _MarkingSaver(CaxtonSaver):
         return node if node and own and bool(node.parent) == bool(namespace) else None, namespace
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        found, marks = await super().aget_tuple(config), self._marks
+        marks = self._marks
+        if found := await super().aget_tuple(marks.stored(config)):
+            parent = found.parent_config and marks.shown(found.parent_config)
+            found = found._replace(config=marks.shown(found.config), parent_config=parent)
         node, namespace = self._caller(config)
         if node and node.parent:
             await node.owner.calls.flush()
@@ -127,8 +150,8 @@ class _MarkingSaver(CaxtonSaver):
         if not node or not found or "" in node.first_steps:
             return found
         last: dict[str, Any] = dict(found.metadata)
-        if last["source"] in _EDITS:
-            last = await last_metadata(self, config)
+        if last["source"] in EDITS:
+            last = await last_metadata(self, marks.stored(config))
         if last.get(INVOCATION) == marks.owner(node):
             node.first_steps[namespace] = found.metadata["step"] - last[_STEP]
             (counts := marks.counts.get(namespace, {})).update(last.get(_COUNTS, ()))
@@ -143,16 +166,20 @@ class _MarkingSaver(CaxtonSaver):
         if namespace and marks.is_fork:
             problem = "a fork cannot rewind a subgraph that has checkpointer=True"
             raise marks.run._fail(FinalFailure(f"{problem}. Submit a new turn instead"))
+        if marks.branch:
+            async for head, _ in self._find(config):
+                if self._load(head.metadata).get(INVOCATION) == marks.owner(node):
+                    raise marks.run._fail(
+                        refusal("it stopped in a subgraph that has checkpointer=True")
+                    )
         hooks.take_input(config)
         # The input and the start of a graph take a step each.
         node.first_steps[namespace] = found.metadata["step"] + 2
         versions: Any = found.checkpoint["channel_versions"]
-        rewound = {} if namespace else {c: v for c, v in marks.rewound.items() if c in versions}
         values = found.checkpoint["channel_values"]
         if not namespace and hooks.has_next_nodes(found.checkpoint):
             values.update(await hooks.state(marks.deltas, marks.saver, found))
-        values.update(rewound)
-        changed = [*rewound, *close_tool_calls(found, marks.run._grant.payload)]
+        changed = close_tool_calls(found, marks.run._grant.payload)
         marks.repaired[namespace] = {channel: copy(values[channel]) for channel in changed}
         for channel in marks.repaired[namespace]:
             versions[channel] = self.get_next_version(versions[channel], None)
@@ -168,9 +195,7 @@ class _MarkingSaver(CaxtonSaver):
         (node, namespace), marks = self._caller(config), self._marks
         if node:
             step = metadata["step"] - node.first_steps.get(namespace, 0)
-            own = {INVOCATION: marks.owner(node), _STEP: step, _TURN: marks.invocation}
-            if marks.move:
-                own[MOVE] = marks.move
+            own = {INVOCATION: marks.owner(node), _STEP: step, TURN: marks.invocation}
             if counts := marks.counts.get(namespace):
                 own[_COUNTS] = dict(counts)
             run_id = config.get("metadata", {}).get("run_id", marks.run.id)
@@ -179,7 +204,17 @@ class _MarkingSaver(CaxtonSaver):
                 new_versions = {**new_versions, channel: checkpoint["channel_versions"][channel]}
                 if channel in marks.deltas and not namespace:
                     checkpoint["channel_values"][channel] = hooks.snapshot(value)
-        return await super().aput(config, checkpoint, metadata, new_versions)
+        stored = await super().aput(marks.stored(config), checkpoint, metadata, new_versions)
+        return marks.shown(stored)
+
+    async def aput_writes(
+        self, config: RunnableConfig, writes: Any, task_id: str, task_path: str = ""
+    ) -> None:
+        await super().aput_writes(self._marks.stored(config), writes, task_id, task_path)
+
+    async def aget_delta_channel_history(self, *, config: RunnableConfig, channels: Any) -> Any:
+        stored = self._marks.stored(config)
+        return await super().aget_delta_channel_history(config=stored, channels=channels)
 
     if not TYPE_CHECKING:
         get_tuple = blocking(aget_tuple)

@@ -16,7 +16,7 @@ from types import FunctionType
 from typing import Any, Protocol
 
 from langchain_core.runnables import RunnableConfig
-from langgraph.channels import BinaryOperatorAggregate, DeltaChannel
+from langgraph.channels import DeltaChannel, EphemeralValue
 from langgraph.checkpoint.base import Checkpoint
 from langgraph.constants import TAG_HIDDEN
 from langgraph.types import interrupt
@@ -240,10 +240,10 @@ def snapshot(value: Any) -> Any:
     return import_module("langgraph.checkpoint.serde.types")._DeltaSnapshot(value)
 
 
-def reducer(channel: Any) -> Callable[[Any, Any], Any] | None:
-    if is_delta(channel):
-        return lambda value, update: channel.reducer(value, [update])
-    return channel.operator if isinstance(channel, BinaryOperatorAggregate) else None
+def lasting(channels: dict[str, Any]) -> dict[str, Any]:
+    """Returns the channels that carry state from one turn to the next."""
+    names = {name for name, _ in state_writes([*channels.items()])} - {"__end__"} | {"__previous__"}
+    return {n: c for n, c in channels.items() if n in names and not isinstance(c, EphemeralValue)}
 
 
 def has_next_nodes(checkpoint: Checkpoint) -> bool:

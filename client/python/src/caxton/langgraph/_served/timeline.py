@@ -5,13 +5,11 @@ import re
 from typing import Any
 
 from langchain_core.messages import BaseMessage, RemoveMessage
-from langgraph.constants import START
 
 from caxton._protocol import pb
 from caxton.errors import FinalFailure
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.checkpoints import Marks
-from caxton.langgraph._served.identity import fingerprint
 from caxton.langgraph._served.nodes import Node
 
 # Leaves most of the 10,000 entries of a history to the graph's own operations.
@@ -41,7 +39,8 @@ class Timeline:
             earlier = self.places.get(key)
             if self.has_gaps or not task.is_saved or (earlier and earlier["task_id"] == task.id):
                 return
-            place: dict[str, Any] = {**task.place(), "task_id": task.id, **_sent(task)}
+            place = self._marks.stored({"configurable": task.place()})["configurable"]
+            place["task_id"] = task.id
             # Such a node records its calls, so it can run again.
             if node.round().keys and not (node.has_unrecorded_call or node.tool_count):
                 place["replayable"] = True
@@ -67,29 +66,18 @@ class Timeline:
         return node.task_id if is_repeat else ""
 
     async def inherited(self, node: Node, task: hooks.Task) -> list[tuple[str, Any]]:
-        """Returns the writes of a node that had finished before a fork or a move."""
-        place, move = self.places.get(_key(node)), self._marks.move
-        if move and node.path == (START,):
-            return await self.writes(task.place() | {"checkpoint_id": move["start"]})
-        if not place:
+        """Returns the writes of a node that had finished before a fork."""
+        place = self.places.get(_key(node))
+        if not place or place["thread_id"] == task.thread:
             return []
-        is_fork = place["thread_id"] != task.thread
-        has_moved = move and place["checkpoint_id"] < move["behind"] and node.first_round == 1
-        if not is_fork and (not has_moved or _key(node) in move["again"]):
-            return []
-        # The start of an unfinished subgraph also runs again, and may send other items.
-        may_differ = not is_fork and (move["again"] or (task.namespace and node.step == 1))
-        if may_differ and not _sent(task).items() <= place.items():
-            problem = f"'{_key(node)}' has finished, but now gets another input from its Send"
-            raise self._live.fail(FinalFailure(f"{problem}. Submit a new turn instead"))
-        if not (writes := await self.writes(place, task.input)) and is_fork:
+        if not (writes := await self._writes(place, task.input)):
             problem = f"thread '{place['thread_id']}' no longer has the result of '{_key(node)}'"
             raise self._live.fail(
                 FinalFailure(f"{problem}. Fork from that entry or an earlier one")
             )
         return writes
 
-    async def writes(self, place: dict[str, Any], state: Any = None) -> list[tuple[str, Any]]:
+    async def _writes(self, place: dict[str, Any], state: Any) -> list[tuple[str, Any]]:
         if not (saved := await self._marks.saver.aget_tuple({"configurable": place})):
             return []
         given = saved.checkpoint["channel_values"]
@@ -97,7 +85,7 @@ class Timeline:
         return [
             (channel, _without_echoes(value, given.get(channel), fields.get(channel)))
             for task_id, channel, value in saved.pending_writes or ()
-            if task_id == place.get("task_id", task_id) and not channel.startswith(_NO_RESULTS)
+            if task_id == place["task_id"] and not channel.startswith(_NO_RESULTS)
         ]
 
 
@@ -109,11 +97,6 @@ def _without_echoes(written: Any, given: Any, current: Any) -> Any:
         return written
     old, new = ({getattr(each, "id", None) for each in side} for side in (given, current))
     return [each for each in written if not each.id or each.id in new or each.id not in old]
-
-
-def _sent(task: hooks.Task) -> dict[str, str]:
-    is_sent = not task.is_call and isinstance(task.position[0], int)
-    return {"sent": fingerprint(task.input)[:12]} if is_sent else {}
 
 
 def _key(node: Node) -> str:

@@ -9,9 +9,10 @@ from langgraph.pregel import Pregel
 from langgraph.types import Interrupt
 
 from caxton.errors import FinalFailure
-from caxton.langgraph._served import hooks, moves
+from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
-from caxton.langgraph._served.checkpoints import INVOCATION, MOVE, Marks, last_metadata, marking
+from caxton.langgraph._served.branches import DELETED, Branch
+from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata, marking, refusal
 from caxton.langgraph._served.execution import Execution
 from caxton.langgraph._served.request import Request
 from caxton.langgraph._served.restarts import Restarts
@@ -33,7 +34,8 @@ class Turn:
         has_run: bool,
     ) -> None:
         self._saver, self._ids, self._request, self._answers = saver, ids, request, answers
-        if run._live.history.entries["thread"].reused:
+        self._inherits = run._live.history.entries["thread"].reused
+        if self._inherits or ids.get("is_fork"):
             self._marks = Marks(run, run.id, run.id, is_fork=True, saver=saver)
         else:
             self._marks = Marks(run, ids["thread"], ids["invocation"], is_fork=False, saver=saver)
@@ -46,22 +48,25 @@ class Turn:
     async def finish(self) -> Any:
         await self._answers.load()
         input, place = None, {}
-        last = await last_metadata(self._saver, self._config())
-        marks, has_run = self._marks, self._has_run
-        if last.get(INVOCATION) == marks.invocation:
-            marks.move = last.get(MOVE, {})
-        else:
+        marks, branch = self._marks, Branch(self._marks, self._graph.channels)
+        if self._has_run:
+            await branch.enter(self._ids["after"])
+        last = await last_metadata(self._saver, marks.stored(self._config()))
+        if last.get(INVOCATION) != marks.invocation:
+            finished = self._timeline.places.values()
+            if not marks.is_fork and not all(each.get("replayable") for each in finished):
+                raise refusal(DELETED)
             input, place = self._request.input, await self._starting_point()
-            if not marks.is_fork and has_run:
-                await moves.prepare(self._graph, marks, self._timeline, self._ids["after"])
-            await self._restarts.note_start(marks.is_fork or bool(marks.move))
-        if marks.is_fork or marks.move:
+            await self._restarts.note_start(marks.is_fork)
+        if self._inherits:
             await marks.inherit_notes(self._ids["thread"], self._ids["invocation"])
         try:
             while True:
                 delivered = len(self._answers.known)
                 value, interrupts = await self._pass(input, self._config(**place))
                 if not interrupts:
+                    if marks.branch:
+                        await marks.run.step("merge", branch.merge)
                     return value
                 await self._ask(interrupts)
                 if len(self._answers.known) == delivered:

@@ -6,15 +6,22 @@ from typing import Annotated, TypedDict
 
 import pytest
 from langchain.agents import create_agent
+from langchain.agents.middleware import (
+    ModelCallLimitMiddleware,
+    PIIMiddleware,
+    ToolCallLimitMiddleware,
+)
+from langchain_core.messages import RemoveMessage
 from langgraph.func import entrypoint, task
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import interrupt
 from scripted_chat import ScriptedChat, calling
-from test_langgraph_nodes import THREAD, charge, fail_once
+from test_langgraph_nodes import THREAD, fail_once
 from test_langgraph_serving import answer
 
 from caxton.errors import FinalFailure, RunFailed
 from caxton.langgraph import CaxtonSaver, serve_graph
+from caxton.langgraph._served.branches import Branch
 
 pytestmark = pytest.mark.long
 
@@ -34,7 +41,7 @@ def sequence(state, *nodes):
     return StateGraph(state).add_sequence(named).add_edge(START, "n0").compile()
 
 
-@pytest.mark.parametrize("kind", ["plain", "deep", "in subgraph", "after subgraph"])
+@pytest.mark.parametrize("kind", ["plain", "middleware", "deep", "in subgraph", "after subgraph"])
 def test_an_agent_keeps_its_finished_calls(app, kind):
     sent, fail = [], fail_once(FinalFailure("no"))
 
@@ -48,13 +55,17 @@ def test_an_agent_keeps_its_finished_calls(app, kind):
         from deepagents import create_deep_agent
 
         graph = create_deep_agent(ScriptedChat(), [work])
+    elif kind == "middleware":
+        limits = [ModelCallLimitMiddleware(run_limit=9), ToolCallLimitMiddleware(run_limit=9)]
+        graph = create_agent(ScriptedChat(), [work], middleware=[*limits, PIIMiddleware("email")])
     elif kind != "plain":
         graph = sequence(MessagesState, graph, lambda _: fail())
     input = calling(*(("work", {"healthy": each}) for each in (True, False)))
     result, text = overtaken(app, graph, input, calling())
     contents = [each["content"] for each in result["messages"]]
-    assert contents[2:] == [*input["messages"], "Let me see. ", "worked", "worked", "All done."]
-    assert [each.content for each in graph.get_state(THREAD).values["messages"]] == contents
+    assert contents == [*input["messages"], "Let me see. ", "worked", "worked", "All done."]
+    thread = [each.content for each in graph.get_state(THREAD).values["messages"]]
+    assert (thread[:-2] if kind == "after subgraph" else thread[2:]) == contents
     assert (sent, text) == ([1], "Let me see. All done.")
 
 
@@ -62,6 +73,8 @@ class Order(TypedDict):
     name: str
     receipt: str
     count: int
+    peak: Annotated[int, lambda a, b: max(a, b)]
+    files: Annotated[dict, operator.or_]
     total: Annotated[int, operator.add]
     shipped: Annotated[list, operator.add]
 
@@ -74,24 +87,91 @@ def test_a_turn_gets_its_own_fields_and_adds_once(app):
         lambda state: fail() or {"shipped": [state["receipt"]]},
     )
     result, _ = overtaken(app, graph, {"name": "ann"}, {"name": "bob"})
-    assert (paid, result["total"], result["shipped"]) == (["ann", "bob"], 10, ["bob", "ann"])
+    state = graph.get_state(THREAD).values
+    assert (paid, result["shipped"], state["receipt"]) == (["ann", "bob"], ["ann"], "bob")
+    assert (state["total"], state["shipped"]) == (10, ["bob", "ann"])
 
 
-@pytest.mark.parametrize("recorded", [True, False])
-def test_a_later_count_is_not_overwritten(app, recorded):
-    paid = []
+def test_a_turn_and_its_forks_see_only_their_own_state(app):
+    fail = fail_once(FinalFailure("no"))
+    graph = sequence(
+        Order, lambda s: (s["count"] and (fail() or {"shipped": [s["name"]]})) or {}, lambda _: {}
+    )
+    graph.checkpointer = CaxtonSaver(app.client)
+    served = serve_graph(app, graph, name="g").options(ordering_key="t")
+    with app.worker():
+        served.call_sync({"name": "alice", "count": 0})
+        handle = served.submit_sync({"count": 1})
+        served.call_sync({"name": "carol", "count": 0})
+        handle.resume_sync()
+        result = handle.result_sync(60)
+        for key in "", *(each.key for each in handle.history_sync()):
+            assert handle.fork_sync(key).result_sync(60) == result
+    state = graph.get_state(THREAD)
+    assert (state.values["name"], state.values["shipped"], state.next) == ("carol", ["alice"], ())
 
-    def pay(state):
-        charge(paid) if recorded else paid.append(1)
-        return {"count": len(paid)}
 
-    graph = sequence(Order, pay, fail_once(FinalFailure("no")))
-    if recorded:
-        overtaken(app, graph, {"name": "ann"}, {"name": "bob"})
-    else:
-        with pytest.raises(RunFailed, match="conflicts with the current 'count'"):
-            overtaken(app, graph, {"name": "ann"}, {"name": "bob"})
-    assert (len(paid), graph.get_state(THREAD).values["count"]) == (2, 2)
+@pytest.mark.parametrize("fails_in", ["merge", "output"])
+def test_a_merge_happens_once_and_reports_conflicts(app, monkeypatch, caplog, fails_in):
+    fail, crash, put = fail_once(FinalFailure("no")), fail_once(FinalFailure("crash")), Branch.merge
+
+    async def merge(branch):
+        return (await put(branch), fails_in == "merge" and crash())[0]
+
+    def work(state):
+        fail()
+        name = state["name"]
+        files = state["files"] | {name: "new", "both": name}
+        return {"receipt": name, "total": 1, "peak": len(name), "files": files}
+
+    monkeypatch.setattr(Branch, "merge", merge)
+    graph = sequence(Order, work)
+    graph.checkpointer = CaxtonSaver(app.client)
+    served = serve_graph(
+        app, graph, name="g", output=lambda s: s["name"] == "alice" and crash()
+    ).options(ordering_key="t")
+    with app.worker():
+        handle = served.submit_sync({"name": "alice", "files": {"bob": "old"}})
+        for _ in range(2):
+            served.call_sync({"name": "bob"})
+            assert handle.resume_sync()
+        handle.result_sync(60)
+    state = graph.get_state(THREAD).values
+    assert (state["receipt"], state["total"], state["peak"]) == ("bob", 3, 5)
+    assert state["files"] == {"alice": "new", "bob": "new", "both": "bob"}
+    assert "both changed receipt, files['both']." in caplog.text
+    assert "receipt" in str(next(e for e in handle.history_sync() if e.key == "merge").result)
+
+
+def test_a_summary_does_not_remove_later_messages(app):
+    fail = fail_once(FinalFailure("no"))
+
+    def summarize(state):
+        if state["messages"][-1].content == "first":
+            return fail() or {"messages": [RemoveMessage("__remove_all__"), "summary"]}
+
+    graph = sequence(MessagesState, summarize)
+    overtaken(app, graph, {"messages": ["first"]}, {"messages": ["later"]})
+    assert [m.content for m in graph.get_state(THREAD).values["messages"]] == ["later", "summary"]
+
+
+def test_a_summary_of_deepagents_keeps_its_place(app):
+    class Summarized(MessagesState):
+        _summarization_event: dict
+
+    fail = fail_once(FinalFailure("no"))
+    graph = sequence(Summarized, lambda _: fail() or {"messages": ["reply"]})
+    later = {"messages": ["covered", "open"], "_summarization_event": {"cutoff_index": 2}}
+    overtaken(app, graph, {"messages": ["first"]}, later)
+    state = graph.get_state(THREAD).values
+    assert state["messages"][state["_summarization_event"]["cutoff_index"]].content == "open"
+
+
+def test_a_turn_cannot_continue_in_a_subgraph_whose_memory_has_changed(app):
+    inner = sequence(Order, fail_once(FinalFailure("no")))
+    inner.checkpointer = True
+    with pytest.raises(RunFailed, match="checkpointer=True"):
+        overtaken(app, sequence(Order, inner), {"name": "ann"}, {"name": "bob"})
 
 
 @pytest.mark.parametrize("forks", [True, False])
@@ -153,13 +233,15 @@ def test_turns_can_overtake_each_other_repeatedly(app, deep):
             handle.resume_sync()
             with pytest.raises(RunFailed, match="FinalFailure: no"):
                 handle.result_sync()
+        assert len(served.call_sync(calling())["messages"]) == 12
         down.clear()
         for handle in handles:
             handle.resume_sync()
             answer(handle, "yes")
-            messages = handle.result_sync()["messages"]
+            handle.result_sync()
+        messages = served.call_sync(calling())["messages"]
     assert [m["content"] for m in messages if m["type"] == "tool"] == ["a", "down", "b", "down"]
-    assert (len(messages), sent.count("a"), sent.count("b")) == (12, 1, 1)
+    assert (len(messages), sent.count("a"), sent.count("b")) == (16, 1, 1)
 
 
 def test_a_fork_cannot_start_after_the_end_of_the_timeline(app, monkeypatch):

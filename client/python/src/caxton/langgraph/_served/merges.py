@@ -1,0 +1,133 @@
+"""Combines what a resumed turn and the later turns of its thread have made of one field."""
+
+import pickle
+from collections import Counter
+from copy import deepcopy
+from itertools import takewhile
+from typing import Any, NamedTuple
+
+from langchain_core.messages import BaseMessage
+from langgraph.channels import AnyValue, LastValue
+
+from caxton.langgraph._served import hooks
+from caxton.langgraph._served.identity import canonical
+
+ABSENT: Any = object()
+_SUMMARY = "_summarization_event"
+
+
+class Sides(NamedTuple):
+    # The values when the turn started, and when it stopped.
+    before: Any
+    base: Any
+    # The newest values of the thread and of the turn's branch.
+    later: Any
+    own: Any
+
+
+def merge(name: str, channel: Any, sides: Sides, updates: list[list[Any]], kept: list[str]) -> Any:
+    """`updates` has the writes of each step since `base`. Adds the conflicts to `kept`."""
+    _, base, later, own = sides
+    if _same(own, base):
+        return later
+    if _same(later, base) or later is ABSENT:
+        return own
+    if isinstance(channel, LastValue | AnyValue):
+        kept.append(name)
+        return later
+    if isinstance(own, list) and isinstance(later, list) and any(map(_role, own + later)):
+        return _messages([each if isinstance(each, list) else [] for each in sides])
+
+    def choose(name: str, base: Any, later: Any, own: Any, reduced: Any, reverse: Any) -> Any:
+        if _same(own, base):
+            return later
+        # Unlike `max`, a reducer that takes the last write has another result in reverse order.
+        if _same(reduced, own) and not any(
+            (_same(later, base), _same(later, own), _same(reverse, own))
+        ):
+            kept.append(name)
+            return later
+        return reduced
+
+    if (reduced := _reduce(channel, later, updates)) is ABSENT:
+        kept.append(name)
+        return later
+    values = base, later, own, reduced, _reduce(channel, own, [[later]])
+    if type(reduced) is not dict or not _same(_reduce(channel, later, [[{}]]), later):
+        return choose(name, *values)
+    # A subgraph writes all keys back, including those that only a later turn has changed.
+    dicts = [each if isinstance(each, dict) else {} for each in values]
+    chosen = {
+        key: choose(f"{name}[{key!r}]", *(each.get(key, ABSENT) for each in dicts))
+        for key in dicts[1] | reduced
+    }
+    return {key: value for key, value in chosen.items() if value is not ABSENT}
+
+
+def align_summary(merged: dict[str, Any], later: dict[str, Any], own: dict[str, Any]) -> None:
+    """The summary of deepagents names the first message after it by position."""
+    if event := merged.get(_SUMMARY):
+        source = later if event == later.get(_SUMMARY) else own
+        covered = {each.id for each in source["messages"][: event["cutoff_index"]]}
+        count = len([*takewhile(lambda each: each.id in covered, merged["messages"])])
+        merged[_SUMMARY] = event | {"cutoff_index": count}
+
+
+def _reduce(channel: Any, value: Any, updates: list[list[Any]]) -> Any:
+    """Returns ABSENT if the reducer rejects the updates for this value."""
+    try:
+        channel = channel.from_checkpoint(deepcopy(value))
+        for step in filter(None, updates):
+            channel.update(deepcopy(step))
+        return channel.get() if hooks.is_delta(channel) else channel.checkpoint()
+    except Exception:
+        return ABSENT
+
+
+def _messages(sides: list[list[Any]]) -> list[Any]:
+    """Puts the whole turn last, so that each tool result follows its call."""
+    has_ids = all(getattr(each, "id", None) for side in sides for each in side)
+    before, base, later, own = (
+        {each.id: each for each in side} if has_ids else _by_content(side) for side in sides
+    )
+    keys = [*own]
+    start = max((index + 1 for index, key in enumerate(keys) if key in before), default=0)
+    while 0 < start < len(keys) and _role(own[keys[start]]) == "tool":
+        start -= 1
+    gone = base.keys() - keys[:start] | ({*keys[start:]} if has_ids else set())
+
+    def newest(key: Any, default: Any) -> Any:
+        if key not in base or key not in later:
+            return default
+        return own[key] if _same(later[key], base[key]) else later[key]
+
+    # A summary precedes the messages that it has left.
+    merged = [own[key] for key in keys[:start] if key not in base and key not in later]
+    call_is_gone = False
+    for key, message in later.items():
+        if _role(message) != "tool":
+            call_is_gone = key in gone
+        if not call_is_gone and key not in gone:
+            merged.append(newest(key, message))
+    return merged + [newest(key, own[key]) for key in keys[start:]]
+
+
+def _by_content(messages: list[Any]) -> dict[Any, Any]:
+    counts, keyed = Counter[str](), {}
+    for each in messages:
+        counts[content := canonical(each)] += 1
+        keyed[content, counts[content]] = each
+    return keyed
+
+
+def _role(item: Any) -> Any:
+    if isinstance(item, dict):
+        return item.keys() & {"content", "tool_calls"} and item.get("role")
+    return isinstance(item, BaseMessage) and item.type
+
+
+def _same(first: Any, second: Any) -> bool:
+    try:
+        return bool(first == second)
+    except ValueError:  # Arrays compare by element.
+        return pickle.dumps(first) == pickle.dumps(second)
