@@ -213,7 +213,7 @@ def test_a_rejected_review_is_false(app):
     assert paid == []
 
 
-@pytest.mark.parametrize("shrinks", [True, False, "in place"])
+@pytest.mark.parametrize("shrinks", [True, False, "in place", "fetched"])
 @pytest.mark.long
 def test_equal_interrupts_do_not_share_an_answer(app, shrinks):
     due, paid = list("abc"), set()
@@ -221,8 +221,13 @@ def test_equal_interrupts_do_not_share_an_answer(app, shrinks):
     def node(_):
         while shrinks == "in place" and interrupt("Pay the next one?"):
             paid.add(due.pop(0))
-        for _index, item in enumerate(list(due)):
+        while shrinks == "fetched" and (item := due[0]):
             if interrupt("Pay the next one?"):
+                paid.add(item)
+                due[0] = "b"
+        for index, item in enumerate(list(due)):
+            label = f"payment {index}"
+            if interrupt("Pay the next one?") and label:
                 paid.add(item)
                 if shrinks:
                     due.remove(item)
@@ -238,3 +243,26 @@ def test_equal_interrupts_do_not_share_an_answer(app, shrinks):
             answer(handle, "no")
             handle.result_sync()
     assert paid == {"a"}
+
+
+@pytest.mark.long
+def test_a_loop_without_items_may_repeat_its_question(app):
+    db, queries = {"status": "new"}, []
+
+    class Lazy:
+        def __repr__(self):
+            return str(queries.append(1))
+
+    def node(_):
+        while True:
+            _status, query = db["status"], Lazy()
+            if not interrupt("Anything else?") and query:
+                return
+            db["status"] = "open"
+
+    served = serve_graph(app, parallel(a=node).compile(), name="g")
+    with app.worker():
+        answer(handle := served.submit_sync({"items": []}), "yes")
+        answer(handle, "no")
+        handle.result_sync(60)
+    assert queries == []

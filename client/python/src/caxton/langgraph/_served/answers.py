@@ -122,7 +122,7 @@ class Answers:
     def _check_loop(self, node: Node, form: str, number: int) -> None:
         seen, calls, now = node.round().variables, node.owner.calls, loops.variables()
         key = f"loop/{fingerprint(node.key, form)[:16]}"
-        if loops.has_shifted(now, calls.notes.get(f"{key}/{number}", {}), self.known.values()):
+        if loops.has_shifted(now, calls.notes.get(f"{key}/{number}", {})):
             raise self._reject(
                 node,
                 "passes the same value to interrupt() for several items, and the items have "
