@@ -106,6 +106,8 @@ public final class AgentLife implements Life {
     long idleMillis = Watchdog.idleMillis(registered.getLeaseMillis());
     agent.timer.scheduleWithFixedDelay(
         agent.watchdog::tick, idleMillis, idleMillis, TimeUnit.MILLISECONDS);
+    var unused =
+        agent.timer.scheduleWithFixedDelay(new CarrierWatchdog()::tick, 1, 1, TimeUnit.SECONDS);
     return agent;
   }
 
