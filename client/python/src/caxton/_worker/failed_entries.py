@@ -19,6 +19,8 @@ def failed_entries(error: BaseException, read: Mapping[str, int]) -> list[Messag
             break
         if isinstance(each, OperationFailed) and _KEY.fullmatch(str(each.key)):
             entries.append(pb.FailedEntry(key=str(each.key), seen=read.get(each.key)))
+            # An adapter lists the earlier failures that this call was meant to handle.
+            errors += vars(each).get("_unhandled", ())
         elif isinstance(members := getattr(each, "exceptions", None), tuple):
             errors += (member for member in members if isinstance(member, BaseException))
         elif each.__cause__:
