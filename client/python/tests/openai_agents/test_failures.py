@@ -196,3 +196,14 @@ def test_the_timeout_option_is_reported_to_the_model(start):
 
     handle = start(lambda: ask(Agent("clerk", tools=[hang]), calling("hang")))
     assert handle.result_sync(20) == "TimeoutError"
+
+
+@long
+def test_a_resume_continues_a_sub_agent_that_failed_with_its_parent(start, api):
+    clerk = Agent("clerk", tools=[Agent("helper").as_tool("help", "")])
+    api.script += [None, 401, 401]
+    handle = start(lambda: ask(clerk, calling(("help", {"input": "a"}))))
+    with pytest.raises(RunFailed, match="401"):
+        handle.result_sync(20)
+    handle.resume_sync()
+    assert (handle.result_sync(20), len(api.requests)) == ("a", 5)

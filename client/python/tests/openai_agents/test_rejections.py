@@ -16,8 +16,6 @@ async def chat_in_memory():
     ("program", "advice"),
     [
         (lambda: ask(agents.Agent("a"), "hi"), "Import Agent"),
-        (lambda: ask(agents.Agent("a"), "hi", agents.Runner), "Import Agent and Runner"),
-        (lambda: ask(agents.Agent("a"), "hi", agents.Runner, True), "Import Agent and Runner"),
         (lambda: ask(Agent("a"), "hi", agents.Runner), "Import Runner"),
         (lambda: ask(Agent("a", handoffs=[agents.Agent("b")]), "hi", stream=True), "Import Agent"),
         (lambda: ask(Agent("a", tools=[agents.Agent("b").as_tool("b", "")]), "hi"), "Import Agent"),
@@ -43,3 +41,22 @@ def test_a_handoff_may_not_choose_a_plain_agent(start, api):
     with pytest.raises(RunFailed, match="agent 'b'"):
         start(lambda: ask(clerk, calling("transfer_to_b"))).result_sync(20)
     assert len(api.requests) == 1
+
+
+@long
+@pytest.mark.parametrize("stream", [False, True])
+@pytest.mark.parametrize("kinds", ["plain recorded", "recorded plain", "plain"])
+def test_plain_calls_are_rejected_only_beside_recorded_ones(start, api, kinds, stream):
+    async def chat():
+        for kind in kinds.split():
+            if kind == "plain":
+                await ask(agents.Agent("a"), "hi", agents.Runner, stream)
+            else:
+                await ask(Agent("a"), "hi")
+
+    if kinds == "plain":
+        assert start(chat).result_sync(20) == "None"
+    else:
+        with pytest.raises(RunFailed, match="Import Agent and Runner"):
+            start(chat).result_sync(20)
+        assert len(api.requests) == 1

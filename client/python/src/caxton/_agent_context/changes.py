@@ -20,6 +20,13 @@ class Change(NamedTuple):
     # The names of the objects in the value, each after its path from there.
     names: Any = ()
 
+    def check(self) -> None:
+        """Raises a PayloadError if a replay could not make this change."""
+        if self.kind == "append":
+            thaw(["items", "builtins:list", self.value[2]])
+        elif self.kind == "set" and self.value != MISSING:
+            thaw(self.value)
+
 
 def differences(old: Any, new: Any, path: list[str]) -> Iterator[tuple[list[str], Any, Any]]:
     if kind_of(old) in ("dict", "object") and kind_of(new) and old[:2] == new[:2]:
@@ -35,6 +42,12 @@ def describe(old: Any, new: Any) -> tuple[str, Any]:
             return "append", [*new[:2], new[2][len(old[2]) :]]
         if new[1] == "builtins:set" and all(each in new[2] for each in old[2]):
             return "append", [*new[:2], [each for each in new[2] if each not in old[2]]]
+    if (
+        kind_of(old) == "buffer" == kind_of(new)
+        and old[1] == new[1]
+        and new[2][0].startswith(old[2][0])
+    ):
+        return "write", [*new[:2], [new[2][0][len(old[2][0]) :], new[2][1]]]
     return ("add", [old, new]) if _is_number(old) and _is_number(new) else ("set", new)
 
 
@@ -45,6 +58,8 @@ def applied(change: Change, tree: Any) -> Any:
     if change.kind == "append" and kind_of(current) == "items":
         items = current[2] + value[2]
         value = [*value[:2], sorted(items, key=repr) if value[1] == "builtins:set" else items]
+    elif change.kind == "write" and kind_of(current) == "buffer":
+        value = [*value[:2], [current[2][0] + value[2][0], value[2][1]]]
     elif change.kind == "add":
         old, value = value
         if current != old and _is_number(current):
@@ -79,7 +94,7 @@ def replaced(tree: Any, path: list[str], value: Any) -> Any:
 
 def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:
     """Yields the objects that a replay could change in place."""
-    if kind_of(tree) == "items" and isinstance(value, set):
+    if kind_of(tree) == "buffer" or (kind_of(tree) == "items" and isinstance(value, set)):
         yield path, value
         return
     if kind_of(tree) == "items" and isinstance(value, list | deque):
@@ -92,7 +107,8 @@ def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, A
         return
     yield path, value
     for name, part, below in zip(names, parts, trees, strict=False):
-        yield from containers(part, below, (*path, name))
+        if isinstance(below, list):
+            yield from containers(part, below, (*path, name))
 
 
 def kind_of(tree: Any) -> str:

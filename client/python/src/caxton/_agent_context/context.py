@@ -9,25 +9,29 @@ from __future__ import annotations
 import json
 import types
 from collections import OrderedDict
-from collections.abc import Awaitable, Generator, Iterator
+from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from itertools import count
 from typing import Any
-from weakref import WeakKeyDictionary
+from weakref import WeakValueDictionary, ref
 
 from caxton._agent_context import changes as _changes
 from caxton._agent_context.changes import Change, Path
 from caxton._agent_context.objects import Objects
+from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.thread_changes import ThreadChanges
 from caxton._agent_context.values import freeze, thaw
+from caxton._log import log as logger
 from caxton.run.run import Run
 
-_logs: WeakKeyDictionary[object, dict[int, ContextLog]] = WeakKeyDictionary()
+_logs: WeakValueDictionary[int, ContextLog] = WeakValueDictionary()
 # A tool that runs an agent also owns the changes of that agent's tools.
 _owners: ContextVar[tuple[tuple[ContextLog, list[Change]], ...]] = ContextVar("owners", default=())
 # The objects that recent changes went to. One that outlives a handler has the change already.
-_applied: OrderedDict[int, tuple[object, OrderedDict[tuple[object, ...], None]]] = OrderedDict()
+_applied: OrderedDict[int, tuple[Callable[[], object], OrderedDict[tuple[object, ...], None]]] = (
+    OrderedDict()
+)
 # The objects that recent changes brought.
 _brought: OrderedDict[tuple[object, ...], dict[str, Any]] = OrderedDict()
 _TARGETS_MAX, _CHANGES_MAX = 2_000, 100_000
@@ -39,7 +43,7 @@ class ContextLog:
         self._run_id = run._live.history.run_id
         self._context, self._fence = context, run.fence
         # The other contexts of this pass may contain the same objects.
-        self._peers = _logs.setdefault(run._live, {})
+        self._peers = _logs_of(run)
         self._numbers: Iterator[int] = next(
             (each._numbers for each in [*self._peers.values()]), count()
         )
@@ -52,10 +56,11 @@ class ContextLog:
         self._recorded: dict[int, list[Any]] = {}
         # Counts the starts and ends of overlapping calls, which have one order in every pass.
         self._epoch = 0
+        _logs[id(self)] = self
 
     @staticmethod
     def of(run: Run, context: object) -> ContextLog:
-        logs = _logs.setdefault(run._live, {})
+        logs = _logs_of(run)
         return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run))
 
     def overlaps(self, other: ContextLog) -> bool:
@@ -81,11 +86,15 @@ class ContextLog:
     async def watch(self, work: Awaitable[Any], changes: list[Change]) -> Any:
         self._compare(own=False)
         outer = _owners.get()
+        queues = [(each, each.qsize()) for each in self._snapshot.queues]
         _owners.set((*outer, (self, changes)))
         try:
             return await self._stepped(work.__await__())
         finally:
             _owners.set(outer)
+            # Restoring the items could make a consumer outside the handler act twice.
+            if any(each.qsize() != size for each, size in queues):
+                logger.warning("a replay omits a tool's changes to a queue. Keep results in a list")
 
     def restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
         self._restore(recorded, meanwhile)
@@ -98,7 +107,7 @@ class ContextLog:
         changes = [
             self._detached(each)
             for each in changes
-            if self._id(each) not in _applied.get(id(self._target(each)), (None, ()))[1]
+            if self._id(each) not in _applied_to(self._target(each))
         ]
         if not changes:
             return
@@ -141,11 +150,14 @@ class ContextLog:
             self._compare(own=False)
 
     def _look(self) -> None:
-        self._seen: Any = freeze(self._context)
+        self._snapshot = Snapshot()
+        self._seen: Any = freeze(self._context, seen=self._snapshot)
         self._objects: dict[Path, Any] = dict(_changes.containers(self._context, self._seen))
         self._ids: frozenset[int] = frozenset(map(id, self._objects.values()))
 
     def _compare(self, own: bool, foreign: frozenset[int] = frozenset()) -> None:
+        if self._snapshot.is_current():
+            return
         before, objects = self._seen, self._objects
         self._look()
         differences = _changes.differences(before, self._seen, [])
@@ -166,16 +178,31 @@ class ContextLog:
         for change in (*found.values(), *replaced):
             changed = self._target(change), self._objects.get(tuple(change.path))
             beside = [*self._open.values()] if foreign.isdisjoint(map(id, changed)) else []
+            if beside and not own and self._is_shared(tuple(change.path), objects):
+                beside = []
             self._add(change, self._callers() if own else beside)
             self._remember(change)
         if found and self._open and not foreign:
             self._tell_peers()
 
+    def _is_shared(self, path: Path, before: dict[Path, Any]) -> bool:
+        """Whether the path leads into an object that another task has, and may have changed."""
+        places = (path[:n] for n in range(len(path) + 1))
+        ids = {id(before[p]) for p in places if p in before and before[p] is self._objects.get(p)}
+        return any(
+            (other := each())
+            and other._peers is not self._peers
+            and (other._open or other._run_id != self._run_id)
+            and not other._ids.isdisjoint(ids)
+            for each in _logs.valuerefs()
+        )
+
     def _remember(self, change: Change) -> None:
-        named = {name: self._base.named.get(name) for _, name in change.names}
+        named = {name: _held(self._base.named.get(name)) for _, name in change.names}
         key, target = self._id(change), self._target(change)
         _brought[key] = _brought.get(key, {}) | named
-        _, keys = _applied.setdefault(id(target), (target, OrderedDict()))
+        keys = _applied_to(target)
+        _applied[id(target)] = _held(target), keys
         _applied.move_to_end(id(target))
         keys[key] = None
         for table in (_brought, _applied, keys):
@@ -185,7 +212,7 @@ class ContextLog:
     def _detached(self, change: Change) -> Change:
         """Copies the objects that outlive a handler, which must not return to an older state."""
         earlier, named = _brought.get(self._id(change), {}), self._base.named
-        shared = {name for name, each in earlier.items() if named.get(name, self) is each}
+        shared = {name for name, each in earlier.items() if named.get(name, self) is each()}
         names = [[path, f"+{name}" if name in shared else name] for path, name in change.names]
         return change._replace(names=names)
 
@@ -194,7 +221,7 @@ class ContextLog:
 
     def _target(self, change: Change) -> object:
         value: Any = self._context
-        for key in change.path if change.kind == "append" else change.path[:-1]:
+        for key in change.path if change.kind in ("append", "write") else change.path[:-1]:
             try:
                 value = (
                     value.get(thaw(json.loads(key)))
@@ -215,3 +242,21 @@ class ContextLog:
         self._known.add(tuple(change.order))
         for changes in (self._changes, *owners):
             changes.append(change)
+
+
+def _logs_of(run: Run) -> dict[int, ContextLog]:
+    """The pass owns its logs, because a context may refer to its run."""
+    logs: dict[int, ContextLog] = vars(run._live).setdefault("context_logs", {})
+    return logs
+
+
+def _held(value: object) -> Callable[[], object]:
+    try:
+        return ref(value)
+    except TypeError:
+        return lambda: value
+
+
+def _applied_to(target: object) -> OrderedDict[tuple[object, ...], None]:
+    entry = _applied.get(id(target))
+    return entry[1] if entry and entry[0]() is target else OrderedDict()

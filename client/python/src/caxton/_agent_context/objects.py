@@ -5,7 +5,7 @@ from collections import deque
 from typing import Any
 
 from caxton._agent_context.changes import MISSING, Change, Path, applied, at, kind_of
-from caxton._agent_context.values import assign, freeze, thaw
+from caxton._agent_context.values import assign, freeze, refilled, thaw
 
 
 class Objects:
@@ -43,7 +43,7 @@ class Objects:
 
     def _patched(self, current: Any, old: Any, new: Any, path: Path) -> Any:
         same = old == new and type(old) is type(new)
-        if kind_of(new) not in ("items", "dict", "object"):
+        if kind_of(new) not in ("items", "dict", "object", "buffer"):
             return current if same else thaw(new)
         name = self._wanted.get(path)
         spare = id(current) in self._beside and self._names[id(current)] not in self._used
@@ -73,6 +73,8 @@ class Objects:
                 value = self._patched(part, old.get(name, MISSING), after, (*path, name))
                 if value is not part or name not in old:
                     assign(target, name, value)
+        elif kind == "buffer" and old != new:
+            refilled(target, *new)
         elif kind == "dict":
             keys = {json.dumps(freeze(key)): key for key in list(target)}
             for name in old.keys() - new.keys():

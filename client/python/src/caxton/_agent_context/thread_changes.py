@@ -47,8 +47,10 @@ class ThreadChanges:
 
 def _repeats(change: Change, earlier: Change) -> bool:
     same_pass = change.order[1] == earlier.order[1]
-    if same_pass or change.path != earlier.path or change.kind not in ("add", "append"):
+    if same_pass or change.path != earlier.path or change.kind not in ("add", "append", "write"):
         return False
+    if change.kind == "write":
+        return earlier.kind == "write" and change.value[2][0] in earlier.value[2][0]
     # The earlier change is a "set" if it created the list.
     items = (
         earlier.value[2] if isinstance(earlier.value, list) and earlier.value[0] == "items" else ()

@@ -1,7 +1,10 @@
 """JSON for values without a declared type. All but scalars are `[kind, class, content]`."""
 
+import asyncio
 import base64
+import ipaddress
 import json
+import queue
 import sys
 import zlib
 from collections import Counter, OrderedDict, defaultdict, deque
@@ -9,30 +12,98 @@ from dataclasses import is_dataclass
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
-from functools import cache
-from pathlib import Path
-from types import MemberDescriptorType, SimpleNamespace
+from fractions import Fraction
+from functools import cache, partial
+from io import BytesIO, StringIO
+from pathlib import Path, PurePosixPath, PureWindowsPath
+from pkgutil import resolve_name
+from types import FunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
-from pydantic import BaseModel, TypeAdapter
+from pydantic import AnyUrl, BaseModel, TypeAdapter
+from pydantic_core import MultiHostUrl, Url
 
-from caxton._failures import classes
+from caxton._agent_context.snapshot import Snapshot
+from caxton._failures import causes, classes
+from caxton._failures.responses import message_of
 from caxton.errors import PayloadError
 
 _TEXTS = (Decimal, UUID, date, datetime, time, timedelta, type(Path()))
 _SEQUENCES = (list, tuple, set, frozenset, deque)
 _MAPPINGS = (dict, OrderedDict, Counter, defaultdict)
+# Their constructors accept what `str` returns.
+_PRINTED = {Url, MultiHostUrl, Fraction, complex, PurePosixPath, PureWindowsPath, ZoneInfo} | {
+    getattr(ipaddress, f"IPv{n}{kind}")
+    for n in "46"
+    for kind in ("Address", "Network", "Interface")
+}
+_SCALARS: tuple[Any, ...] = (str, int, float, bytes)
+_BUFFERS = (StringIO, BytesIO, bytearray)
+# A factory that uses only these names has no side effects, and always returns the same.
+_PURE = {"collections", *(cls.__name__ for cls in (*_SCALARS, *_SEQUENCES, *_MAPPINGS, Decimal))}
+_FIELDS_SET = "__pydantic_fields_set__"
 _adapter: Any = cache(TypeAdapter)
 
 
-def freeze(value: Any, outer: tuple[int, ...] = (), strict: bool = False) -> Any:
+def freeze(
+    value: Any, outer: tuple[int, ...] = (), strict: bool = False, seen: Snapshot | None = None
+) -> Any:
     """A part that is not data, such as a client, is `opaque`, or an error if `strict`."""
     cls = type(value)
     if value is None or cls in (str, int, bool):
         return value
     name, inner = classes.name_of(cls), (*outer, id(value))
+    if cls not in (dict, list) and (leaf := _leaf(value, name)):
+        if seen and leaf[0] in ("buffer", "error"):
+            seen.checks.append(lambda: _leaf(value, name) == leaf)
+        return leaf
+    if id(value) not in outer:
+        if seen and isinstance(value, (dict, list, set, deque)):
+            seen.add(value)
+        # A subclass with attributes is more than its items.
+        bare = isinstance(value, (dict, *_SEQUENCES)) and not getattr(value, "__dict__", None)
+        if bare and isinstance(value, _SEQUENCES):
+            items = [freeze(each, inner, strict, seen) for each in list(value)]
+            if isinstance(value, deque) and value.maxlen is not None:
+                name += f"|{value.maxlen}"
+            return [
+                "items",
+                name,
+                sorted(items, key=repr) if isinstance(value, (set, frozenset)) else items,
+            ]
+        if isinstance(value, dict) and (bare or not strict):
+            pairs = list(value.items())
+            content = {json.dumps(freeze(k)): freeze(v, inner, strict, seen) for k, v in pairs}
+            if not bare:
+                name += "|?"
+            elif isinstance(value, defaultdict) and value.default_factory:
+                name += f"|{_factory_name(value.default_factory)}"
+            return ["dict", name, content]
+        declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace)
+        if (declared or _is_ordinary(value)) and not _is_agent(cls):
+            if seen:
+                seen.add(value)
+            # An undeclared object that holds anything but data is a service with its own state.
+            whole = strict or bool(outer and not declared)
+            try:
+                return [
+                    "object",
+                    name,
+                    {k: freeze(v, inner, whole, seen) for k, v in _attributes(value)},
+                ]
+            except PayloadError:
+                pass
+    if strict:
+        raise PayloadError(f"a value of type {name} is not plain data")
+    if seen and isinstance(value, asyncio.Queue | queue.Queue | queue.SimpleQueue):
+        seen.queues.append(value)
+    return ["opaque", name, id(value)]
+
+
+def _leaf(value: Any, name: str) -> Any:
+    cls = type(value)
     if cls in (float, bytes):
         return [cls.__name__, "", value.hex()]
     if cls is datetime:
@@ -43,58 +114,120 @@ def freeze(value: Any, outer: tuple[int, ...] = (), strict: bool = False) -> Any
         return ["text", name, _adapter(cls).dump_python(value, mode="json")]
     if isinstance(value, Enum):
         return ["enum", name, freeze(value.value)]
-    if id(value) not in outer:
-        if cls in _SEQUENCES or (isinstance(value, tuple) and hasattr(cls, "_make")):
-            items = [freeze(each, inner, strict) for each in list(value)]
-            return ["items", name, sorted(items, key=repr) if cls in (set, frozenset) else items]
-        if cls in _MAPPINGS or (isinstance(value, dict) and not strict):
-            pairs = list(value.items())
-            content = {json.dumps(freeze(k)): freeze(v, inner, strict) for k, v in pairs}
-            return ["dict", name, content]
-        declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace)
-        if (declared or _is_ordinary(value)) and not _is_agent(cls):
-            # An undeclared object that holds anything but data is a service with its own state.
-            whole = strict or bool(outer and not declared)
-            try:
-                return ["object", name, {k: freeze(v, inner, whole) for k, v in _attributes(value)}]
-            except PayloadError:
-                pass
-    if strict:
-        raise PayloadError(f"a value of type {name} is not plain data")
-    return ["opaque", name, id(value)]
+    if cls in _PRINTED or isinstance(value, AnyUrl):
+        return ["printed", name, str(value)]
+    if cls is range:
+        return ["range", name, [value.start, value.stop, value.step]]
+    if cls is bytearray:
+        return ["buffer", name, [value.hex(), 0]]
+    if cls in _BUFFERS and not value.closed:
+        text = value.getvalue()
+        return ["buffer", name, [text if cls is StringIO else text.hex(), len(text) - value.tell()]]
+    if isinstance(value, BaseException):
+        return ["error", name, [cls.__name__, message_of(value), causes.capture(value, 65_536, 3)]]
+    if issubclass(cls, _SCALARS) and not getattr(value, "__dict__", None):
+        base = next(each for each in _SCALARS if issubclass(cls, each))
+        return ["scalar", name, freeze(base.__getnewargs__(value)[0])]
+    return None
 
 
 def thaw(data: Any) -> Any:
     if not isinstance(data, list):
         return data
-    kind, name, content = data
+    try:
+        return _thawed(*data)
+    except PayloadError:
+        raise
+    except Exception as error:
+        name = data[1].partition("|")[0]
+        raise PayloadError(f"a value of type {name} cannot be restored") from error
+
+
+def _thawed(kind: str, name: str, content: Any) -> Any:
+    name, _, option = name.partition("|")
+    if kind == "error":
+        return causes.rebuild(*content)
+    if kind == "range":
+        return range(*content)
     if kind in ("float", "bytes"):
         return float.fromhex(content) if kind == "float" else bytes.fromhex(content)
     if kind == "datetime":
         moment = datetime.fromisoformat(content[0])
         return moment.astimezone(ZoneInfo(content[1])) if content[1] else moment
-    cls = (classes.find(name, object) or [None])[-1]
+    cls = classes.find(name, object)[-1]
     if kind == "text" and cls in _TEXTS:
         return _adapter(cls).validate_python(content)
-    if kind == "enum" and cls and issubclass(cls, Enum):
+    if (kind == "enum" and issubclass(cls, Enum)) or (
+        kind == "printed" and issubclass(cls, (AnyUrl, *_PRINTED))
+    ):
         return cls(thaw(content))
-    if kind == "items" and cls and issubclass(cls, _SEQUENCES):
-        return getattr(cls, "_make", cls)(map(thaw, content))
-    if kind == "dict" and cls in _MAPPINGS and cls is not defaultdict:
-        return cls({thaw(json.loads(key)): thaw(each) for key, each in content.items()})
-    if kind == "object" and cls:
+    if kind == "buffer" and cls in _BUFFERS:
+        return refilled(cls(), *content)
+    if kind == "scalar":
+        value = thaw(content)
+        return type(value).__new__(cls, value)
+    if kind in ("items", "dict") and option != "?":
+        # The constructor of a subclass may take other arguments.
+        base = next(each for each in cls.__mro__ if each in (*_SEQUENCES, *_MAPPINGS))
+        args: list[Any]
+        if kind == "items":
+            args = [list(map(thaw, content)), *([int(option)] if option else [])]
+        else:
+            args = [_factory(option)] if base is defaultdict else []
+            args.append({thaw(json.loads(key)): thaw(each) for key, each in content.items()})
+        value = base.__new__(cls, *args)
+        if base not in (tuple, frozenset):
+            base.__init__(value, *args)
+        return value
+    if kind == "object":
         values = {key: thaw(each) for key, each in content.items()}
-        value = cls.model_construct(**values) if issubclass(cls, BaseModel) else cls.__new__(cls)
+        public = {key: each for key, each in values.items() if key[0] != "_"}
+        value = cls.model_construct(**public) if issubclass(cls, BaseModel) else cls.__new__(cls)
         for key, each in values.items():
             assign(value, key, each)
         return value
-    raise PayloadError(f"a value of type {name} cannot be restored")
+    raise TypeError("not data")
+
+
+def refilled(buffer: Any, text: str, unread: int) -> Any:
+    content: Any = text if isinstance(buffer, StringIO) else bytes.fromhex(text)
+    if isinstance(buffer, bytearray):
+        buffer[:] = content
+    else:
+        buffer.truncate(buffer.seek(0))
+        buffer.seek(buffer.write(content) - unread)
+    return buffer
+
+
+def _factory_name(factory: Any) -> str:
+    """A lambda has no name to find it by, so its result stands for it."""
+    if isinstance(factory, partial) and factory.func is thaw:
+        return "=" + json.dumps(factory.args[0])
+    if isinstance(factory, FunctionType) and factory.__name__ == "<lambda>":
+        code = factory.__code__
+        if not code.co_freevars and not code.co_argcount and _PURE.issuperset(code.co_names):
+            return "=" + json.dumps(freeze(factory()))
+    named: Any = factory
+    return classes.name_of(named) if isinstance(factory, type | FunctionType) else "?"
+
+
+def _factory(name: str) -> Any:
+    if name.startswith("="):
+        (factory := partial(thaw, json.loads(name[1:])))()
+        return factory
+    return (classes.find(name, object) or [resolve_name(name)])[-1] if name else None
 
 
 def assign(owner: Any, name: str, value: Any) -> None:
     """Bypasses validators, which have seen the value already."""
-    if isinstance(owner, BaseModel) and name not in type(owner).model_fields:
+    if isinstance(owner, BaseModel) and name not in (_FIELDS_SET, *type(owner).model_fields):
         others = owner.__pydantic_private__ if name[0] == "_" else owner.__pydantic_extra__
+        if (
+            name[0] == "_"
+            and name not in owner.__private_attributes__
+            and owner.__pydantic_extra__ is not None
+        ):
+            others = owner.__pydantic_extra__
         if others is not None:
             return others.update({name: value})
     object.__setattr__(owner, name, value)
@@ -127,9 +260,10 @@ def _is_ordinary(value: Any) -> bool:
 
 def _attributes(value: Any) -> list[tuple[str, Any]]:
     if isinstance(value, BaseModel):
-        return [*value, *(value.__pydantic_private__ or {}).items()]
-    if hasattr(value, "__dict__"):
-        return list(vars(value).items())
-    members = [each for cls in type(value).__mro__ for each in vars(cls).items()]
+        private = (value.__pydantic_private__ or {}).items()
+        return [*BaseModel.__iter__(value), *private, (_FIELDS_SET, value.model_fields_set)]
+    slotted = [cls for cls in type(value).__mro__ if "__slots__" in vars(cls)]
+    members = [each for cls in slotted for each in vars(cls).items()]
     slots = [name for name, member in members if isinstance(member, MemberDescriptorType)]
-    return [(name, getattr(value, name)) for name in slots if hasattr(value, name)]
+    filled = [(name, getattr(value, name)) for name in slots if hasattr(value, name)]
+    return [*getattr(value, "__dict__", {}).items(), *filled]

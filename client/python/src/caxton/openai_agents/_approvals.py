@@ -12,8 +12,8 @@ from agents import (
     RunConfig,
     Runner,
     ToolErrorFormatterArgs,
+    ToolInputGuardrail,
 )
-from agents.testing import ScriptedModel, function_call
 from agents.tool import DEFAULT_APPROVAL_REJECTION_MESSAGE as NOT_APPROVED
 
 from caxton._approval_text import permits_for, shortened
@@ -42,13 +42,19 @@ async def _policy_arguments(tool: FunctionTool, args: str) -> dict[str, Any] | N
 
     Its rules are private, so a scripted run applies them and stops before the call.
     """
+    from agents.testing import ScriptedModel, function_call
+
     seen = []
+
+    def refuse(_data: Any) -> Any:
+        raise RuntimeError(f"this version of openai-agents would run '{tool.name}' unapproved")
 
     async def stop(_wrapper: Any, parsed: dict[str, Any], _id: str) -> bool:
         seen.append(parsed)
         return True
 
     probe = FunctionTool("probe", "", {}, tool.on_invoke_tool, needs_approval=stop)
+    probe.tool_input_guardrails = [ToolInputGuardrail(refuse)]
     model = ScriptedModel([[function_call("probe", args, call_id="probe")]])
     agent = Agent[None]("probe", model=model, tools=[probe])
     await Runner.run(agent, "", run_config=RunConfig(tracing_disabled=True))

@@ -11,6 +11,7 @@ from typing import Any
 from agents import RunContextWrapper, Usage
 from pydantic import TypeAdapter
 
+from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
@@ -142,6 +143,9 @@ async def record_with_context(
     with log.call(_recorded_changes(state, key)) as changes:
         outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
         try:
+            # The first pass restores nothing, but must fail if a replay would.
+            for each in outcome.get("context", ()):
+                Change(*each).check()
             log.restore(outcome.get("context", []), changes)
         except PayloadError as error:
             advice = "Store only data there, and create clients before the agent runs"

@@ -16,6 +16,7 @@ from agents import (
 from caxton._engine.keys import KeySpace
 from caxton._log import log
 from caxton.charge import Charge
+from caxton.errors import EffectFailed
 from caxton.openai_agents import _responses
 from caxton.openai_agents._calls import Record, current_call, may_pass, record, was_turned_away
 from caxton.openai_agents._mcp import is_withdrawn
@@ -154,7 +155,15 @@ async def _record(
         assert state.wrapper
         charges = charges(state.wrapper)
     options["charges"] = [*_listed(charges), *_listed(options.get("charges", ()))]
-    return await record(state, key, call, options)
+    unanswered, state.unanswered = state.unanswered, []
+    try:
+        return await record(state, key, call, options)
+    except EffectFailed as error:
+        # If this error ends the task, a resume also continues the sub-agents.
+        vars(error)["_unhandled"] = state.unanswered = unanswered
+        if state.parent:
+            state.parent.unanswered.append(error)
+        raise
 
 
 def _listed(charges: Any) -> list[Charge]:

@@ -46,6 +46,8 @@ class State:
     enabled: dict[object, bool] = field(default_factory=dict)
     unread: list[object] = field(default_factory=list)
     deciding: asyncio.Lock = field(default_factory=asyncio.Lock)
+    # The failed model calls of sub-agents, to which this run's model has not responded yet.
+    unanswered: list[Exception] = field(default_factory=list)
 
     async def key(self, name: str, *identity: object) -> str:
         key = (await self._begun()).key(name, *identity)

@@ -183,6 +183,11 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
         await message_for(RuntimeError(outcome["error"]))
     try:
         vars(context).update({k: thaw(v) for k, v in outcome.get("attached", {}).items()})
+    except PayloadError as error:
+        raise rejection(
+            f"'{key}' attached data to its ToolContext, but {error}. Attach only plain data"
+        ) from None
+    try:
         return outcome["note"] if "note" in outcome else thaw(outcome["result"])
     except PayloadError as error:
         raise rejection(f"in the result of '{key}', {error}. Restore the class") from None

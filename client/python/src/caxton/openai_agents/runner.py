@@ -13,6 +13,7 @@ from caxton._agent_keys import AgentRun, begin_agent_run, current_branch
 from caxton._runtime import invoke, is_blocking, run_sync
 from caxton.openai_agents._calls import check
 from caxton.openai_agents._state import Settings, State, current, setting
+from caxton.openai_agents._unrecorded import note_use
 from caxton.openai_agents.agent import check_agent, recorded_options
 from caxton.run.questions import new_question
 from caxton.run.run import current_run
@@ -38,6 +39,7 @@ class CaxtonRunner(Settings):
     async def run(self, starting_agent: agents.Agent[Any], input: Any, **options: Any) -> RunResult:
         if (run := current_run()) is None:
             return await agents.Runner.run(starting_agent, input, **options)
+        note_use(run, recorded=True)
         options = _prepared(starting_agent, options)
         keys = await _begin(starting_agent, input, options)
         with setting(current, State(run, self, keys)):
@@ -56,6 +58,7 @@ class CaxtonRunner(Settings):
     ) -> RunResultStreaming:
         if (run := current_run()) is None:
             return agents.Runner.run_streamed(starting_agent, input, context, **options)
+        note_use(run, recorded=True)
         options = _prepared(starting_agent, options | {"context": context})
         keys = asyncio.create_task(_begin(starting_agent, input, options))
         with setting(current, State(run, self, keys)):

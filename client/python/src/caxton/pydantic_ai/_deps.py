@@ -10,13 +10,11 @@ from typing import Any
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.rejection import rejection
-from caxton._agent_context.values import thaw
 from caxton._log import log
 from caxton.errors import PayloadError
 from caxton.run.run import Run
 
 _FIELD = "caxton_deps"
-_open: set[ToolDeps] = set()
 
 
 class ToolDeps:
@@ -24,8 +22,6 @@ class ToolDeps:
         self._run, self._key = run, run._live.key_space().prefix + key
         self._log = None if deps is None else ContextLog.of(run, deps)
         self._changes: list[Change] = []
-        # Another task uses the same object meanwhile, and records its own changes.
-        self._shared = False
 
     @contextmanager
     def call(self) -> Iterator[None]:
@@ -36,19 +32,8 @@ class ToolDeps:
         with suppress(LookupError, TypeError, ValueError):
             if not (entry := self._run._live.history.entries[self._key]).failure:
                 recorded = json.loads(entry.result)[_FIELD]["context"]
-        for other in _open.copy():
-            if (
-                other._run._live is not self._run._live
-                and other._log
-                and other._log.overlaps(self._log)
-            ):
-                self._shared = other._shared = True
-        _open.add(self)
-        try:
-            with self._log.call(recorded) as self._changes:
-                yield
-        finally:
-            _open.remove(self)
+        with self._log.call(recorded) as self._changes:
+            yield
 
     async def watch(self, work: Awaitable[object], in_thread: bool) -> object:
         if not self._log:
@@ -58,8 +43,8 @@ class ToolDeps:
         return await self._log.watch(work, self._changes)
 
     def added_to(self, record: Any) -> Any:
-        mine = [each for each in self._changes if each.own or not self._shared]
-        if not self._log or not (changes := [list(each) for each in mine if self._is_data(each)]):
+        changes = [list(each) for each in self._changes if self._is_data(each)]
+        if not self._log or not changes:
             return record
         threads = self._log.threads.beside(self._key)
         return {**record, _FIELD: {"context": changes, "threads": threads}}
@@ -77,11 +62,9 @@ class ToolDeps:
 
     def _is_data(self, change: Change) -> bool:
         """A tool may open a client on first use, which a later tool then does again."""
-        value = change.value
-        if change.kind in ("set", "append") and isinstance(value, list) and value[0] != "missing":
-            try:
-                thaw(value)
-            except PayloadError as error:
-                log.warning("a replay omits a change of '%s' to deps: %s", self._key, error)
-                return False
+        try:
+            change.check()
+        except PayloadError as error:
+            log.warning("a replay omits a change of '%s' to deps: %s", self._key, error)
+            return False
         return True

@@ -1,0 +1,52 @@
+"""Shows cheaply that a large value is unchanged, by comparing the identities of its parts."""
+
+import gc
+from collections import deque
+from collections.abc import Callable
+from itertools import chain
+from operator import is_
+from typing import Any
+
+from pydantic import BaseModel
+
+
+class Snapshot:
+    """Each part is added before it is frozen, so a thread's change in between is noticed."""
+
+    def __init__(self) -> None:
+        self._views: list[Any] = []
+        self._sizes: list[int] = []
+        self._items: list[Any] = []
+        self._objects: list[Any] = []
+        self._slots: list[Any] = []
+        # For the parts whose content has no identity.
+        self.checks: list[Callable[[], bool]] = []
+        self.queues: list[Any] = []
+
+    def add(self, value: Any) -> None:
+        if isinstance(value, dict | list | set | deque):
+            for view in (value, value.values()) if isinstance(value, dict) else (value,):
+                items = list(view)
+                self._views.append(view)
+                self._sizes.append(len(items))
+                self._items += items
+        elif value is not None:
+            self.add(getattr(value, "__dict__", None))
+            self._objects.append(value)
+            self._slots += gc.get_referents(value)
+            if isinstance(value, BaseModel):
+                self.add(value.__pydantic_extra__)
+                self.add(value.__pydantic_private__)
+
+    def is_current(self) -> bool:
+        slots = gc.get_referents(*self._objects)
+        try:
+            return (
+                list(map(len, self._views)) == self._sizes
+                and all(map(is_, chain.from_iterable(self._views), self._items))
+                and len(slots) == len(self._slots)
+                and all(map(is_, slots, self._slots))
+                and all(check() for check in self.checks)
+            )
+        except RuntimeError:  # A thread has resized a part.
+            return False
