@@ -1,4 +1,4 @@
-"""Output functions and validators run once."""
+"""Output functions and validators are handler code."""
 
 import re
 
@@ -6,7 +6,7 @@ import pytest
 
 pytest.importorskip("pydantic_ai")
 
-from pydantic import BaseModel, HttpUrl
+from pydantic import BaseModel
 from pydantic_ai import ModelRetry, RunContext, TextOutput
 from pydantic_ai.models.test import TestModel
 from pydantic_ai_passes import answer, passes
@@ -15,57 +15,57 @@ from test_pydantic_ai import durable, scripted
 long = pytest.mark.long
 
 
-class Ticket(BaseModel):
-    number: int
-    link: HttpUrl | None = None
-    note: str = ""
-
-
-@pytest.mark.parametrize("link", [None, pytest.param("http://localhost/1", marks=long)])
 @pytest.mark.parametrize("streamed", [False, pytest.param(True, marks=long)])
-def test_an_output_function(app, link, streamed):
-    log, agent = [], durable(TestModel())
+def test_an_output_function_uses_an_effect_and_returns_a_live_object(app, streamed):
+    log, agent = [], durable(TestModel(custom_output_text="go"))
 
-    def book(context: RunContext[list], seat: int) -> Ticket:
-        log.append(seat)
-        context.deps.append(seat)
-        return Ticket(number=len(log), link=link)
+    async def body(run, _):
+        async def book(context: RunContext[list], text: str):
+            await run.effect("book", lambda _: log.append(text))
+            return context.deps, re.compile(await run.step("read", lambda: text))
+
+        options = {"output_type": TextOutput(book), "deps": []}
+        if streamed:
+            async with agent.run_stream("go", **options) as result:
+                deps, pattern = await result.get_output()
+        else:
+            deps, pattern = await answer(agent, **options)
+        # A stream copies its output.
+        return streamed or deps is options["deps"], pattern
+
+    assert (passes(app, body), log) == ([(True, re.compile("go"))] * 2, ["go"])
+
+
+@long
+def test_a_validator_retries_and_changes_the_variables_of_the_handler(app):
+    log, verdicts = [], [True, False]
+
+    async def body(run, _):
+        agent, seen = durable(scripted(log)), []
+
+        @agent.output_validator
+        async def check(context: RunContext, text: str) -> str:
+            seen.append(await run.step(f"check-{context.retry}", lambda: verdicts.pop()))
+            if not seen[-1]:
+                raise ModelRetry("again")
+            return text
+
+        await answer(agent)
+        return seen
+
+    assert (passes(app, body), len(log)) == ([[False, True]] * 2, 2)
+
+
+@long
+def test_the_history_holds_a_result_as_json_like_the_last_release(app):
+    class Ticket(BaseModel):
+        number: int
+
+    async def book() -> Ticket:
+        return Ticket(number=1)
 
     async def body(*_):
-        if streamed:
-            async with agent.run_stream("go", output_type=book, deps=(deps := [])) as result:
-                ticket = await result.get_output()
-        else:
-            ticket = await answer(agent, output_type=book, deps=(deps := []))
-        return ticket, ticket.model_fields_set, deps
+        result = await durable(scripted([], ("book",)), book).run("go")
+        return result.all_messages()[2].parts[0].content["number"]
 
-    assert passes(app, body) == [(Ticket(number=1, link=link), {"number", "link"}, [0])] * 2
-
-
-@long
-@pytest.mark.parametrize("kind", ["validator", "function", "invalid"])
-def test_a_retry_is_replayed(app, kind):
-    log, agent = [], durable(scripted([]))
-
-    async def check(text: str) -> str:
-        log.append(text)
-        if len(log) == 1:
-            raise Ticket(number="x") if kind == "invalid" else ModelRetry("again")
-        return text.upper()
-
-    options = {"output_type": TextOutput(check)} if kind == "function" else {}
-    if not options:
-        agent.output_validator(check)
-    expected, log[:] = agent.run_sync("go", **options).output, []
-    assert (passes(app, lambda *_: answer(agent, **options)), len(log)) == ([expected] * 2, 2)
-
-
-@long
-@pytest.mark.parametrize("options", [None, False])
-def test_a_result_that_is_not_data(app, options):
-    def parse(text: str):
-        return re.compile(text)
-
-    agent = durable(scripted([]), output_options=options)
-    results = passes(app, lambda *_: answer(agent, output_type=TextOutput(parse)))
-    assert results == [re.compile("go")] * 2
+    assert passes(app, body) == [1, 1]

@@ -5,6 +5,7 @@ import os
 import random
 import threading
 import time
+import uuid
 from contextvars import ContextVar
 
 import pytest
@@ -13,6 +14,7 @@ pytest.importorskip("pydantic_ai")
 
 from pydantic_ai import ModelResponse, TextPart
 from pydantic_ai.models.function import FunctionModel
+from pydantic_ai_passes import passes as two_passes
 from test_pydantic_ai import durable
 
 from caxton.errors import RetryAfter, RunFailed
@@ -99,5 +101,32 @@ def test_concurrent_runs(app, shape, prompt, recorded):
             assert "cannot tell them apart" in str(error)
             assert not recorded
             assert shape is not branches
+            if shape is completed and "{name}" not in prompt:
+                # A new customer looks like a new UUID until the recorded one appears.
+                passes[-1] = {k: v for k, v in passes[-1].items() if k in passes[0]}
     assert all(name == answer for each in passes for name, answer in each.items()), passes
     assert len(calls) == len(set(calls))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("names", ["p", "pq", "pp"])
+def test_variables_that_differ_in_each_pass_are_not_a_swap(app, names):
+    numbers = iter(range(99))
+
+    async def respond(*_):
+        return ModelResponse([TextPart(str(next(numbers)))])
+
+    async def ask(name):
+        agent, answers = durable(FunctionModel(respond), name=name), []
+        _unrelated, _began = asyncio.create_task(asyncio.sleep(0)), time.time_ns()
+        for _ in range(2):
+            _trace = uuid.uuid4()
+            await (await asyncio.create_subprocess_exec("sleep", "0.3")).wait()
+            answers.append((await agent.run("idea")).output)
+        return answers
+
+    def body(*_):
+        return asyncio.gather(*map(ask, names)) if names[1:] else ask(names)
+
+    first, second = two_passes(app, body)
+    assert (first, next(numbers)) == (second, 2 * len(names))

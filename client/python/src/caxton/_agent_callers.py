@@ -14,10 +14,13 @@ from typing import Any
 _FRAMEWORKS = {"caxton", "pydantic_ai", "agents", "anyio"}
 _LIBRARIES = {*_FRAMEWORKS, *sys.stdlib_module_names}
 _ENGINE = ("caxton._runtime", "caxton._engine", "caxton._worker")
-_CHANNELS = (asyncio.Future, asyncio.Queue, CoroutineType, Future, queue.Queue)
+_FUTURES = (asyncio.Future, CoroutineType, Future)
+_QUEUES = (asyncio.Queue, queue.Queue)
+_EXITS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
+_GOTOS = ("JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_ABSOLUTE")
 
 
-def current_item(is_branch: bool) -> tuple[list[object], bool] | None:
+def current_item(is_branch: bool) -> tuple[list[tuple[str, object]], bool] | None:
     """Returns the variables that hold the item, and whether they are all that decides it.
 
     A branch without a loop got its item as an argument. Sequential code has no item.
@@ -30,10 +33,8 @@ def current_item(is_branch: bool) -> tuple[list[object], bool] | None:
             break
         if module.partition(".")[0] not in _LIBRARIES:
             frames.append(frame)
-    loops = [each for each in frames if _is_in_loop(each.f_code, each.f_lasti)]
-    if not is_branch and not any(
-        isinstance(value, _CHANNELS) for each in loops for value in each.f_locals.values()
-    ):
+    loops = [each for each in frames if _loop_names(each.f_code, each.f_lasti) is not None]
+    if not is_branch and not any(map(_receives_items, loops)):
         return None
     values = []
     # A loop may pass its item on without naming it.
@@ -42,10 +43,22 @@ def current_item(is_branch: bool) -> tuple[list[object], bool] | None:
         code, variables = frame.f_code, frame.f_locals
         arguments = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
         names = code.co_varnames + code.co_cellvars if frame in loops else arguments
-        values += [variables.get(name) for name in names]
-    values = [v for v in values if type(v).__module__.partition(".")[0] not in _FRAMEWORKS]
-    # A loop's list is the work that remains or the results so far.
-    return [v for v in values if not (loops and isinstance(v, list))], bool(frames and not loops)
+        values += [
+            (name, value)
+            for name in names
+            if type(value := variables.get(name)).__module__.partition(".")[0] not in _FRAMEWORKS
+            # A loop's list is the work that remains or the results so far.
+            and not (loops and isinstance(value, list))
+        ]
+    return values, bool(frames and not loops)
+
+
+def _receives_items(frame: FrameType) -> bool:
+    assigned = _loop_names(frame.f_code, frame.f_lasti) or ()
+    return any(
+        isinstance(value, _QUEUES) or (name in assigned and isinstance(value, _FUTURES))
+        for name, value in frame.f_locals.items()
+    )
 
 
 def _callers() -> Iterator[FrameType]:
@@ -71,12 +84,35 @@ def _suspended(coroutine: object) -> Iterator[FrameType]:
 
 
 @lru_cache(maxsize=1024)
-def _is_in_loop(code: CodeType, offset: int) -> bool:
-    # Each await also jumps backward, without an interrupt or after a throw.
-    return any(
-        "JUMP" in jump.opname
-        and "NO_INTERRUPT" not in jump.opname
-        and before.opname != "CLEANUP_THROW"
-        and jump.argval <= offset < jump.offset
-        for before, jump in pairwise(dis.get_instructions(code))
-    )
+def _loop_names(code: CodeType, offset: int) -> set[str] | None:
+    """Returns the variables that the loops around `offset` assign, or None outside a loop."""
+    bytecode = dis.Bytecode(code)
+    steps, handlers = list(bytecode), getattr(bytecode, "exception_entries", ())
+    edges = [(a.offset, b.offset) for a, b in pairwise(steps) if not _ends_block(a)]
+    sends = {each.offset for each in steps if each.opname == "SEND"}
+    for each in steps:
+        # Each await also jumps backward, to its SEND.
+        if each.opcode in dis.hasjrel + dis.hasjabs and each.argval not in sends:
+            edges.append((each.offset, each.argval))
+        edges += [(each.offset, h.target) for h in handlers if h.start <= each.offset < h.end]
+    # A suspended frame is just past its SEND.
+    paused = ("YIELD_VALUE", "RESUME")
+    at = max((s.offset for s in steps if s.offset <= offset and s.opname not in paused), default=0)
+    if not (loop := _reached(at, edges) & _reached(at, [(b, a) for a, b in edges])):
+        return None
+    stored = [s.argval for s in steps if s.offset in loop and s.opname.startswith("STORE_")]
+    return {name for each in stored for name in (each if isinstance(each, tuple) else [each])}
+
+
+def _ends_block(step: dis.Instruction) -> bool:
+    return step.opname.startswith(_EXITS + _GOTOS)
+
+
+def _reached(start: int, edges: list[tuple[int, int]]) -> set[int]:
+    targets: dict[int, list[int]] = {}
+    for source, target in edges:
+        targets.setdefault(source, []).append(target)
+    found = targets.pop(start, [])
+    for each in found:
+        found += targets.pop(each, [])
+    return set(found)

@@ -116,18 +116,18 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         model = operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
         _keys.agent_run.get().keep_handled_failure(key)
         tool = context if is_tool else None
-        return await self.record(run, key, metered, config, tool, in_thread, is_model, model)
+        return await self._record(run, key, metered, config, tool, in_thread, is_model, model)
 
-    async def record(
+    async def _record(
         self,
         run: Run,
         key: str,
         body: Callable[[], Awaitable[object]],
         config: Options,
         tool: RunContext[Any] | None,
-        in_thread: bool = False,
-        is_model: bool = False,
-        model: str | None = None,
+        in_thread: bool,
+        is_model: bool,
+        model: str | None,
     ) -> Any:
         """Runs `body` as an effect, with its changes to the usage and deps of a `tool`."""
         is_tool = tool is not None

@@ -11,6 +11,7 @@ from pydantic_ai import RunContext
 from pydantic_ai import durable_exec as ops
 
 from caxton._agent_keys import AgentRun, begin_agent_run, current_branch, numbered
+from caxton._log import log
 from caxton.run.run import Run
 
 _NAMES: dict[type, str] = {
@@ -42,6 +43,7 @@ def _run_options() -> object:
     while frame := frame.f_back if frame else None:
         if (frame.f_globals.get("__name__"), frame.f_code.co_name) == ("pydantic_ai.agent", "iter"):
             return [frame.f_locals.get(name) for name in ("instructions", "model_settings")]
+    log.warning("this version of Pydantic AI hides the instructions that tell equal runs apart")
     return None
 
 

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Awaitable, Callable, Mapping
-from dataclasses import replace
+from collections.abc import Mapping
 from typing import Any, Literal
 
 from pydantic_ai import (
@@ -25,11 +24,9 @@ from pydantic_ai.durable_exec import (
     conversation_id_from_run_id,
 )
 from pydantic_ai.models import Model
-from pydantic_ai.output import OutputContext
 from pydantic_core import to_json
 
 from caxton import _codec
-from caxton._agent_keys import AgentRun
 from caxton._approval_text import permits_for, shortened
 from caxton._failures.causes import extended
 from caxton.charge import Charge
@@ -39,7 +36,6 @@ from caxton.pydantic_ai._backend import METADATA_KEY, EffectBackend, Options, ch
 from caxton.pydantic_ai._codec import AliasCodec
 from caxton.pydantic_ai._events import SignalWaiter
 from caxton.pydantic_ai._metering import Charges, Metering, Units
-from caxton.pydantic_ai._output import OutputCall
 from caxton.run.questions import QuestionOptions
 from caxton.run.run import Run, current_run
 
@@ -48,7 +44,7 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
     """Records an agent's model and tool calls whenever it runs inside a Caxton task.
 
     Each try of a model call reserves `charges`, and is then charged its tokens or what a function
-    in `units` computes. `model_options`, `tool_options` and `output_options` are passed to
+    in `units` computes. `model_options` and `tool_options` are passed to
     `Run.effect`, and `approval_options` to `Run.ask`.
     """
 
@@ -71,7 +67,6 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         units: Units | None = None,
         model_options: Options | None = None,
         tool_options: Options | None = None,
-        output_options: Options | Literal[False] | None = None,
         approval_options: QuestionOptions | Literal[False] | None = None,
         name: str | None = None,
         models: Mapping[str, Model] | None = None,
@@ -81,9 +76,6 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         metering = Metering([charges] if isinstance(charges, Charge) else charges, units or {})
         self._backend = EffectBackend(checked(model_options), checked(tool_options), metering)
         self._approval_options = approval_options
-        self._output_options = None if output_options is False else checked(output_options)
-        # The reader of a stream processes its output outside the context of `wrap_run`.
-        self._runs: dict[tuple[object, str | None], AgentRun] = {}
 
     @property
     def in_durable_context(self) -> bool:
@@ -102,39 +94,13 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
     async def wrap_run(
         self, ctx: RunContext[Any], *, handler: WrapRunHandler
     ) -> AgentRunResult[Any]:
-        if (run := current_run()) is None:
+        if current_run() is None:
             return await handler()
-        agent_run = self._runs[run._live, ctx.run_id] = replace(
-            await _keys.begin(self.name, ctx), id=ctx.run_id
-        )
-        token = _keys.agent_run.set(agent_run)
+        token = _keys.agent_run.set(await _keys.begin(self.name, ctx))
         try:
             return await super().wrap_run(ctx, handler=handler)
         finally:
-            self._runs.pop((run._live, ctx.run_id), None)
             _keys.agent_run.reset(token)
-
-    async def wrap_output_process(
-        self,
-        ctx: RunContext[Any],
-        *,
-        output_context: OutputContext,
-        output: Any,
-        handler: Callable[[Any], Awaitable[Any]],
-    ) -> Any:
-        run, options = current_run(), self._output_options
-        has_code = output_context.has_function or getattr(ctx.agent, "_output_validators", True)
-        if run is None or options is None or ctx.partial_output or not has_code:
-            return await handler(output)
-        agent_run = _keys.agent_run.get()
-        if agent_run.id != ctx.run_id:
-            agent_run = self._runs.get((run._live, ctx.run_id), agent_run)
-        if agent_run.legacy:
-            return await handler(output)
-        call, key = OutputCall(handler, output), agent_run.key("output", ctx.tool_call_id)
-        agent_run.keep_handled_failure(key)
-        record = await self._backend.record(run, key, call.record, options, ctx)
-        return await call.result(run, key, record)
 
     async def on_run_error(
         self, ctx: RunContext[Any], *, error: BaseException
