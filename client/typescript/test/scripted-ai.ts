@@ -1,6 +1,7 @@
 import { APICallError, isStepCount, tool } from "ai";
 import { convertArrayToReadableStream, MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
+import { callers } from "./callers.js";
 
 type Params = Parameters<MockLanguageModelV4["doGenerate"]>[0];
 
@@ -43,7 +44,11 @@ export function scripted(tools: string[] = [], before?: (params: Params) => unkn
 export const loop = { stopWhen: isStepCount(5), prompt: "go " };
 
 export function action(execute: (input: { n: number }) => unknown, more: object = {}) {
-  return tool({ inputSchema: z.object({ n: z.number() }), execute, ...more });
+  return tool({
+    inputSchema: z.object({ n: z.number() }),
+    execute: (input, context) => callers.run(context, execute, input),
+    ...more,
+  });
 }
 
 export function httpError(statusCode: number, responseHeaders = {}) {

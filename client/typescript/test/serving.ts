@@ -1,6 +1,7 @@
 import { test, type TestContext } from "node:test";
 import { App, type Handle, RetryAfter, type Run } from "caxton-sdk";
 import { type TestServer, testServer } from "caxton-sdk/testing";
+import { callers } from "./callers.js";
 import { until } from "./until.js";
 
 export function gate() {
@@ -27,7 +28,9 @@ export async function serving(t: TestContext, cachedRuns: number) {
   const server = await testServer(t);
   const app = new App();
   const handlers: ((run: Run) => unknown)[] = [];
-  const f = app.task("f", { backoff: 0 }, (run, index: number) => handlers[index]!(run));
+  const f = app.task("f", { backoff: 0 }, (run, index: number) =>
+    callers.run(run, handlers[index]!, run),
+  );
   const double = app.task("double", (_, n: number) => 2 * n);
   const worker = await server.serve(app, { cachedRuns });
   const submit = (handler: (run: Run) => unknown, attempts = 5) =>

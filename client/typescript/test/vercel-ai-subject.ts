@@ -2,8 +2,8 @@
 import { createInterface } from "node:readline";
 import { createOpenAI } from "@ai-sdk/openai";
 import { APICallError, isStepCount, streamText, tool, ToolLoopAgent } from "ai";
-import { App } from "caxton-sdk";
-import { currentCall, durable } from "caxton-sdk/vercel-ai";
+import { App, type Run } from "caxton-sdk";
+import { callOf, durable } from "caxton-sdk/vercel-ai";
 import { z } from "zod";
 
 interface Request {
@@ -13,9 +13,8 @@ interface Request {
 
 const [mode, url] = process.argv.slice(2);
 const plain = mode === "plain";
-const wrap: typeof durable = plain ? (target) => target : durable;
 
-async function post(job: string, key = currentCall()?.idempotencyKey) {
+async function post(job: string, key?: string) {
   const response = await fetch(`${url}/tool`, {
     method: "POST",
     body: JSON.stringify({ job, key }),
@@ -25,7 +24,10 @@ async function post(job: string, key = currentCall()?.idempotencyKey) {
 }
 
 const inputSchema = z.object({ job: z.string() });
-const work = tool({ inputSchema, execute: ({ job }) => post(job) });
+const work = tool({
+  inputSchema,
+  execute: ({ job }, context) => post(job, callOf(context)?.idempotencyKey),
+});
 const decide = ({ job }: { job: string }) =>
   job.endsWith("-no") ? ({ type: "denied", reason: "Too much." } as const) : "approved";
 const common = {
@@ -34,22 +36,31 @@ const common = {
   toolApproval: { pay: plain ? decide : ("user-approval" as const) },
   stopWhen: isStepCount(20),
 };
-const helper = wrap(new ToolLoopAgent(common));
+const helper = new ToolLoopAgent(common);
 const delegate = tool({
   inputSchema,
-  execute: async ({ job }, { abortSignal }) =>
-    (await helper.generate({ prompt: job, abortSignal })).text,
+  execute: async ({ job }, context) =>
+    (
+      await (plain ? helper : durable(context, helper)).generate({
+        prompt: job,
+        abortSignal: context.abortSignal,
+      })
+    ).text,
 });
 const settings = { ...common, tools: { ...common.tools, delegate } };
-const main = wrap(new ToolLoopAgent(settings));
+const main = new ToolLoopAgent(settings);
 
-async function converse({ prompt, stream }: Request, chunks: string[] = []) {
+async function converse({ prompt, stream }: Request, run?: Run, chunks: string[] = []) {
   try {
     if (!stream) {
-      const { text, totalUsage } = await main.generate({ prompt });
+      const { text, totalUsage } = await (run ? durable(run, main) : main).generate({ prompt });
       return { output: text, usage: totalUsage };
     }
-    const result = wrap(streamText)({ ...settings, prompt, onError: () => undefined });
+    const result = (run ? durable(run, streamText) : streamText)({
+      ...settings,
+      prompt,
+      onError: () => undefined,
+    });
     for await (const part of result.fullStream) {
       if (part.type === "error") throw part.error;
       if (part.type === "text-delta") chunks.push(part.text);
@@ -66,14 +77,14 @@ if (plain) {
   for await (const line of createInterface(process.stdin)) {
     const request = JSON.parse(line) as Request;
     const chunks: string[] = [];
-    const result = await converse(request, chunks);
+    const result = await converse(request, undefined, chunks);
     await post(`${request.prompt}-end`);
     console.log(JSON.stringify({ ...result, text: chunks.join("") }));
   }
 } else {
   const app = new App();
   app.task("agent", async (run, request: Request) => {
-    const result = await converse(request);
+    const result = await converse(request, run);
     await run.effect("end", (call) => post(`${request.prompt}-end`, call.idempotencyKey));
     return result;
   });

@@ -8,6 +8,8 @@ export interface Branch {
   path?: string;
   /** Something unrecorded may have decided when it got here. */
   unordered: boolean;
+  /** A queue started it in another async context, which hides the step around it. */
+  lostContext?: boolean;
 }
 
 export function currentBranch(live: Invocation): Branch {

@@ -1,6 +1,5 @@
 // Runs a model or a tool as an effect whose failure reaches the AI SDK as the original error.
 import type { EffectCall } from "../engine/effect-call.js";
-import { current, type Scope } from "../engine/scope.js";
 import { asksForLater, TRIES_DEFAULT } from "../engine/tries.js";
 import { EffectFailed, EffectUnknown, FinalFailure, HandlerExit, TimeoutError } from "../errors.js";
 import { messageOf } from "../failure/causes.js";
@@ -10,15 +9,6 @@ import { pb } from "../protocol/index.js";
 import type { Conversation } from "./conversation.js";
 import type { CallOptions } from "./options.js";
 import { load, store } from "./values.js";
-
-const calls = new WeakMap<Scope, EffectCall>();
-
-/** Returns the try of the tool or model call that is running, or undefined outside one. */
-export function currentCall(): EffectCall | undefined {
-  for (let scope = current.getStore(); scope; scope = scope.owner?.scope)
-    if (calls.has(scope)) return calls.get(scope);
-  return undefined;
-}
 
 /** Ends an effect's tries. Its fields are recorded. */
 class CallFailed extends FinalFailure {
@@ -76,7 +66,7 @@ export async function recordCall(
       refund();
       throw new CallFailed(signal?.reason ?? reason, Boolean(signal?.aborted));
     }
-    calls.set(run.live.scope(), (previous = call));
+    previous = call;
     let value;
     try {
       value = await body(call, signal ? AbortSignal.any([signal, call.signal]) : call.signal);

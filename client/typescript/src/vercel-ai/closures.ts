@@ -2,7 +2,11 @@
 // this asks V8 through an in-process inspector session, which opens no port and pauses nothing.
 import type * as Inspector from "node:inspector";
 import { createRequire } from "node:module";
+import { isModuleNamespaceObject } from "node:util/types";
+import { ToolLoopAgent } from "ai";
 import { attempt } from "../failure/responses.js";
+import { warn } from "../failures.js";
+import { isContainer } from "../json.js";
 import { mentions } from "./mentions.js";
 
 const FUNCTIONS_MAX = 32;
@@ -14,25 +18,30 @@ interface V8Scope {
 }
 
 export interface Captured {
+  /** The value of the variable with which the path begins. */
+  root: unknown;
   value: unknown;
   assigned: boolean;
 }
 
 let session: Inspector.Session | undefined;
+let warned = false;
 
-/** Returns what the function and its local helpers mention, by path. */
-export function captured(root: unknown): Map<string, Captured> {
+/** Returns what the function and its local helpers read, and optionally write, by path. */
+export function captured(reader: unknown, withWrites = false): Map<string, Captured> {
   const found = new Map<string, Captured>();
-  const functions = new Set([root]);
+  const functions = new Set([reader]);
   for (const each of functions) {
     if (typeof each !== "function") continue;
     // Node.js may be built or started without the inspector.
-    const scopes = attempt(() => localScopes(each)) ?? [];
+    const scopes = attempt(() => localScopes(each)) ?? unavailable();
     const source = scopes.length ? Function.prototype.toString.call(each) : "";
-    for (const [path, assigns] of mentions(source)) {
+    for (const [path, assigns, reads] of mentions(source)) {
+      if (!reads && !withWrites) continue;
       const names = path.split(".");
       let value: unknown = scopes.find((scope) => Object.hasOwn(scope, names[0]!));
       if (!value) continue;
+      const root: unknown = Reflect.get(value, names[0]!);
       for (const name of names) {
         const field = Object.getOwnPropertyDescriptor(Object(value), name);
         // A method or getter stands for its whole object.
@@ -40,12 +49,34 @@ export function captured(root: unknown): Map<string, Captured> {
         value = field?.value;
       }
       const assigned = assigns || Boolean(found.get(path)?.assigned);
+      if (withWrites) for (const tool of toolsIn(value)) functions.add(tool);
       if (typeof value === "function") {
         if (functions.size < FUNCTIONS_MAX) functions.add(value);
-      } else found.set(path, { value, assigned });
+      } else found.set(path, { root, value, assigned });
     }
   }
   return found;
+}
+
+/** Skipping a tool also skips the tools of its sub-agents. */
+function toolsIn(value: unknown): unknown[] {
+  const field = (object: unknown, name: string): unknown =>
+    Object.getOwnPropertyDescriptor(Object(object), name)?.value;
+  const tools: unknown =
+    value instanceof ToolLoopAgent ? value.tools : (field(value, "tools") ?? value);
+  const names = isContainer(tools) && !Array.isArray(tools) ? Object.keys(tools) : [];
+  return [value, ...names.map((name) => field(tools, name))].flatMap(
+    (tool) => field(tool, "execute") ?? [],
+  );
+}
+
+function unavailable(): object[] {
+  if (!warned)
+    warn(
+      "node:inspector is unavailable, so a replay loses what tools change in captured variables",
+    );
+  warned = true;
+  return [];
 }
 
 function localScopes(target: unknown): object[] {
@@ -72,11 +103,24 @@ function localScopes(target: unknown): object[] {
     Reflect.deleteProperty(globalThis, Symbol.for(BRIDGE));
     post("releaseObjectGroup", { objectGroup: BRIDGE });
   }
-  // The last scope is the module, whose variables belong to no run.
-  return bridge.scopes
-    .filter(({ description }) => !/^(Global|Script)/.test(description))
-    .slice(0, -1)
-    .map(({ object }) => object);
+  const scopes = bridge.scopes.filter(({ description }) => !/^(Global|Script)/.test(description));
+  // The variables of a module belong to no run.
+  if (scopes.length && isModule(scopes.at(-1)!)) scopes.pop();
+  return scopes.map(({ object }) => object);
+}
+
+/** V8 describes a CommonJS module as a function, so only its imports give it away. */
+function isModule({ description, object }: V8Scope): boolean {
+  return (
+    description.startsWith("Module") ||
+    (description === "Closure" &&
+      Object.entries(object).some(
+        ([name, value]) =>
+          /^(require|exports|durable)$/.test(name) ||
+          isModuleNamespaceObject(value) ||
+          Object.hasOwn(Object(value) as object, "__esModule"),
+      ))
+  );
 }
 
 /** A session on the same thread responds synchronously. */

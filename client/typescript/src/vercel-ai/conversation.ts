@@ -37,6 +37,7 @@ export class Conversation {
   constructor(
     readonly run: Run,
     readonly options: DurableOptions,
+    private readonly lostContext: boolean,
     readonly signal?: AbortSignal,
   ) {
     this.#scope = run.live.scope();
@@ -47,6 +48,7 @@ export class Conversation {
 
   start(request: Request): void {
     const branch = this.#branch ?? currentBranch(this.run.live);
+    if (this.lostContext) branch.unordered = branch.lostContext = true;
     this.#started = handled(identify(this.run, this.options.name ?? "agent", request, branch));
   }
 

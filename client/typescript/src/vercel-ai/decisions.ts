@@ -14,7 +14,7 @@ export interface Choice {
 
 export class Decisions {
   #diverged = false;
-  /** The setup differed before any tool was skipped, as it does after an edit. */
+  /** The model differed before any tool was skipped, as it does after an edit. */
   #edited = false;
 
   constructor(private readonly conversation: Conversation) {}
@@ -60,22 +60,22 @@ export class Decisions {
     return !call?.result.length && call?.state !== pb.EffectState.FAILED;
   }
 
-  choose({ activeTools, toolChoice }: Choice, setup: unknown): Promise<Choice> {
+  choose({ activeTools, toolChoice }: Choice, modelId: string): Promise<Choice> {
     const { conversation } = this;
     const { run, turn } = conversation;
     const now = {
       choice: pack({ activeTools, toolChoice }),
       tools: digest([activeTools?.toSorted(), toolChoice]),
-      setup: digest(setup),
+      modelId,
     };
     return conversation.within(async () => {
       const first = await run.step(conversation.key(`prepare-${turn + 1}`), () => now);
-      if (!turn) this.#edited = first.setup !== now.setup;
-      this.#diverged ||= first.tools !== now.tools || (first.setup !== now.setup && !this.#edited);
+      if (!turn) this.#edited = first.modelId !== modelId;
+      this.#diverged ||= first.tools !== now.tools || (first.modelId !== modelId && !this.#edited);
       if (this.#diverged && this.#nextCallIsNew())
         throw run.live.fail(
           new FinalFailure(
-            "prepareStep chose other tools, instructions or another model in a replay, so the agent cannot continue. " +
+            "prepareStep chose other tools or another model in a replay, so the agent cannot continue. " +
               "Compute them from its 'steps' argument, because a replay skips recorded tools and their changes to variables",
           ),
         );

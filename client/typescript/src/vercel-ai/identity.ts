@@ -60,7 +60,8 @@ export async function identify(
   const scope = live.scope();
   const starts = startsOf(scope, name);
   // A limiter starts its next job after an outcome, but I/O may have ordered its queue.
-  if (branch.path === undefined && starts.callers.some(isUntraced)) branch = { unordered: true };
+  if (branch.path === undefined && starts.callers.some(isUntraced))
+    branch = { ...branch, unordered: true };
   const unclear = () =>
     live.fail(
       new FinalFailure(
@@ -118,6 +119,7 @@ export async function identify(
   const edited = due().find(
     (each) => areSame(each, branch) && scope.queue.reacting && !each.origin.lagMillis,
   );
+  if (!exact) checkNotMoved(run, request, branch);
   const claimed = await claim(exact ?? edited);
   if (!live.history.known(scope.prefix + escape(`${claimed[0]}/start`)).origin.insertedAt)
     return claimed;
@@ -129,6 +131,26 @@ export async function identify(
   const similar = due().filter(({ prompt }) => prompt === request.prompt);
   if (similar.length !== 1 || !fits(similar[0]!)) throw unclear();
   return claim(similar[0]);
+}
+
+/** A call from a step is recorded as the handler's in a pass in which it loses its context. */
+function checkNotMoved({ live }: Run, request: Request, branch: Branch): void {
+  const { owner } = live.scope();
+  if (!owner && !branch.lostContext) return;
+  for (const { key, result, origin } of live.history.entries.values()) {
+    if (live.history.reached.has(key) || !/-\d+\/start$/.test(key)) continue;
+    const start = attempt(() => parse(result, key) as Start);
+    const enclosing = key.slice(0, Math.max(0, origin.scopeLength - 1));
+    const moved = owner
+      ? !enclosing && start?.lostContext
+      : enclosing && !live.history.settled(enclosing);
+    if (moved && start?.prompt === request.prompt)
+      throw live.fail(
+        new FinalFailure(
+          `an agent may repeat '${key}', which began in another async context. If a queue calls your function, pass AsyncResource.bind(fn) to it`,
+        ),
+      );
+  }
 }
 
 function checkNotRenamed(

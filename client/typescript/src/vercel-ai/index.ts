@@ -1,38 +1,37 @@
 // Makes programs for the Vercel AI SDK durable.
 import * as ai from "ai";
-import { currentInvocation } from "../engine/invocation.js";
+import { current } from "../engine/scope.js";
 import { FinalFailure } from "../errors.js";
 import { handled } from "../latch.js";
-import { type Run, runs } from "../run/run.js";
-import { currentCall } from "./calls.js";
+import { Run, runs } from "../run/run.js";
+import { placeOf, type ToolContext } from "./callers.js";
 import { Conversation } from "./conversation.js";
 import { guardRun, installGuard } from "./guard.js";
 import { checkDurableOptions, type DurableOptions } from "./options.js";
 import { checkSupported, muted, recorded, type Settings } from "./settings.js";
 
 export { ToolDenied } from "./approvals.js";
-export { currentCall } from "./calls.js";
+export { callOf, runOf, type ToolContext } from "./callers.js";
 export type { CallOptions, DurableOptions, MeteredResponse } from "./options.js";
 
 type Invoke = (settings: Settings) => unknown;
 
-/** Returns the run whose handler or tool is running, or undefined outside one. */
-export function currentRun(): Run | undefined {
-  const live = currentInvocation();
-  return live && runs.get(live);
-}
-
 /**
  * Returns a version of `generateText`, `streamText` or a `ToolLoopAgent` that records its model and
- * tool calls inside a run, and behaves as usual elsewhere.
+ * tool calls in a run. A handler passes its run, and a tool passes the second argument of `execute`.
  */
 export function durable<T extends ((settings: never) => unknown) | { version: "agent-v1" }>(
+  caller: Run | ToolContext,
   target: T,
   options: DurableOptions = {},
 ): T {
   // The peer dependency admits any version, so that the rest of the SDK installs beside an old one.
   if (!("registerTelemetry" in ai && "settings" in ai.ToolLoopAgent.prototype))
     throw new TypeError("caxton-sdk/vercel-ai needs ai 7.1.5 or newer. Run 'npm install ai@7'");
+  if (!(caller instanceof Run) && typeof caller?.toolCallId !== "string")
+    throw new TypeError(
+      "write durable(run, target), or in a tool 'execute: (input, context) => durable(context, target)'",
+    );
   checkDurableOptions(options);
   installGuard();
   if (
@@ -41,7 +40,7 @@ export function durable<T extends ((settings: never) => unknown) | { version: "a
     )
   ) {
     const plain = target as Invoke;
-    return intercept(plain, options, (conversation, call) =>
+    return intercept(caller, plain, options, (conversation, call) =>
       plain(recorded(conversation, call)),
     ) as never;
   }
@@ -53,6 +52,7 @@ export function durable<T extends ((settings: never) => unknown) | { version: "a
   const settings = agent.settings as Settings & { prepareCall?: Invoke };
   const method = (name: "generate" | "stream") =>
     intercept(
+      caller,
       (call) => agent[name](call as never),
       options,
       (conversation, call) => {
@@ -72,15 +72,14 @@ export function durable<T extends ((settings: never) => unknown) | { version: "a
 }
 
 function intercept(
+  caller: Run | ToolContext,
   plain: Invoke,
   options: DurableOptions,
   inRun: (conversation: Conversation, call: Settings) => unknown,
 ): Invoke {
-  return (call) => {
-    const run = currentRun();
-    if (!run) return plain(call);
+  const invoke = (run: Run, call: Settings, lostContext: boolean) => {
     guardRun(run.live);
-    const says = options.says ?? !currentCall();
+    const says = options.says ?? caller instanceof Run;
     // A transform may remove text that the reader must not see.
     if (says && !options.says && call.experimental_transform)
       throw run.live.fail(
@@ -88,7 +87,7 @@ function intercept(
           "live output bypasses experimental_transform. Accept that with 'says: true', or set 'says: false' and pass the transformed text to run.say",
         ),
       );
-    const conversation = new Conversation(run, { ...options, says }, call.abortSignal);
+    const conversation = new Conversation(run, { ...options, says }, lostContext, call.abortSignal);
     checkSupported(conversation, call);
     const result = inRun(conversation, {
       ...muted(conversation, call),
@@ -111,5 +110,12 @@ function intercept(
       return value;
     };
     return result instanceof Promise ? result.finally(leave).then(guarded) : guarded(result);
+  };
+  return (call) => {
+    const place = placeOf(caller);
+    if (!place) return plain(call);
+    const { run, scope } = place;
+    // Keys come from the agent's name, so a prefix from `run.scope` does not apply.
+    return current.run(scope, invoke, runs.get(run.live)!, call, scope !== current.getStore());
   };
 }

@@ -11,8 +11,6 @@ import { Tools, type ToolSettings } from "./tools.js";
 import { digest, mapValues } from "./values.js";
 
 interface Step extends Choice {
-  instructions?: unknown;
-  system?: unknown;
   toolsContext?: unknown;
   model?: LanguageModel;
   runtimeContext?: unknown;
@@ -73,6 +71,9 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
       attempt(() => digest([settings.runtimeContext, settings.toolsContext, settings.options])),
     ]),
   });
+  const hasApprovals =
+    settings.toolApproval !== undefined ||
+    Object.values(settings.tools ?? {}).some((tool) => tool?.needsApproval);
   const wrap = (step: Step) =>
     durableModel(conversation, tools, resolve(step.model ?? model), {
       maxRetries,
@@ -83,8 +84,10 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
   return {
     ...settings,
     ...toolSettings,
-    // No public option sets the ids of approval requests.
-    _internal: { generateId: conversation.generateId, ...(settings._internal as object) },
+    // No public option sets the ids of approval requests, which a replay must return unchanged.
+    ...(hasApprovals && {
+      _internal: { generateId: conversation.generateId, ...(settings._internal as object) },
+    }),
     model: wrap(settings),
     // The effect has the tries, so that its pauses are durable.
     maxRetries: 0,
@@ -97,8 +100,11 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
         const runtimeContext = prepared?.runtimeContext ?? step.runtimeContext;
         conversation.contexts = [runtimeContext, prepared?.toolsContext ?? step.toolsContext];
         const chosen = wrap({ model: prepared?.model, runtimeContext });
-        const setup = [chosen.modelId, prepared?.instructions ?? prepared?.system];
-        return { ...prepared, ...(await decisions.choose(prepared ?? {}, setup)), model: chosen };
+        return {
+          ...prepared,
+          ...(await decisions.choose(prepared ?? {}, chosen.modelId)),
+          model: chosen,
+        };
       }),
   };
 }

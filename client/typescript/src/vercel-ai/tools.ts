@@ -2,12 +2,15 @@
 // a time, so questions are asked in `execute`, where they do not delay each other or other tools.
 import type { ToolApprovalStatus } from "ai";
 import { FinalFailure } from "../errors.js";
+import { isContainer } from "../json.js";
 import { approve } from "./approvals.js";
+import { enterTool } from "./callers.js";
 import { recordCall } from "./calls.js";
+import { Changes } from "./changes.js";
 import { captured } from "./closures.js";
-import { checkContexts, watchContexts } from "./contexts.js";
 import type { Conversation } from "./conversation.js";
 import { type CallOptions, checkCallOptions } from "./options.js";
+import { fieldsOf } from "./snapshots.js";
 import { digest, mapValues, pack, unpack } from "./values.js";
 
 interface Call {
@@ -64,7 +67,9 @@ export class Tools {
     const constants = Object.values(this.given.tools ?? {})
       .flatMap((tool) => [...captured(tool?.execute)])
       .filter(([path, { assigned }]) => !assigned && !path.endsWith(".length"))
-      .map(([, { value }]) => value)
+      .flatMap(([, { value }]) =>
+        isContainer(value) && !Array.isArray(value) ? [...fieldsOf(value)!.values()] : [value],
+      )
       .filter((value) => value !== Object(value));
     return constants.length ? digest(constants, 8) : "";
   }
@@ -114,20 +119,24 @@ export class Tools {
           if (digest(asked) !== digest(input)) input = asked;
           await approve(conversation, name, toolName, asked, question.status.reason);
         }
-        const variables = conversation.variables.watch(name, toolName);
-        return recordCall(conversation, "tool", name, options, (_, abortSignal) =>
-          watchContexts(conversation, async () => {
-            let result = tool.execute!(input, { ...context, abortSignal });
-            if (Symbol.asyncIterator in Object(result)) {
-              const outputs = result as AsyncIterable<unknown>;
-              result = undefined;
-              for await (const output of outputs) result = output;
-            }
-            return result;
-          }).finally(variables.record),
+        const variables = conversation.variables.watch(name, toolName, tool.execute);
+        const changes = new Changes(conversation, name, tool.execute);
+        return recordCall(conversation, "tool", name, options, (call, abortSignal) =>
+          changes
+            .record(call.number, async () => {
+              enterTool(abortSignal, conversation.run, call);
+              let result = tool.execute!(input, { ...context, abortSignal });
+              if (Symbol.asyncIterator in Object(result)) {
+                const outputs = result as AsyncIterable<unknown>;
+                result = undefined;
+                for await (const output of outputs) result = output;
+              }
+              return result;
+            })
+            .finally(variables.record),
         ).finally(() => {
+          changes.restore(toolName);
           variables.compare();
-          checkContexts(conversation, name, toolName);
         });
       });
     const needsApproval: Hook<unknown> = async (...args) =>

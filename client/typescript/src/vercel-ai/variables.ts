@@ -1,36 +1,44 @@
-// Keeps callbacks from making new decisions with variables that a skipped tool had changed.
+// Rejects a replay that needs a variable which a skipped tool had assigned, because nothing can
+// assign it from outside.
 import { parse } from "../codec.js";
 import { FinalFailure } from "../errors.js";
 import { warn } from "../failures.js";
+import { isContainer } from "../json.js";
 import { captured } from "./closures.js";
-import { flatten } from "./contexts.js";
 import type { Conversation } from "./conversation.js";
+import { flatten, isData } from "./snapshots.js";
 import { digest } from "./values.js";
 
 const CHANGED = "variables-changed";
 const ADVICE =
-  "Return the value from the tool, and read it from the callback's 'steps' or 'messages' argument";
+  "Change a field of an object instead, as in 'state.total += 1', or return the value from the tool";
+
+const reads = (reader: unknown, name: string) =>
+  [...captured(reader).keys()].some((path) => `${path}.`.startsWith(`${name}.`));
 
 export class Variables {
   /** `stopWhen`, `prepareStep` and the approval policies. */
   readonly readers = new Set<unknown>();
   /** The tool that had changed each stale variable. */
   readonly #lost = new Map<string, string>();
-  #initial?: Map<string, string>;
+  readonly #initial = new Map<string, string>();
   #warned = false;
 
   constructor(private readonly conversation: Conversation) {}
 
   /** `record` runs at the end of the tool's effect, and `compare` after its outcome. */
-  watch(name: string, tool: string) {
+  watch(name: string, tool: string, execute: unknown) {
     const { conversation } = this;
-    const before = this.#read();
+    const before = this.#read(execute);
     // A parallel tool may have changed a variable before this one began.
-    const initial = (this.#initial ??= before);
+    const initial = this.#initial;
+    for (const [path, value] of before) if (!initial.has(path)) initial.set(path, value);
     let skipped = true;
     const record = async () => {
       skipped = false;
-      const changed = [...this.#read()].filter(([path, value]) => before.get(path) !== value);
+      const changed = [...this.#read(execute)].filter(
+        ([path, value]) => before.get(path) !== value,
+      );
       if (!changed[0]) return;
       if (!this.#warned)
         warn(
@@ -44,7 +52,7 @@ export class Variables {
     const compare = () => {
       const entry = skipped && conversation.entry(name, CHANGED);
       if (!entry) return;
-      const now = this.#read();
+      const now = this.#read(execute);
       // A variable may outlive the pass, and a change by concurrent code happens again.
       for (const [path, after, ...earlier] of parse(entry.result, entry.key) as [
         string,
@@ -52,13 +60,21 @@ export class Variables {
       ][])
         if (now.get(path) === after) this.#lost.delete(path);
         else if (earlier.includes(now.get(path))) this.#lost.set(path, tool);
+      // If no callback reads it, the handler or a tool does, at a time that cannot be observed.
+      for (const path of this.#lost.keys())
+        if (![...this.readers].some((reader) => reads(reader, path)))
+          throw conversation.run.live.fail(
+            new FinalFailure(
+              `tool '${tool}' assigned '${path}', but a replay skips recorded tools. ${ADVICE}`,
+            ),
+          );
     };
     return { record, compare };
   }
 
   check(option: string, reader: unknown): void {
     for (const [path, tool] of this.#lost)
-      if (captured(reader).has(path))
+      if (reads(reader, path))
         throw this.conversation.run.live.fail(
           new FinalFailure(
             `${option} reads '${path}', which tool '${tool}' changed, but a replay skips recorded tools. ${ADVICE}`,
@@ -66,13 +82,23 @@ export class Variables {
         );
   }
 
-  #read(): Map<string, string> {
+  #read(execute: unknown): Map<string, string> {
     const state = (value: unknown) =>
       digest(
         flatten(value).filter((each) => each !== Object(each)),
         8,
       );
-    const all = [...this.readers].flatMap((reader) => [...captured(reader)]);
+    const own = [...captured(execute, true)];
+    const restored = new Set(own.map(([, { root }]) => root).filter(isContainer) as unknown[]);
+    const all = [
+      ...own.filter(
+        ([path, { assigned, value }]) => assigned && !path.includes(".") && isData(value),
+      ),
+      // The tool may also reach these through code that cannot be inspected.
+      ...[...this.readers]
+        .flatMap((reader) => [...captured(reader)])
+        .filter(([, { root, value }]) => value !== Object(value) && !restored.has(root)),
+    ];
     return new Map(all.map(([path, { value }]) => [path, state(value)]));
   }
 }

@@ -2,12 +2,11 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import * as ai from "ai";
 import { type Handle } from "caxton-sdk";
-import { durable } from "caxton-sdk/vercel-ai";
 import { z } from "zod";
 import { action, loop, scripted } from "../scripted-ai.js";
 import { cases, replay, untilSuspended } from "../serving.js";
 import { until } from "../until.js";
-import { generate, output, stream } from "./fixtures.js";
+import { generate, output, stream, wrap } from "./fixtures.js";
 
 async function questions(handle: Handle, count: number) {
   const keys = async () => (await handle.history()).filter(({ kind }) => kind === "question");
@@ -87,12 +86,12 @@ cases(0, {
       tools: { pay: action(() => `paid ${++paid} time`, { needsApproval: true }) },
     };
     const result = await call(async (run) => {
-      const first = await durable(ai.generateText, { approvalOptions: false })({
+      const first = await wrap(ai.generateText, { approvalOptions: false })({
         ...settings,
         ...loop,
       });
       const { approvalId } = first.content.find((part) => part.type === "tool-approval-request")!;
-      const text = await durable(ai.streamText, { says: true })({
+      const text = await wrap(ai.streamText, { says: true })({
         ...settings,
         experimental_transform: ai.smoothStream(),
         messages: [
@@ -103,9 +102,8 @@ cases(0, {
           },
         ],
       }).text;
-      const objects: unknown[] = [(await durable(ai.generateObject)(json)).object];
-      for await (const each of durable(ai.streamObject)(json).partialObjectStream)
-        objects[1] = each;
+      const objects: unknown[] = [(await wrap(ai.generateObject)(json)).object];
+      for await (const each of wrap(ai.streamObject)(json).partialObjectStream) objects[1] = each;
       replay(run);
       return [text, ...objects];
     });
@@ -120,7 +118,7 @@ cases(0, {
       tools: { pay, remote: { inputSchema: pay.inputSchema, needsApproval: true } },
       experimental_toolApprovalSecret: "test",
     };
-    const agent = durable(new ai.ToolLoopAgent(settings), { approvalOptions: false });
+    const agent = wrap(new ai.ToolLoopAgent(settings), { approvalOptions: false });
     const seen: string[] = [];
     await call(async (run) => {
       for (const method of ["generate", "stream"] as const)

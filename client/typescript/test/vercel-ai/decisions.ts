@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as ai from "ai";
 import { action, loop, scripted } from "../scripted-ai.js";
 import { cases, replay } from "../serving.js";
-import { generate, interrupt, stream } from "./fixtures.js";
+import { generate, interrupt, io, stream } from "./fixtures.js";
 
 /** Calls `pay` in every step. */
 const insisting = () =>
@@ -50,39 +50,91 @@ cases(0, {
     await assert.rejects(ask(2), /prepareStep chose/);
   },
 
-  async "long: a tool that changes a context is rejected, also after a resume"({ submit }) {
-    let count = 0;
-    const handle = await submit(async () => {
+  async "a replay repeats what parallel tools changed in place"({ call }) {
+    const seen: unknown[] = [];
+    await call(async (run) => {
       const cart: number[] = [];
-      const tools = { add: action(() => cart.push(++count)) };
-      await generate({ ...loop, model: scripted(["add"]), tools, runtimeContext: { cart } });
+      const state = { total: 0, open: new Set([0, 1, 9]) };
+      const add = action(async ({ n }) => {
+        cart.push(n);
+        await io();
+        state.total += Math.random();
+        state.open.delete(n);
+      });
+      await generate({
+        ...loop,
+        model: scripted(["add", "add", "add"]),
+        tools: { add },
+        runtimeContext: { state },
+      });
+      seen.push([cart, state]);
+      replay(run);
     });
-    await assert.rejects(handle.result(), /while tool 'add' ran/);
-    await handle.resume();
-    await assert.rejects(handle.result(), /while tool 'add' ran/);
-    assert.equal(count, 1);
+    assert.deepEqual(seen[1], seen[0]);
+  },
+
+  async "long: a replay repeats what the tool of a sub-agent changed"({ call }) {
+    const result = await call(async (run) => {
+      const sources: number[] = [];
+      const tools = { find: action(() => sources.push(7)) };
+      const sub = action(
+        async () => (await generate({ ...loop, model: scripted(["find"]), tools })).text,
+      );
+      await generate({ ...loop, model: scripted(["sub"]), tools: { sub } });
+      replay(run);
+      return sources;
+    });
+    assert.deepEqual(result, [7]);
+  },
+
+  async "long: a replay does not return a variable that a skipped tool had set"({ call }) {
+    const result = call(async (run) => {
+      let found = 0;
+      await generate({
+        ...loop,
+        model: scripted(["find"]),
+        tools: { find: action(() => (found = 7)) },
+      });
+      replay(run);
+      return found;
+    });
+    await assert.rejects(result, /assigned 'found'/);
+  },
+
+  async "long: prepareStep may put the time in its instructions"({ call }) {
+    await call(async (run) => {
+      await generate({
+        ...loop,
+        model: insisting(),
+        tools: { pay: action(() => 1) },
+        prepareStep({ stepNumber }) {
+          if (stepNumber === 2) replay(run);
+          return stepNumber ? { instructions: String(performance.now()) } : {};
+        },
+      });
+    });
   },
 
   async "a new decision is not made from a variable that a skipped tool had set"({ call }) {
     for (const option of ["stopWhen", "prepareStep", "toolApproval"] as const) {
       let paid = 0;
       const result = call((run) => {
-        const state = { total: 0 };
-        const spent = () => state.total > 0;
+        let total = 0;
+        const spent = () => total > 0;
         const callbacks = {
           stopWhen: () => spent(),
-          prepareStep: () => ({ temperature: state.total }),
+          prepareStep: () => ({ temperature: total }),
           toolApproval: () => (spent() ? "denied" : "approved"),
         };
         return generate({
           ...loop,
           model: insisting(),
-          tools: { pay: action(() => (state.total += ++paid)) },
+          tools: { pay: action(() => (total += ++paid)) },
           onStepEnd: () => interrupt(run),
           [option]: callbacks[option],
         });
       });
-      await assert.rejects(result, /reads 'state.total', which tool 'pay' changed/, option);
+      await assert.rejects(result, /reads 'total', which tool 'pay' changed/, option);
       assert.equal(paid, 1);
     }
   },

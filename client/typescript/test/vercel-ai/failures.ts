@@ -2,18 +2,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as ai from "ai";
 import { App, EffectUnknown } from "caxton-sdk";
-import { currentCall, durable } from "caxton-sdk/vercel-ai";
+import { callers } from "../callers.js";
 import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { cases, replay } from "../serving.js";
 import { until } from "../until.js";
-import { generate, never, output, stream, timedOut } from "./fixtures.js";
+import { currentCall, generate, never, output, stream, timedOut, wrap } from "./fixtures.js";
 
 test("outside a run nothing changes, and bad options are rejected", async () => {
   assert.equal((await generate({ model: scripted(), prompt: "hi" })).text, "hi");
-  assert.throws(() => durable(ai.embed), /run\.effect/);
-  assert.throws(() => durable(durable(new ai.ToolLoopAgent({ model: scripted() }))), /already/);
-  assert.throws(() => durable(ai.generateText, { toolOptions: { tries: 0 } }), /tries/);
-  assert.throws(() => durable(ai.generateText, { charge: [] } as object), /charge/);
+  assert.throws(() => wrap(ai.embed), /run\.effect/);
+  assert.throws(() => wrap(wrap(new ai.ToolLoopAgent({ model: scripted() }))), /already/);
+  assert.throws(() => wrap(ai.generateText, { toolOptions: { tries: 0 } }), /tries/);
+  assert.throws(() => wrap(ai.generateText, { charge: [] } as object), /charge/);
 });
 
 cases(0, {
@@ -44,7 +44,7 @@ cases(0, {
 
   async "an operator's note is the result of a held call"({ submit }) {
     const pay = action(timedOut, { metadata: { caxton: { holdFor: "support" } } });
-    const held = durable(ai.streamText, { modelOptions: { holdFor: "support" } });
+    const held = wrap(ai.streamText, { modelOptions: { holdFor: "support" } });
     for (const [ask, expected] of [
       [() => stream({ ...loop, model: scripted(["pay"]), tools: { pay } }).text, "go text:paid"],
       [() => held({ ...loop, model: scripted([], timedOut) }).text, "paid"],
@@ -57,7 +57,7 @@ cases(0, {
   },
 
   async "a model's timeouts use up its tries and can be caught"({ call }) {
-    const quick = durable(ai.generateText, { modelOptions: { timeout: 20, backoff: 0 } });
+    const quick = wrap(ai.generateText, { modelOptions: { timeout: 20, backoff: 0 } });
     for (const model of [scripted([], never), scripted([], timedOut)]) {
       const name = await call((run) =>
         quick({ ...loop, model, maxRetries: 1 }).catch((error: Error) => (replay(run), error.name)),
@@ -131,7 +131,12 @@ cases(0, {
     const app = new App();
     const task = app.task(
       "interrupted",
-      async () => (await generate({ ...loop, model: scripted(["pay"]), tools: { pay } })).text,
+      async (run) =>
+        (
+          await callers.run(run, () =>
+            generate({ ...loop, model: scripted(["pay"]), tools: { pay } }),
+          )
+        ).text,
     );
     const worker = await server.serve(app, { grace: 0 });
     const handle = await task.submit();

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import * as ai from "ai";
 import { App } from "caxton-sdk";
 import { testServer } from "caxton-sdk/testing";
-import { currentCall, durable } from "caxton-sdk/vercel-ai";
+import { callers } from "../callers.js";
 import { action, loop, scripted } from "../scripted-ai.js";
 import { cases, replay } from "../serving.js";
-import { generate, io } from "./fixtures.js";
+import { currentCall, generate, io, wrap } from "./fixtures.js";
 
 /** Every customer makes the same request, and only the tool's closure knows who is paid. */
 function refunds(asAgent = false) {
@@ -17,7 +17,7 @@ function refunds(asAgent = false) {
     const tools = { pay: action(() => (paid.push(customer), customer)) };
     const settings = { stopWhen: loop.stopWhen, model: scripted(["pay"]), tools };
     const { text } = await (asAgent
-      ? durable(new ai.ToolLoopAgent(settings)).generate({ prompt })
+      ? wrap(new ai.ToolLoopAgent(settings)).generate({ prompt })
       : generate({ ...settings, prompt }));
     return text.replace("text:", "");
   };
@@ -101,7 +101,7 @@ cases(0, {
 
   async "agents that start in another order keep their answers"({ call }) {
     const model = scripted();
-    const writer = durable(new ai.ToolLoopAgent({ model }));
+    const writer = wrap(new ai.ToolLoopAgent({ model }));
     const letters = await call(async (run) => {
       const texts = await Promise.all(
         ["ann", "bob"].map(async (prompt, index) => {
@@ -164,7 +164,7 @@ cases(0, {
       let paid = 0;
       const result = call(async (run) => {
         const name = (old: string) => (old === renamed && run.attempt > 1 ? "new" : old);
-        await durable(ai.generateText, { name: name("agent") })({
+        await wrap(ai.generateText, { name: name("agent") })({
           ...loop,
           model: scripted([name("tool")]),
           tools: { [name("tool")]: action(() => ++paid) },
@@ -182,7 +182,9 @@ test("concurrent agents pass server.check", { skip: !process.env.CAXTON_LONG_TES
   const pay = action(() => (keys.add(currentCall()!.idempotencyKey), "paid"));
   const ask = async (tool: typeof pay) =>
     (await generate({ ...loop, model: scripted(["tool"]), tools: { tool } })).text;
-  const task = new App().task("both", () => Promise.all([ask(pay), ask(action(() => ask(pay)))]));
+  const task = new App().task("both", (run) =>
+    callers.run(run, () => Promise.all([ask(pay), ask(action(() => ask(pay)))])),
+  );
   await (
     await testServer(t)
   ).check(task, undefined, {

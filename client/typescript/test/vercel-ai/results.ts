@@ -2,13 +2,12 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import * as ai from "ai";
 import { type Run } from "caxton-sdk";
-import { durable } from "caxton-sdk/vercel-ai";
 import { z } from "zod";
 import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { responsesModel } from "../scripted-responses.js";
 import { cases, replay, untilSuspended } from "../serving.js";
 import { until } from "../until.js";
-import { generate, interrupt, never } from "./fixtures.js";
+import { generate, interrupt, never, wrap } from "./fixtures.js";
 
 cases(0, {
   async "a tool may return an error that it has caught"({ call }) {
@@ -65,7 +64,7 @@ cases(0, {
       () => count++ || Promise.reject(httpError(429, { "retry-after": "600" })),
     );
     const units = ["tokens", "cents"];
-    const metered = durable(ai.streamText, {
+    const metered = wrap(ai.streamText, {
       charges: () => units.map((unit) => ({ budget: "ai", unit, amount: 100 })),
       units: { cents: ({ usage }) => usage.outputTokens.total! / 2 },
     });
@@ -92,7 +91,7 @@ cases(0, {
         ...JSON.stringify(await server.http("budgets/list")).matchAll(/"fork".*?"spent":"(\d+)"/g),
       ].map(([, amount]) => Number(amount));
     let paid = 0;
-    const agent = durable(
+    const agent = wrap(
       new ai.ToolLoopAgent({ model: scripted(["pay"]), tools: { pay: action(() => ++paid) } }),
       { charges: units.map((unit) => ({ budget: "fork", unit, amount: 100 })) },
     );
@@ -123,7 +122,7 @@ cases(0, {
             output: ai.Output.object({ schema: z.object({ n: z.number() }) }),
             onStepEnd: () => run && interrupt(run),
           });
-          const result = await durable(agent)[method]({ prompt: "go" });
+          const result = await wrap(agent)[method]({ prompt: "go" });
           return JSON.stringify([
             await result.output,
             await result.totalUsage,

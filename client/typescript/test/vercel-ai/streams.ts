@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import * as ai from "ai";
-import { durable } from "caxton-sdk/vercel-ai";
 import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { cases, gate, replay, untilSuspended } from "../serving.js";
-import { output, stream } from "./fixtures.js";
+import { output, stream, wrap } from "./fixtures.js";
 
 cases(0, {
   async "long: code after a stream does not run when the handler leaves"({ submit, server }) {
     const tools = { pay: action(() => "paid", { needsApproval: true }) };
-    const agent = durable(new ai.ToolLoopAgent({ model: scripted(["pay"]), tools }));
+    const agent = wrap(new ai.ToolLoopAgent({ model: scripted(["pay"]), tools }));
     for (const way of ["text", "ui", "consume"]) {
       let ends = 0;
       const handle = await submit(async () => {
@@ -66,7 +65,7 @@ cases(0, {
       const part = { type: "error", error: new Error("broken") } as const;
       return Promise.resolve({ stream: new ReadableStream({ start: (out) => out.enqueue(part) }) });
     };
-    const quick = durable(ai.streamText, { modelOptions: { backoff: 0 } });
+    const quick = wrap(ai.streamText, { modelOptions: { backoff: 0 } });
     await call(() => quick({ ...loop, model, streamRetries: 2, onError() {} }).consumeStream());
     assert.equal(count, 3);
   },
@@ -96,7 +95,7 @@ cases(0, {
       });
       return Promise.resolve({ stream: draft });
     };
-    const agent = durable(new ai.ToolLoopAgent({ model }));
+    const agent = wrap(new ai.ToolLoopAgent({ model }));
     const handle = await submit(async () => (await agent.stream({ prompt: "final" })).text);
     for await (const { text } of handle.follow()) if (text === "draft") heard.open();
     assert.deepEqual([await output(handle), await handle.result()], ["final", "final"]);
