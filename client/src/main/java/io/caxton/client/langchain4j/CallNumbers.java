@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 final class CallNumbers {
   /** A request's place among the requests for the same tool in one response. */
   private record Place(
+      String requester,
       Object response,
       int index,
       int count,
@@ -45,6 +47,11 @@ final class CallNumbers {
   private static final ThreadLocal<WeakReference<ToolExecutionRequest>> LAST_TOOL =
       ThreadLocal.withInitial(() -> new WeakReference<>(null));
 
+  /** For each scope, the identity of the tool list that numbers the keys with each prefix. */
+  private static final Map<Object, Map<String, Object>> OWNERS =
+      new MapMaker().weakKeys().makeMap();
+
+  private final Object identity = new Object();
   private final Run run;
   private final long creator = Thread.currentThread().threadId();
   private final Map<List<Object>, Integer> counts = new HashMap<>();
@@ -61,10 +68,17 @@ final class CallNumbers {
     return copy;
   }
 
-  static boolean hasSharedTools(ChatRequest request) {
+  boolean hasSharedTools(ChatRequest request) {
     long thread = Thread.currentThread().threadId();
+    boolean branch = run instanceof LiveRun live && !live.isOnOwnThread();
     return request.toolSpecifications().stream()
-        .anyMatch(tool -> CREATORS.getOrDefault(tool, thread) != thread);
+        .map(CREATORS::get)
+        .anyMatch(owner -> owner != null && (branch || owner != thread));
+  }
+
+  /** The key of the model call that made this request. */
+  static Optional<String> requester(ToolExecutionRequest request) {
+    return Optional.ofNullable(PLACES.get(request)).map(Place::requester);
   }
 
   boolean isOnOtherThread() {
@@ -72,7 +86,7 @@ final class CallNumbers {
   }
 
   /** Returns an equal message whose tool requests have known places. */
-  AiMessage ordered(AiMessage message, Optional<CallOrigin> origin) {
+  AiMessage ordered(AiMessage message, String key, Optional<CallOrigin> origin) {
     Object response = new Object();
     List<String> names =
         message.toolExecutionRequests().stream().map(ToolExecutionRequest::name).toList();
@@ -82,6 +96,7 @@ final class CallNumbers {
       PLACES.put(
           copy,
           new Place(
+              key,
               List.of(response, String.valueOf(copy.name())),
               Collections.frequency(names.subList(0, copies.size()), copy.name()),
               Collections.frequency(names, copy.name()),
@@ -134,15 +149,16 @@ final class CallNumbers {
         .orElseGet(work);
   }
 
-  synchronized String next(ToolExecutionRequest request, boolean byAiService) {
+  synchronized String next(String prefix, ToolExecutionRequest request, boolean byAiService) {
     Place place = PLACES.get(request);
     if (place == null || place.used().getAndSet(true) || (!byAiService && isInOrder(place))) {
       return String.valueOf(next(request.name()));
     }
-    Optional<CallOrigin> origin = place.origin().filter(CallOrigin::sharedTools);
+    Optional<CallOrigin> origin = place.origin().filter(own -> own.sharedTools() || !claim(prefix));
     if (origin.isPresent()) {
       return origin.get().id() + '-' + (place.index() + 1);
     }
+    claim(prefix);
     int first =
         firstNumbers.computeIfAbsent(
             List.of(scope(), place.response()), unseen -> reserve(request.name(), place.count()));
@@ -157,6 +173,13 @@ final class CallNumbers {
     return place.origin().isPresent()
         ? !place.scope().refersTo(scope())
         : place.threadId() == Thread.currentThread().threadId();
+  }
+
+  private boolean claim(String prefix) {
+    return OWNERS
+        .computeIfAbsent(scope(), unseen -> new ConcurrentHashMap<>())
+        .computeIfAbsent(prefix, unseen -> identity)
+        .equals(identity);
   }
 
   private int reserve(String name, int count) {

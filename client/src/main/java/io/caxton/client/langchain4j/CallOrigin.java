@@ -8,7 +8,7 @@ package io.caxton.client.langchain4j;
  * @param wording the digest without digits, which is the same at another time
  * @param twin whether a concurrent thread had sent an equal request
  * @param sharedModel whether concurrent threads had started conversations with the model
- * @param sharedTools whether another thread had created the request's tools
+ * @param sharedTools whether other threads may use the keys of the request's tools
  */
 record CallOrigin(
     String id,

@@ -73,7 +73,6 @@ final class ExceptionCodec {
   }
 
   static RuntimeException decode(String json) {
-
     Stored stored = Json.fromJson((String) parse(json).getOrDefault(NESTED, json), Stored.class);
     return PlainValues.decode(stored.serialized())
         .filter(RuntimeException.class::isInstance)

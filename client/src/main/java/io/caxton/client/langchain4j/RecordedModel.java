@@ -1,6 +1,7 @@
 package io.caxton.client.langchain4j;
 
 import com.google.common.hash.Hashing;
+import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.exception.InvalidRequestException;
 import dev.langchain4j.exception.ToolArgumentsException;
 import dev.langchain4j.guardrail.OutputGuardrailException;
@@ -101,13 +102,17 @@ public final class RecordedModel implements ChatModel {
     SwapGuard guard = guards.computeIfAbsent(numbers.scope(), unseen -> new SwapGuard(run, name));
     SwapGuard.Call sent = guard.begin(numbers.next(name), request, numbers.isOnOtherThread());
     ModelCall call = new ModelCall(() -> RetryAfterHttpClient.reporting(ask), guard, sent, request);
+    if (request.messages().getLast() instanceof ToolExecutionResultMessage) {
+      call.predecessor = Optional.of(name + '/' + (sent.number - 1));
+    }
+    String key = name + '/' + sent.number;
     ChatResponse response;
     try {
-      response = call.perform(run, name + '/' + sent.number, policy);
+      response = call.perform(run, key, policy);
     } catch (EffectFailed failed) {
       throw originalExceptions ? RecordedCall.original(failed) : failed;
     } finally {
-      sent.end();
+      guard.end(sent);
     }
     response
         .aiMessage()
@@ -116,7 +121,7 @@ public final class RecordedModel implements ChatModel {
     request.toolSpecifications().forEach(tool -> call.unknownTools.remove(tool.name()));
     last = call;
     return ChatResponse.builder()
-        .aiMessage(numbers.ordered(response.aiMessage(), call.origin))
+        .aiMessage(numbers.ordered(response.aiMessage(), key, call.origin))
         .metadata(response.metadata())
         .build();
   }
@@ -136,7 +141,7 @@ public final class RecordedModel implements ChatModel {
       super(ask);
       this.guard = guard;
       this.sent = sent;
-      sharedTools = CallNumbers.hasSharedTools(request);
+      sharedTools = numbers.hasSharedTools(request);
     }
 
     @Override

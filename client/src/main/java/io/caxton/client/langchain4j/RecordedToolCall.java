@@ -15,16 +15,19 @@ import dev.langchain4j.service.tool.ToolExecutionResult;
 import dev.langchain4j.service.tool.ToolExecutor;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.Run;
+import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Stores a tool's result. Text is stored as it is, which is also how an operator or a look-up
@@ -33,10 +36,21 @@ import java.util.function.Supplier;
 final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   private static final String MARKER = "caxton-tool-result-1:";
 
-  /** Stands for a parameter that cannot be restored. An older client's record only warns. */
+  /** Stands for data that cannot be restored. For a client, which can be rebuilt, a replay warns. */
   private static final String LOST = "!";
 
+  private static final String ADVICE =
+      "cannot be restored in a replay. Use a string, number, enum or collection of these";
+
   private record Stored(String message, Map<String, String> parameters, List<String> removed) {}
+
+  /** Replaces lost data, so that only code that uses it fails. A failed cast shows this name. */
+  private record ParameterThatCannotBeRestored(Run run, String problem) {
+    @Override
+    public String toString() {
+      return reject(run, problem).getMessage();
+    }
+  }
 
   private final Run run;
   private final Optional<Type> returnType;
@@ -45,7 +59,7 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
 
   RecordedToolCall(
       Run run, ToolExecutor tool, InvocationContext context, Supplier<ToolExecutionResult> work) {
-    super(work);
+    super(() -> rejectingLostData(run, work));
     this.run = run;
     returnType =
         tool instanceof DefaultToolExecutor method
@@ -57,6 +71,29 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
             .map(InvocationParameters::asMap)
             .orElseGet(HashMap::new);
     parametersBefore = new HashMap<>(parameters);
+  }
+
+  /** The model must not be told of an error that only a replay has. */
+  private static ToolExecutionResult rejectingLostData(
+      Run run, Supplier<ToolExecutionResult> work) {
+    try {
+      return work.get();
+    } catch (RuntimeException thrown) {
+      if (Objects.requireNonNullElse(thrown.getCause(), thrown) instanceof ClassCastException cast
+          && String.valueOf(cast.getMessage())
+              .contains(ParameterThatCannotBeRestored.class.getName())) {
+        throw reject(run, "a tool read an invocation parameter that " + ADVICE);
+      }
+      throw thrown;
+    }
+  }
+
+  private static boolean isData(Object value) {
+    return value instanceof Serializable
+        || value instanceof Iterable<?>
+        || Stream.of(value.getClass().getMethods())
+            .filter(method -> !method.getDeclaringClass().equals(Object.class))
+            .anyMatch(method -> method.getName().equals("equals"));
   }
 
   private static Type valueType(Method method) {
@@ -72,7 +109,7 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
     parameters.forEach(
         (name, value) -> {
           if (!value.equals(parametersBefore.get(name))) {
-            changed.put(name, PlainValues.encodeWhole(value).orElse(LOST));
+            changed.put(name, PlainValues.encodeWhole(value).orElseGet(() -> isData(value) ? LOST : ""));
           }
         });
     List<String> removed =
@@ -116,11 +153,10 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   }
 
   private void restore(String name, String value) {
-    String problem =
-        "invocation parameter '%s' cannot be restored in a replay. Use a string, number, enum or collection of these"
-            .formatted(name);
+    String problem = "invocation parameter '" + name + "' " + ADVICE;
     if (value.equals(LOST)) {
-      throw reject(run, problem);
+      parameters.put(name, new ParameterThatCannotBeRestored(run, problem));
+      return;
     }
     PlainValues.decode(value)
         .ifPresentOrElse(

@@ -46,12 +46,13 @@ record RecordedToolExecutor(
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
     boolean byAiService = context != null && context.interfaceName() != null;
     RecordedToolCall call = new RecordedToolCall(run, tool, context, work);
+    call.predecessor = CallNumbers.requester(request);
     String prefix = key + '/' + name + '/';
     try {
       return numbers.inScopeOf(
           request,
           byAiService,
-          () -> call.perform(run, prefix + numbers.next(request, byAiService), policy));
+          () -> call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy));
     } catch (EffectFailed failed) {
       throw RecordedCall.original(failed);
     }

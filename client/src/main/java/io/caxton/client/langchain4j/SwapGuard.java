@@ -1,5 +1,9 @@
 package io.caxton.client.langchain4j;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multiset;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -16,7 +20,6 @@ import dev.langchain4j.model.chat.request.ChatRequest;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.LiveRun;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +40,7 @@ final class SwapGuard {
 
   private static final Pattern DIGITS = Pattern.compile("\\d+");
 
-  private record Recorded(int number, CallOrigin origin, AiMessage message) {}
+  private record Recorded(int number, CallOrigin origin, String answer, boolean hasTools) {}
 
   /** A call of this pass. */
   static final class Call {
@@ -57,20 +60,28 @@ final class SwapGuard {
       wording = digest(texts.stream().map(text -> DIGITS.matcher(text).replaceAll("")));
     }
 
-    void end() {
+    private void end() {
       lastThread =
           Thread.ofVirtual().inheritInheritableThreadLocals(false).unstarted(() -> {}).threadId();
     }
 
-    private boolean mayOvertake(Call earlier) {
-      return thread != earlier.thread && thread < earlier.lastThread;
-    }
   }
 
   private final Run run;
   private final String model;
   private final Map<Integer, Recorded> recorded = new HashMap<>();
-  private final List<Call> starts = new ArrayList<>();
+  private final ListMultimap<String, Recorded> byRequest = ArrayListMultimap.create();
+  private final Multiset<String> recordedWordings = HashMultiset.create();
+  private final Set<String> renumbered = new HashSet<>();
+  private final Set<String> started = new HashSet<>();
+  private final Set<Call> open = new HashSet<>();
+  private Call lastVirtualStart;
+  private boolean warned;
+  private boolean hasUnknownRequest;
+
+  /** Whether a request has changed in a way that leaves the owner of its response in doubt. */
+  private boolean ambiguous;
+
   private final CountDownLatch rejected = new CountDownLatch(1);
   private volatile boolean shared;
 
@@ -94,10 +105,16 @@ final class SwapGuard {
     Optional<CallOrigin> origin = stored.flatMap(ResponseCodec::origin);
     if (origin.isPresent()) {
       AiMessage message = ResponseCodec.decode(stored.get()).aiMessage();
-      recorded.put(number, new Recorded(number, origin.get(), message));
+      String answer = digest(Stream.of(ChatMessageSerializer.messageToJson(message)));
+      Recorded own = new Recorded(number, origin.get(), answer, message.hasToolExecutionRequests());
+      recorded.put(number, own);
+      byRequest.put(own.origin().request(), own);
+      recordedWordings.add(own.origin().wording());
       if (origin.get().sharedModel()) {
         shared = true;
       }
+    } else if (entry.isPresent()) {
+      hasUnknownRequest = true;
     }
     return entry.isPresent();
   }
@@ -109,13 +126,9 @@ final class SwapGuard {
     synchronized (this) {
       // An asynchronous service continues its conversation on the thread of a tool.
       if (!(request.messages().getLast() instanceof ToolExecutionResultMessage)) {
-        List<Call> rivals = starts.stream().filter(call::mayOvertake).toList();
-        if (!rivals.isEmpty()) {
-          shared = true;
-        }
-        call.twin = rivals.stream().anyMatch(rival -> rival.request.equals(call.request));
-        starts.add(call);
+        start(call);
       }
+      open.add(call);
       // A crash can leave a gap in the numbers, at which reading ahead has stopped.
       if (!recorded.containsKey(number)) {
         read(number);
@@ -129,16 +142,47 @@ final class SwapGuard {
     return call;
   }
 
+  /**
+   * A pool's threads are concurrent only if their calls overlap, because a handler may wait for
+   * each job. Virtual threads are not pooled, so it is enough that they exist at the same time.
+   */
+  private void start(Call call) {
+    boolean concurrent = !open.isEmpty();
+    if (Thread.currentThread().isVirtual() && run instanceof LiveRun live && !live.isOnOwnThread()) {
+      concurrent |=
+          lastVirtualStart != null
+              && call.thread != lastVirtualStart.thread
+              && call.thread < lastVirtualStart.lastThread;
+      lastVirtualStart = call;
+    }
+    if (concurrent) {
+      shared = true;
+    }
+    call.twin = !started.add(call.request) && concurrent;
+    if (call.twin && !warned) {
+      warned = true;
+      System.getLogger(RecordedModel.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "concurrent threads sent equal requests to model '"
+                  + model
+                  + "', so a replay fails if the responses differ. Run each call in its own step");
+    }
+  }
+
+  synchronized void end(Call call) {
+    call.end();
+    open.remove(call);
+  }
+
   boolean isShared() {
     return shared;
   }
 
   private void check(Call call, boolean onOtherThread) {
     Recorded own = recorded.get(call.number);
-    List<Recorded> equal =
-        recorded.values().stream()
-            .filter(each -> each.origin().request().equals(call.request))
-            .toList();
+    List<Recorded> equal = byRequest.get(call.request);
+    ambiguous |= renumbered.contains(call.wording);
     if (call.twin || equal.stream().anyMatch(each -> each.origin().twin())) {
       rejectIf(!equal.stream().allMatch(each -> own != null && areInterchangeable(own, each)));
     }
@@ -149,17 +193,19 @@ final class SwapGuard {
           (shared || (onOtherThread && own != null))
               && equal.stream().anyMatch(each -> each.number() > call.number));
       if (own != null) {
+        ambiguous |= reworded || hasUnknownRequest || recordedWordings.count(call.wording) > 1;
+        renumbered.add(call.wording);
         displaced.add(own.origin().request());
         if (reworded) {
           displaced.add(own.origin().wording());
         }
       }
     }
-    rejectIf(shared && !displaced.isEmpty());
+    rejectIf(shared && ambiguous);
   }
 
   private static boolean areInterchangeable(Recorded one, Recorded other) {
-    return one.message().equals(other.message()) && !one.message().hasToolExecutionRequests();
+    return one.answer().equals(other.answer()) && !one.hasTools();
   }
 
   private void rejectIf(boolean swapped) {

@@ -181,6 +181,41 @@ class LangChain4jConcurrencyTest extends RunTestBase {
     assertThat(program.log).contains("paid 1", "paid 2").doesNotHaveDuplicates();
   }
 
+  @Test
+  void shouldAcceptEqualAndChangedRequestsThatAPoolMakesInSequence() {
+    LangChain4jProgram program = new LangChain4jProgram("=one", "=two");
+    ExecutorService pool = closing(Executors.newFixedThreadPool(2));
+    agent(
+        "q",
+        task -> {
+          var model = new RecordedModel(task.recorded(), "model", program, EffectPolicy.REPEAT);
+          called(pool.submit(() -> model.chat("same")).get() + model.chat("same"));
+          model.chat("at " + System.nanoTime());
+          return replayOnce(task);
+        });
+
+    assertThat(result(submit(retried("q", 2)))).isEqualTo("done");
+    assertThat(calls).containsExactly("onetwo", "onetwo");
+  }
+
+  @Test
+  void shouldLetTwoServicesWrapTheSameTools() {
+    var program = new LangChain4jProgram("pay:1 remember", "=one", "pay:2", "=two");
+    agent(
+        "q",
+        task -> {
+          for (String name : List.of("a", "b")) {
+            // Nothing reads the parameter that a replay cannot restore.
+            called(program.converse(task.recorded(), name));
+          }
+          return replayOnce(task);
+        });
+
+    assertThat(result(submit(retried("q", 2)))).isEqualTo("done");
+    assertThat(calls).containsExactly("one", "two", "one", "two");
+    assertThat(program.log).containsOnlyOnce("paid 1", "paid 2");
+  }
+
   private static ChatMemory copyingMemory() {
     var store =
         new InMemoryChatMemoryStore() {

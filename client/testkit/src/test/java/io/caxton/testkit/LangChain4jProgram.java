@@ -198,6 +198,14 @@ final class LangChain4jProgram implements ChatModel {
         .tools(RecordedTools.of(run, EffectPolicy.REPEAT, tools));
   }
 
+  String converse(Run run, String name) {
+    return recorded(run)
+        .chatModel(new RecordedModel(run, name, this, EffectPolicy.REPEAT))
+        .build()
+        .chat("hello", new InvocationParameters())
+        .content();
+  }
+
   static AiServices<Assistant> strict(AiServices<Assistant> service) {
     return service
         .toolArgumentsErrorHandler(ToolArgumentsErrorHandler.sendExceptionMessageToLlm())

@@ -38,8 +38,13 @@ import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -280,6 +285,85 @@ class LangChain4jRecoveryTest extends RunTestBase {
     client.tasks().cancel(submit(task("nobody", "").setOutcomeTo("a"))).join();
 
     soon().untilAsserted(() -> assertThat(calls).containsExactly("rude", "7"));
+  }
+
+  @Test
+  void shouldRedriveAConversationAfterAnotherHasContinued() {
+    var failing = new LangChain4jProgram("pay:1", "!", "=one");
+    var other = new LangChain4jProgram("custom", "pay:2", "=two");
+    var started = new CompletableFuture<String>();
+    var failed = new CompletableFuture<String>();
+    other.custom =
+        () -> {
+          started.complete("");
+          return failed.join();
+        };
+    ExecutorService threads = closing(Executors.newVirtualThreadPerTaskExecutor());
+    agent(
+        "q",
+        task -> {
+          var run = task.recorded();
+          var first = threads.submit(() -> other.converse(run, "other"));
+          var second =
+              threads.submit(
+                  () -> {
+                    started.join();
+                    try {
+                      return failing.converse(run, "failing");
+                    } finally {
+                      failed.complete("ok");
+                    }
+                  });
+          return bytes(first.get() + second.get());
+        });
+
+    assertThat(result(redrive(submit(task("q", ""))))).isEqualTo("twoone");
+    assertThat(failing.log).containsOnlyOnce("paid 1");
+    assertThat(other.log).containsOnlyOnce("paid 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRedriveAnItemOfAPoolUnlessTheHandlerHasUndoneTheBatch(boolean undo) {
+    ExecutorService pool = closing(Executors.newSingleThreadExecutor());
+    agent(
+        "q",
+        task -> {
+          try {
+            transfer(task.recorded(), pool, "1", "2", "3");
+          } catch (CompletionException failed) {
+            if (undo) {
+              transfer(task.recorded(), pool, "4");
+            }
+            throw failed;
+          }
+          return bytes("done");
+        });
+
+    ended(redrive(submit(task("q", ""))));
+
+    assertThat(calls).containsExactly("1", "2", "3", undo ? "4" : "2");
+  }
+
+  private void transfer(Run run, ExecutorService pool, String... items) {
+    CompletableFuture.allOf(
+            Stream.of(items)
+                .map(item -> CompletableFuture.runAsync(() -> transfer(run, item), pool))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+
+  private void transfer(Run run, String item) {
+    run.textEffect(
+        "transfer-" + item,
+        EffectPolicy.REPEAT,
+        effect -> {
+          called(item);
+          if (calls.size() == 2) {
+            throw new IllegalStateException("down");
+          }
+          return item;
+        });
   }
 
   @Test

@@ -53,8 +53,24 @@ final class AdapterOutcomes {
             later ->
                 History.isDone(later)
                     && later.getKind() == EntryKind.ENTRY_KIND_EFFECT
-                    && later.getBegunPosition() > failed.getEndedPosition())
+                    && later.getBegunPosition() > failed.getEndedPosition()
+                    && mayKnow(later, failed, adapter))
         .anyMatch(later -> adapter.reactsToFailure(live.references().load(later.getResult())));
+  }
+
+  /** Among concurrent calls, only the model that requested a tool is told of its failure. */
+  private static boolean mayKnow(RecordedEffect later, RecordedEffect failed, AdapterCall adapter) {
+    String scope = later.getKey().substring(0, later.getOrigin().getScopeLength());
+    String model = withoutNumber(later.getKey());
+    boolean sequential = later.getOrigin().getSite() == 0 && failed.getOrigin().getSite() == 0;
+    boolean requested =
+        !model.equals(withoutNumber(failed.getKey()))
+            && adapter.predecessor().filter(key -> model.equals(scope + withoutNumber(key))).isPresent();
+    return failed.getKey().startsWith(scope) && (sequential || requested);
+  }
+
+  private static String withoutNumber(String key) {
+    return key.substring(0, key.lastIndexOf('/') + 1);
   }
 
   /**

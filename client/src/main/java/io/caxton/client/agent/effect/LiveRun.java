@@ -94,6 +94,9 @@ public final class LiveRun implements Run {
 
   @Override
   public List<TaskOutcome> delegate(String key, NewGroup group) {
+    synchronized (live.lock) {
+      live.bystanders.delegating();
+    }
     return new Delegations(live).delegate(key, group);
   }
 
@@ -188,6 +191,11 @@ public final class LiveRun implements Run {
   /** Identifies the try that this thread is in, for adapters that number their calls. */
   public Object scopeIdentity() {
     return live.keySpace();
+  }
+
+  /** Whether the engine called the code of {@link #scopeIdentity} on this thread. */
+  public boolean isOnOwnThread() {
+    return Thread.currentThread().equals(live.keySpace().main);
   }
 
   /** Lets a framework's thread work for a {@link #scopeIdentity}, unless it is in its own try. */
