@@ -36,7 +36,9 @@ import java.util.stream.Stream;
 final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   private static final String MARKER = "caxton-tool-result-1:";
 
-  /** Stands for data that cannot be restored. For a client, which can be rebuilt, a replay warns. */
+  /**
+   * Stands for data that cannot be restored. For a client, which can be rebuilt, a replay warns.
+   */
   private static final String LOST = "!";
 
   private static final String ADVICE =
@@ -109,7 +111,8 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
     parameters.forEach(
         (name, value) -> {
           if (!value.equals(parametersBefore.get(name))) {
-            changed.put(name, PlainValues.encodeWhole(value).orElseGet(() -> isData(value) ? LOST : ""));
+            changed.put(
+                name, PlainValues.encodeWhole(value).orElseGet(() -> isData(value) ? LOST : ""));
           }
         });
     List<String> removed =

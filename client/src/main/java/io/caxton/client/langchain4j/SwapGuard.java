@@ -64,7 +64,6 @@ final class SwapGuard {
       lastThread =
           Thread.ofVirtual().inheritInheritableThreadLocals(false).unstarted(() -> {}).threadId();
     }
-
   }
 
   private final Run run;
@@ -148,7 +147,9 @@ final class SwapGuard {
    */
   private void start(Call call) {
     boolean concurrent = !open.isEmpty();
-    if (Thread.currentThread().isVirtual() && run instanceof LiveRun live && !live.isOnOwnThread()) {
+    if (Thread.currentThread().isVirtual()
+        && run instanceof LiveRun live
+        && !live.isOnOwnThread()) {
       concurrent |=
           lastVirtualStart != null
               && call.thread != lastVirtualStart.thread

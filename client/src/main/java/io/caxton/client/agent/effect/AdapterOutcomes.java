@@ -65,7 +65,10 @@ final class AdapterOutcomes {
     boolean sequential = later.getOrigin().getSite() == 0 && failed.getOrigin().getSite() == 0;
     boolean requested =
         !model.equals(withoutNumber(failed.getKey()))
-            && adapter.predecessor().filter(key -> model.equals(scope + withoutNumber(key))).isPresent();
+            && adapter
+                .predecessor()
+                .filter(key -> model.equals(scope + withoutNumber(key)))
+                .isPresent();
     return failed.getKey().startsWith(scope) && (sequential || requested);
   }
 
