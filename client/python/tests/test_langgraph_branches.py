@@ -11,7 +11,7 @@ from langchain.agents.middleware import (
     PIIMiddleware,
     ToolCallLimitMiddleware,
 )
-from langchain_core.messages import RemoveMessage
+from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage
 from langgraph.func import entrypoint, task
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import interrupt
@@ -115,8 +115,8 @@ def test_a_turn_and_its_forks_see_only_their_own_state(app):
 def test_a_merge_happens_once_and_reports_conflicts(app, monkeypatch, caplog, fails_in):
     fail, crash, put = fail_once(FinalFailure("no")), fail_once(FinalFailure("crash")), Branch.merge
 
-    async def merge(branch):
-        return (await put(branch), fails_in == "merge" and crash())[0]
+    async def merge(branch, **options):
+        return (await put(branch, **options), fails_in == "merge" and crash())[0]
 
     def work(state):
         fail()
@@ -253,3 +253,126 @@ def test_a_fork_cannot_start_after_the_end_of_the_timeline(app, monkeypatch):
         handle.result_sync()
         with pytest.raises(RunFailed, match="would repeat finished nodes"):
             handle.fork_sync(question.key).result_sync(60)
+
+
+@pytest.mark.parametrize("nested", [False, True])
+@pytest.mark.parametrize("later", [["free"], ["max", "free"], [""]])
+def test_a_later_write_of_the_old_value_stays(app, nested, later):
+    fail = fail_once(FinalFailure("no"))
+
+    def choose(state):
+        if (name := state["name"]) == "pro":
+            fail()
+        return {"receipt": name, "files": {"plan": name}} if name else {}
+
+    graph = sequence(Order, sequence(Order, choose) if nested else choose)
+    graph.checkpointer = CaxtonSaver(app.client)
+    served = serve_graph(app, graph, name="g").options(ordering_key="t")
+    with app.worker():
+        handles = [served.submit_sync({"name": name}) for name in ("free", "pro", *later)]
+        handles[-1].result_sync(60)
+        handles[1].resume_sync()
+        handles[1].result_sync(60)
+    state = graph.get_state(THREAD).values
+    assert state["receipt"] == state["files"]["plan"] == (later[-1] or "pro")
+
+
+def test_a_summary_does_not_cover_a_later_message_without_an_id(app):
+    class Summarized(TypedDict):
+        messages: Annotated[list, operator.add]
+        name: str
+        _summarization_event: dict
+
+    fail = fail_once(FinalFailure("no"))
+    summary = {
+        "messages": [AIMessage("reply", id="1")],
+        "_summarization_event": {"cutoff_index": 1},
+    }
+    graph = sequence(
+        Summarized,
+        lambda state: {"messages": [HumanMessage(state["name"])]},
+        lambda state: fail() or (summary if state["name"] == "first" else {}),
+    )
+    overtaken(app, graph, {"name": "first"}, {"name": "later"})
+    state = graph.get_state(THREAD).values
+    assert state["messages"][state["_summarization_event"]["cutoff_index"]].content == "later"
+
+
+@pytest.mark.parametrize("deep", [False, True])
+@pytest.mark.parametrize("cancels", [False, True])
+def test_a_new_turn_sees_the_tools_of_a_turn_that_stopped_again(app, deep, cancels):
+    from deepagents import create_deep_agent
+
+    sent, down = [], {"a", "b"}
+
+    def work(job: str) -> str:
+        """Works."""
+        if job in down:
+            if cancels and down == {"b"}:
+                interrupt("ok?")
+            raise FinalFailure("no")
+        return sent.append(job) or job
+
+    def next_turn():
+        messages = served.call_sync(calling())["messages"]
+        return [each["content"][:8] for each in messages if each["type"] == "tool"]
+
+    graph = (create_deep_agent if deep else create_agent)(ScriptedChat(), [work])
+    served = serve_graph(app, graph, name="g").options(ordering_key="t")
+    with app.worker():
+        handle = served.submit_sync(calling(*(("work", {"job": job}) for job in "ab")))
+        assert next_turn() == ["The turn"] * 2
+        down.remove("a")
+        handle.resume_sync()
+        if cancels:
+            handle.question_sync()
+            handle.cancel_sync()
+        assert next_turn() == ["a", "The turn"]
+        if not cancels:
+            down.clear()
+            handle.resume_sync()
+            assert next_turn() == sent == ["a", "b"]
+
+
+def test_a_turn_that_is_merged_in_parts_adds_each_write_once(app):
+    class Chat(Order):
+        messages: Annotated[list, operator.add]
+
+    def node():
+        fail = fail_once(FinalFailure("no"))
+        return lambda s: (
+            (s["count"] and fail()) or {"total": s["count"], "messages": [AIMessage(s["name"])]}
+        )
+
+    graph = sequence(Chat, lambda _: {"messages": [HumanMessage("?")]}, node(), node(), node())
+    graph.checkpointer = CaxtonSaver(app.client)
+    served = serve_graph(app, graph, name="g").options(ordering_key="t")
+    with app.worker():
+        handle = served.submit_sync({"count": 1, "name": "a"})
+        for total, name in enumerate("bcd"):
+            assert served.call_sync({"count": 0, "name": name})["total"] == total
+            handle.resume_sync()
+        handle.result_sync(60)
+    state = graph.get_state(THREAD).values
+    assert state["total"] == 3
+    assert "".join(each.content for each in state["messages"]) == "?bbb?ccc?ddd?aaa"
+
+
+@pytest.mark.parametrize("deleted", [False, True])
+def test_a_dead_letter_never_continues_on_an_empty_thread(app, caxton_server, deleted):
+    fail = fail_once(FinalFailure("no"))
+    graph = sequence(Order, lambda s: (s["count"] == 1 and fail()) or {"shipped": [s["count"]]})
+    served = serve_graph(app, graph, name="g", thread_ttl=600).options(ordering_key="t")
+    with app.worker():
+        handles = [served.submit_sync({"count": count}) for count in range(3)]
+        handles[2].result_sync(60)
+    caxton_server.advance(700)
+    if deleted:
+        CaxtonSaver(app.client, name="g").delete_thread("t")
+    with app.worker():
+        handles[1].resume_sync()
+        if deleted:
+            with pytest.raises(RunFailed, match="checkpoints were deleted"):
+                handles[1].result_sync(60)
+        else:
+            assert handles[1].result_sync(60)["shipped"] == [0, 1]

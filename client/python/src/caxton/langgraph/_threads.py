@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import secrets
 import threading
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
@@ -36,6 +36,7 @@ from caxton.langgraph._records import Record, Records, pack, unpack
 
 # A thread that drops out of the cache during a turn only sends its pieces again.
 _CACHED_THREADS_MAX = 256
+_CHECKED_TASKS_MAX = 4
 _cache_lock = threading.Lock()
 
 
@@ -106,7 +107,9 @@ class Threads:
             with suppress(RevisionMismatch):
                 if thread.settings.ttl and not thread.written:
                     # A dead-lettered run counts, because it can be resumed from its checkpoint.
-                    held = not thread.settings.expired and await self._unfinished(thread)
+                    held = not thread.settings.expired and await self._unfinished(
+                        thread.settings.tasks
+                    )
                     try:
                         if held:
                             await self.records.send(thread.renew(DocumentBatch()))
@@ -154,8 +157,10 @@ class Threads:
         if settings.ttl != self.ttl:
             settings = settings._replace(ttl=self.ttl, due_millis=0)
         if self._task and self._task not in settings.tasks:
-            others = await self._unfinished(thread, pb.TASK_STATE_DEAD)
-            settings = settings._replace(tasks=(*others, self._task))
+            # The runs are checked in rotation, so that many dead letters do not slow a turn down.
+            others = await self._unfinished(settings.tasks[:_CHECKED_TASKS_MAX])
+            unchecked = settings.tasks[_CHECKED_TASKS_MAX:]
+            settings = settings._replace(tasks=(*unchecked, *others, self._task))
         if cipher and not settings.salt:
             settings = settings._replace(salt=[*cipher.encrypt(secrets.token_bytes(32))])
         if thread.epoch and settings == thread.settings:
@@ -167,12 +172,12 @@ class Threads:
         revision = await self.records.send(thread.renew(batch))
         return replace(thread, revision=revision, epoch=thread.epoch or revision)
 
-    async def _unfinished(self, thread: Thread, *ignored: int) -> list[str]:
+    async def _unfinished(self, candidates: Sequence[str]) -> list[str]:
         tasks = []
-        for task in thread.settings.tasks:
+        for task in candidates:
             with suppress(NotFound):
                 state = (await Handle(self.client, task)._latest()).state
-                if state not in (pb.TASK_STATE_COMPLETED, pb.TASK_STATE_CANCELLED, *ignored):
+                if state not in (pb.TASK_STATE_COMPLETED, pb.TASK_STATE_CANCELLED):
                     tasks.append(task)
         return tasks
 

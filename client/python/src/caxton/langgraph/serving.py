@@ -22,7 +22,8 @@ from caxton.errors import CaxtonError, FinalFailure, RetryAfter
 from caxton.function import Function
 from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
-from caxton.langgraph._served.checkpoints import INVOCATION, last_metadata
+from caxton.langgraph._served.branches import merge_stopped
+from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata
 from caxton.langgraph._served.execution import BREAKPOINTS, node_keys
 from caxton.langgraph._served.released import ReleasedTurn
 from caxton.langgraph._served.request import parse, stream_modes
@@ -77,7 +78,7 @@ def serve_graph(
         fenced = saver._fenced(run.client, run)
         has_run = "thread" in run._live.history.entries
         # These are recorded, because a fork has a new id.
-        ids: dict[str, Any] = await run.step("thread", _new_ids, run, fenced)
+        ids: dict[str, Any] = await run.step("thread", _new_ids, run, fenced, graph.channels)
         if "keys" not in ids:
             config = _thread(ids["thread"])
             config["metadata"] = {INVOCATION: ids["invocation"]}
@@ -131,10 +132,12 @@ async def _original_ids(run: Run) -> dict[str, Any]:
     return dict(json.loads(await run.client._references.load(found[0].result)))
 
 
-async def _new_ids(run: Run, saver: CaxtonSaver) -> dict[str, Any]:
+async def _new_ids(run: Run, saver: CaxtonSaver, channels: dict[str, Any]) -> dict[str, Any]:
     if "after" in (original := await _original_ids(run)):
         return original | {"is_fork": True}
     thread = run.ordering_key or run.id
+    if run.ordering_key:
+        await merge_stopped(Marks(run, thread, "", is_fork=False, saver=saver), channels)
     last = await anext(saver._find(_thread(thread)), None)
     after = last[0].id if last else ""
     # An older SDK expects only strings here, so it fails instead of using other keys.

@@ -1,16 +1,22 @@
 """Finishes a turn that is resumed after later turns of its thread.
 
 The turn continues from a copy of its last checkpoint, in a namespace that other turns do not read.
-When it ends, one checkpoint merges its changes into the thread.
+When it ends, one checkpoint merges its changes into the thread. If it stops instead, the next
+new turn merges the changes so far, and a further merge continues from there.
 """
 
 from collections import defaultdict
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import CheckpointTuple, empty_checkpoint
 
 from caxton._log import log
+from caxton.errors import FinalFailure
+from caxton.langgraph._layout import Head, Write
 from caxton.langgraph._served import hooks, merges
 from caxton.langgraph._served.checkpoints import (
     EDITS,
@@ -20,11 +26,46 @@ from caxton.langgraph._served.checkpoints import (
     last_metadata,
     refusal,
 )
+from caxton.langgraph._served.later_writes import later_writes
 from caxton.langgraph._served.unanswered import close_tool_calls
 
 _START, _KEPT = "caxton_start", "caxton_kept"
+# How much of an unfinished branch the thread has.
+_PROGRESS = "caxton_progress"
+# The newest checkpoint in this namespace lists the branches that ran since the last new turn.
+_ENTERED = "caxton-branches"
 _DELTA_COUNTERS = "counters_since_delta_snapshot"
 DELETED = "its checkpoints were deleted"
+
+
+async def merge_stopped(marks: Marks, channels: dict[str, Any]) -> None:
+    """Shows a new turn the work of resumed turns that were cancelled or failed again."""
+    if invocations := await _entered(marks):
+        deltas = {name: each for name, each in channels.items() if hooks.is_delta(each)}
+        for invocation in invocations:
+            branch = Branch(replace(marks, invocation=invocation, deltas=deltas), channels)
+            with suppress(FinalFailure):  # A deleted branch must not block the thread.
+                await branch.merge(has_stopped=True)
+        await _set_entered(marks, [])
+
+
+def _entered_config(marks: Marks) -> RunnableConfig:
+    return {"configurable": {"thread_id": marks.thread, "checkpoint_ns": _ENTERED}}
+
+
+async def _entered(marks: Marks) -> list[str]:
+    saved = await marks.saver.aget_tuple(_entered_config(marks))
+    metadata: Any = saved.metadata if saved else {}
+    return list(metadata.get(_ENTERED, ()))
+
+
+async def _set_entered(marks: Marks, invocations: list[str]) -> None:
+    metadata: Any = {"source": "update", "step": -1, _ENTERED: invocations}
+    await marks.saver.aput(_entered_config(marks), empty_checkpoint(), metadata, {})
+
+
+def _progress(head: Head, writes: Sequence[Write]) -> list[Any]:
+    return [head.id, len(hooks.state_writes([(each.channel, None) for each in writes]))]
 
 
 class Branch:
@@ -39,6 +80,8 @@ class Branch:
             raise refusal(DELETED)
         if heads or await self._create(after):
             self._marks.branch = self._namespace
+            if self._marks.invocation not in (entered := await _entered(self._marks)):
+                await _set_entered(self._marks, [*entered, self._marks.invocation])
 
     async def _create(self, after: str) -> bool:
         saver = self._saver
@@ -64,7 +107,8 @@ class Branch:
         metadata |= {"step": saved.metadata["step"], _START: start}
         # With the same checkpoint id, tasks keep their ids and find their writes and subgraphs.
         tasks = defaultdict(list)
-        _, stored = await anext(saver._find(saved.config))
+        head, stored = await anext(saver._find(saved.config))
+        metadata[_PROGRESS] = _progress(head, stored)
         for write, (_, channel, value) in zip(stored, saved.pending_writes or (), strict=True):
             tasks[write.task_id, write.task_path, write.position < 0].append((channel, value))
         for (task, path, _special), writes in tasks.items():
@@ -72,30 +116,43 @@ class Branch:
         await self._put(self._config(self._namespace), saved, metadata)
         return True
 
-    async def merge(self) -> dict[str, list[str]]:
+    async def merge(self, *, has_stopped: bool = False) -> dict[str, list[str]]:
         """Returns the fields in which the thread keeps a later value instead of this turn's."""
         saver, marks = self._saver, self._marks
-        steps = [head async for head, _ in saver._find(self._config(self._namespace))][::-1]
-        if not steps or steps[0].parent:
+        steps = [step async for step in saver._find(self._config(self._namespace))]
+        if not steps or (first := steps[-1][0]).parent:
             raise refusal(DELETED)
+        origin, progress = saver._load(first.metadata), _progress(*steps[0])
+        merged = origin.get(_PROGRESS, [first.id, 0])
         async for head, _ in saver._find(self._config()):
-            if head.id <= steps[-1].id:
+            if head.id <= first.id:
                 break
-            if (metadata := saver._load(head.metadata)).get(
-                TURN
-            ) == marks.invocation and _KEPT in metadata:
-                return {"kept_later": metadata[_KEPT]}
-        base, own = [await self._read(self._namespace, steps[end].id) for end in (0, -1)]
-        before, now = await self._read(id=dict(base.metadata)[_START]), await self._read()
+            metadata = saver._load(head.metadata)
+            if metadata.get(TURN) == marks.invocation and _KEPT in metadata:
+                if not (merged := metadata.get(_PROGRESS)):
+                    return {"kept_later": metadata[_KEPT]}
+                break
+        if has_stopped and merged == progress:
+            return {}
+        base, own = [await self._read(self._namespace, id) for id, _ in (merged, progress)]
+        before, now = await self._read(id=origin[_START]), await self._read()
         close_tool_calls(now, b"")
-        writes = [each.pending_writes async for each in saver.alist(self._config(self._namespace))]
+        writes = [
+            each.pending_writes
+            async for each in saver.alist(self._config(self._namespace))
+            if each.checkpoint["id"] >= merged[0]
+        ]
+        if has_stopped:
+            close_tool_calls(own, marks.run._grant.payload)
+            del writes[0]  # Their step has not finished.
+        others = await later_writes(marks, first.id)
         states = [each.checkpoint["channel_values"] for each in (before, base, now, own)]
         values, kept = dict(states[-1]), list[str]()
         versions: Any = own.checkpoint["channel_versions"]
         for name, channel in hooks.lasting(self._channels).items():
             updates = [[w[2] for w in step or () if w[1] == name] for step in reversed(writes)]
             sides = merges.Sides(*(each.get(name, merges.ABSENT) for each in states))
-            value = merges.merge(name, channel, sides, updates, kept)
+            value = merges.merge(name, channel, sides, updates, others[name], kept)
             values.pop(name, None)
             if value is not merges.ABSENT:
                 values[name], versions[name] = (
@@ -105,13 +162,12 @@ class Branch:
         merges.align_summary(values, *states[2:])
         fresh = empty_checkpoint()
         own.checkpoint.update({"id": fresh["id"], "ts": fresh["ts"], "channel_values": values})
-        await self._put(
-            now.config, own, {**own.metadata, "step": now.metadata["step"] + 1, _KEPT: kept}
-        )
+        metadata = {**own.metadata, "step": now.metadata["step"] + 1, _KEPT: kept}
+        await self._put(now.config, own, metadata | {_PROGRESS: progress if has_stopped else None})
         if kept:
             log.warning(
                 "run %s and a later turn both changed %s. Thread '%s' keeps the later values",
-                marks.run.id,
+                metadata.get("run_id", marks.run.id),
                 ", ".join(kept),
                 marks.thread,
             )

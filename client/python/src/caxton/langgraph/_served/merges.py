@@ -25,26 +25,38 @@ class Sides(NamedTuple):
     own: Any
 
 
-def merge(name: str, channel: Any, sides: Sides, updates: list[list[Any]], kept: list[str]) -> Any:
+def merge(
+    name: str,
+    channel: Any,
+    sides: Sides,
+    updates: list[list[Any]],
+    later_writes: list[Any],
+    kept: list[str],
+) -> Any:
     """`updates` has the writes of each step since `base`. Adds the conflicts to `kept`."""
     _, base, later, own = sides
     if _same(own, base):
         return later
-    if _same(later, base) or later is ABSENT:
+    if later is ABSENT or (_same(later, base) and not later_writes):
         return own
     if isinstance(channel, LastValue | AnyValue):
+        if _same(later, base) and not any(_same(each, later) for each in later_writes):
+            return own
         kept.append(name)
         return later
     if isinstance(own, list) and isinstance(later, list) and any(map(_role, own + later)):
         return _messages([each if isinstance(each, list) else [] for each in sides])
 
-    def choose(name: str, base: Any, later: Any, own: Any, reduced: Any, reverse: Any) -> Any:
+    def choose(
+        name: str, writes: list[Any], base: Any, later: Any, own: Any, reduced: Any, reverse: Any
+    ) -> Any:
         if _same(own, base):
             return later
+        is_restated = _same(reverse, later) and any(_same(each, later) for each in writes)
+        if _same(later, base) and not is_restated:
+            return own
         # Unlike `max`, a reducer that takes the last write has another result in reverse order.
-        if _same(reduced, own) and not any(
-            (_same(later, base), _same(later, own), _same(reverse, own))
-        ):
+        if _same(reduced, own) and not (_same(later, own) or _same(reverse, own)):
             kept.append(name)
             return later
         return reduced
@@ -54,11 +66,15 @@ def merge(name: str, channel: Any, sides: Sides, updates: list[list[Any]], kept:
         return later
     values = base, later, own, reduced, _reduce(channel, own, [[later]])
     if type(reduced) is not dict or not _same(_reduce(channel, later, [[{}]]), later):
-        return choose(name, *values)
+        return choose(name, later_writes, *values)
     # A subgraph writes all keys back, including those that only a later turn has changed.
     dicts = [each if isinstance(each, dict) else {} for each in values]
     chosen = {
-        key: choose(f"{name}[{key!r}]", *(each.get(key, ABSENT) for each in dicts))
+        key: choose(
+            f"{name}[{key!r}]",
+            [each[key] for each in later_writes if isinstance(each, dict) and key in each],
+            *(each.get(key, ABSENT) for each in dicts),
+        )
         for key in dicts[1] | reduced
     }
     return {key: value for key, value in chosen.items() if value is not ABSENT}
@@ -69,7 +85,13 @@ def align_summary(merged: dict[str, Any], later: dict[str, Any], own: dict[str, 
     if event := merged.get(_SUMMARY):
         source = later if event == later.get(_SUMMARY) else own
         covered = {each.id for each in source["messages"][: event["cutoff_index"]]}
-        count = len([*takewhile(lambda each: each.id in covered, merged["messages"])])
+        messages = merged["messages"]
+        count = len([*takewhile(lambda each: each.id in covered, messages)])
+        # A message without an id may be another turn's, and a tool result needs its call.
+        while count and (
+            not messages[count - 1].id or "tool" in map(_role, messages[count : count + 1])
+        ):
+            count -= 1
         merged[_SUMMARY] = event | {"cutoff_index": count}
 
 
@@ -95,11 +117,14 @@ def _messages(sides: list[list[Any]]) -> list[Any]:
     while 0 < start < len(keys) and _role(own[keys[start]]) == "tool":
         start -= 1
     gone = base.keys() - keys[:start] | ({*keys[start:]} if has_ids else set())
+    if not has_ids:
+        turn = [key for key in base if key in gone and key not in before]
+        gone = gone - {*turn} | {*_locate(turn, [*later])}
 
     def newest(key: Any, default: Any) -> Any:
         if key not in base or key not in later:
             return default
-        return own[key] if _same(later[key], base[key]) else later[key]
+        return own.get(key, default) if _same(later[key], base[key]) else later[key]
 
     # A summary precedes the messages that it has left.
     merged = [own[key] for key in keys[:start] if key not in base and key not in later]
@@ -110,6 +135,16 @@ def _messages(sides: list[list[Any]]) -> list[Any]:
         if not call_is_gone and key not in gone:
             merged.append(newest(key, message))
     return merged + [newest(key, own[key]) for key in keys[start:]]
+
+
+def _locate(turn: list[Any], later: list[Any]) -> list[Any]:
+    """An earlier merge may have moved the turn behind messages that have the same content."""
+    if turn and turn[0] in later:
+        for start in range(later.index(turn[0]), len(later)):
+            found = later[start : start + len(turn)]
+            if [content for content, _ in found] == [content for content, _ in turn]:
+                return found
+    return turn
 
 
 def _by_content(messages: list[Any]) -> dict[Any, Any]:

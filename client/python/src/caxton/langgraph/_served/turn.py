@@ -56,6 +56,9 @@ class Turn:
             finished = self._timeline.places.values()
             if not marks.is_fork and not all(each.get("replayable") for each in finished):
                 raise refusal(DELETED)
+            had_history = self._has_run and self._ids["after"] and not marks.is_fork
+            if had_history and not await anext(self._saver._find(self._config()), None):
+                raise refusal(DELETED)
             input, place = self._request.input, await self._starting_point()
             await self._restarts.note_start(marks.is_fork)
         if self._inherits:
