@@ -29,6 +29,7 @@ import io.caxton.v1.DiscardEffectRequest;
 import io.caxton.v1.NewQuestion;
 import io.caxton.v1.Question;
 import io.caxton.v1.TaskChange;
+import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,12 +40,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -288,7 +287,7 @@ class LangChain4jRecoveryTest extends RunTestBase {
   }
 
   @Test
-  void shouldRedriveAConversationAfterAnotherHasContinued() {
+  void shouldRetryAConversationAfterAnotherHasContinued() {
     var failing = new LangChain4jProgram("pay:1", "!", "=one");
     var other = new LangChain4jProgram("custom", "pay:2", "=two");
     var started = new CompletableFuture<String>();
@@ -317,53 +316,21 @@ class LangChain4jRecoveryTest extends RunTestBase {
           return bytes(first.get() + second.get());
         });
 
-    assertThat(result(redrive(submit(task("q", ""))))).isEqualTo("twoone");
+    String id = submit(task("q", ""));
+    assertThat(ended(id).getState()).isEqualTo(TaskState.TASK_STATE_DEAD);
+    client
+        .tasks()
+        .change(
+            ChangeTasksRequest.newBuilder()
+                .setChange(TaskChange.TASK_CHANGE_RESUME)
+                .setFilter(TaskFilter.newBuilder().setTaskId(id))
+                .addRetryKeys("failing/2")
+                .build())
+        .join();
+
+    assertThat(result(id)).isEqualTo("twoone");
     assertThat(failing.log).containsOnlyOnce("paid 1");
     assertThat(other.log).containsOnlyOnce("paid 2");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldRedriveAnItemOfAPoolUnlessTheHandlerHasUndoneTheBatch(boolean undo) {
-    ExecutorService pool = closing(Executors.newSingleThreadExecutor());
-    agent(
-        "q",
-        task -> {
-          try {
-            transfer(task.recorded(), pool, "1", "2", "3");
-          } catch (CompletionException failed) {
-            if (undo) {
-              transfer(task.recorded(), pool, "4");
-            }
-            throw failed;
-          }
-          return bytes("done");
-        });
-
-    ended(redrive(submit(task("q", ""))));
-
-    assertThat(calls).containsExactly("1", "2", "3", undo ? "4" : "2");
-  }
-
-  private void transfer(Run run, ExecutorService pool, String... items) {
-    CompletableFuture.allOf(
-            Stream.of(items)
-                .map(item -> CompletableFuture.runAsync(() -> transfer(run, item), pool))
-                .toArray(CompletableFuture<?>[]::new))
-        .join();
-  }
-
-  private void transfer(Run run, String item) {
-    run.textEffect(
-        "transfer-" + item,
-        EffectPolicy.REPEAT,
-        effect -> {
-          called(item);
-          if (calls.size() == 2) {
-            throw new IllegalStateException("down");
-          }
-          return item;
-        });
   }
 
   @Test

@@ -65,11 +65,6 @@ final class Effect {
     pauses = new TryPauses(live, operation);
     operation.says = policy.says();
     live.arguments.note(operation, call);
-    if (call instanceof AdapterCall adapter && operation.scope.isRoot()) {
-      synchronized (live.lock) {
-        adapter.predecessor().ifPresent(earlier -> live.bystanders.follows(key, earlier));
-      }
-    }
   }
 
   RecordedEffect run() {

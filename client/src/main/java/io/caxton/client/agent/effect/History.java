@@ -69,7 +69,7 @@ final class History {
 
   void load(GetRunResponse run) {
     completeThrough(run.getRun().getOutcomes());
-    for (RecordedEffect entry : StaleTurns.cleared(run.getEntriesList())) {
+    for (RecordedEffect entry : run.getEntriesList()) {
       if (entry.getKind() == EntryKind.ENTRY_KIND_BUFFERED_SIGNAL) {
         continue;
       }

@@ -94,9 +94,7 @@ public final class LiveRun implements Run {
 
   @Override
   public List<TaskOutcome> delegate(String key, NewGroup group) {
-    synchronized (live.lock) {
-      live.bystanders.delegating();
-    }
+
     return new Delegations(live).delegate(key, group);
   }
 

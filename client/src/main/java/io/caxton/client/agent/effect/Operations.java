@@ -77,7 +77,6 @@ record Operations(Invocation live) {
   private void register(Operation operation) {
     live.check(operation.scope);
     operation.scope.running.add(operation);
-    live.bystanders.began(operation);
     operation.after = live.scheduler.exchange.written;
     live.history
         .settled(operation.key)
@@ -217,9 +216,6 @@ record Operations(Invocation live) {
   RecordedEffect outcome(Operation operation) {
     if (live.scope().isRoot()) {
       live.observer.observed(operation.key);
-      synchronized (live.lock) {
-        live.bystanders.ended(operation);
-      }
     }
     if (operation.failure != null) {
       throw operation.isLocal() ? operation.failure : live.fail(operation.failure, live.scope());

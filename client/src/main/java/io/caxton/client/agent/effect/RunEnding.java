@@ -49,17 +49,9 @@ public final class RunEnding {
             key ->
                 FailedEntry.newBuilder()
                     .setKey(key.group(1))
-                    .setSeen(readAfter(key.group(1)))
+                    .setSeen(failuresRead.getOrDefault(key.group(1), 0))
                     .build())
         .toList();
-  }
-
-  private int readAfter(String key) {
-    synchronized (live.lock) {
-      return live.bystanders.onlyTheyFollowed(key)
-          ? live.history.seen
-          : failuresRead.getOrDefault(key, 0);
-    }
   }
 
   public void allowContinuation(Function<Object, ByteString> encoder) {
