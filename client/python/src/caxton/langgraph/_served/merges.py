@@ -164,5 +164,5 @@ def _role(item: Any) -> Any:
 def _same(first: Any, second: Any) -> bool:
     try:
         return bool(first == second)
-    except ValueError:  # Arrays compare by element.
+    except (ValueError, RuntimeError):  # Arrays and tensors compare by element.
         return pickle.dumps(first) == pickle.dumps(second)

@@ -69,7 +69,7 @@ final class AdapterOutcomes {
                 .predecessor()
                 .filter(key -> model.equals(scope + withoutNumber(key)))
                 .isPresent();
-    return failed.getKey().startsWith(scope) && (sequential || requested);
+    return sequential || (requested && failed.getKey().startsWith(scope));
   }
 
   private static String withoutNumber(String key) {

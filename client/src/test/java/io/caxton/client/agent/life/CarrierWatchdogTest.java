@@ -16,7 +16,7 @@ class CarrierWatchdogTest {
   /** A thread that initializes a class, or waits for that, is pinned. */
   private static final class Slow {
     static {
-      Uninterruptibles.awaitUninterruptibly(ARRIVED, 60, TimeUnit.SECONDS);
+      var unused = Uninterruptibles.awaitUninterruptibly(ARRIVED, 60, TimeUnit.SECONDS);
     }
 
     private Slow() {}
