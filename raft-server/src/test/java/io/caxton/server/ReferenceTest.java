@@ -82,7 +82,8 @@ class ReferenceTest {
     anywhere.remove(ONLY_WITH_TLS);
     anywhere.remove("caxton_server"); // This is the pytest fixture.
     // These are fields that the framework adapters store.
-    Stream.of("counts", "deps", "format", "invocation", "parts", "step", "usage")
+    Stream.of(
+            "counts", "deps", "format", "invocation", "parts", "progress", "step", "turn", "usage")
         .forEach(field -> anywhere.remove("caxton_" + field));
 
     // when
