@@ -76,7 +76,7 @@ export class App {
     const { input, concurrency, ...options }: HandlerOptions<In, Out> = settings;
     checkSchema("input", input);
     const defined = this.remote<In, Out>(name, options);
-    const served = (run: Run) => invoke(run, input, (value) => handler(run, value));
+    const served = (run: Run) => invoke(run, input, (value) => handler(run, value), handler);
     this.register(name, served, concurrency);
     this.handlers.set(name, served);
     this.declare(name, defined.declaration);

@@ -51,6 +51,8 @@ export class Invocation {
     ),
   );
   readonly probe?: Probe;
+  /** The user's function. */
+  handler?: object;
   outcome?: Buffer | Error;
   /** The fields of a Commit that completes the task. */
   commit?: Init<pb.CommitRequest>;

@@ -80,7 +80,8 @@ export class KeyedAgent<S> {
       this.#app.register(this.name, (run) => this.#handle(run), this.#concurrency);
     this.#methods.set(name, {
       options,
-      execute: (run, state) => invoke(run, input, (value: In) => handler(run, state, value)),
+      execute: (run, state) =>
+        invoke(run, input, (value: In) => handler(run, state, value), handler),
     });
     this.#app.declare(this.name, method.declaration, true);
     return method;

@@ -9,7 +9,9 @@ export async function invoke<In>(
   { live, queue }: Run,
   schema: Schema<In> | undefined,
   handler: (input: In) => unknown,
+  defined?: object,
 ): Promise<Buffer> {
+  live.handler = defined;
   const { payload } = live.grant;
   const what = `the input of '${queue}'`;
   const input = schema

@@ -36,6 +36,7 @@ export async function recordCall(
   name: string,
   { retryIf, ...options }: CallOptions & { says?: boolean },
   body: (call: EffectCall, signal: AbortSignal) => Promise<unknown>,
+  onAbandoned?: (call: EffectCall) => Promise<unknown>,
 ): Promise<unknown> {
   const { run, signal } = conversation;
   const held = options.holdFor !== undefined;
@@ -64,6 +65,7 @@ export async function recordCall(
     const reason: unknown = previous?.signal.reason;
     if (signal?.aborted || (reason instanceof TimeoutError && hasFailed(reason, call.number - 1))) {
       refund();
+      if (previous) await onAbandoned?.(call);
       throw new CallFailed(signal?.reason ?? reason, Boolean(signal?.aborted));
     }
     previous = call;

@@ -26,22 +26,42 @@ export interface Captured {
 
 let session: Inspector.Session | undefined;
 let warned = false;
+/** What exists outside the handlers belongs to no run. */
+const lasting = new WeakSet<object>();
+
+export function noteSurroundings(handler?: object): void {
+  if (!handler || lasting.has(handler)) return;
+  lasting.add(handler);
+  for (const { object } of attempt(() => scopesOf(handler)) ?? [])
+    for (const value of Object.values(object) as unknown[])
+      for (const each of [value, ...(attempt(() => toolsIn(value)) ?? [])])
+        if (each === Object(each)) lasting.add(each as object);
+}
 
 /** Returns what the function and its local helpers read, and optionally write, by path. */
 export function captured(reader: unknown, withWrites = false): Map<string, Captured> {
   const found = new Map<string, Captured>();
   const functions = new Set([reader]);
+  const roots = new Map<string, unknown>();
   for (const each of functions) {
-    if (typeof each !== "function") continue;
+    if (typeof each !== "function" || lasting.has(each)) continue;
     // Node.js may be built or started without the inspector.
     const scopes = attempt(() => localScopes(each)) ?? unavailable();
     const source = scopes.length ? Function.prototype.toString.call(each) : "";
-    for (const [path, assigns, reads] of mentions(source)) {
+    for (const [mention, assigns, reads] of mentions(source)) {
       if (!reads && !withWrites) continue;
-      const names = path.split(".");
+      const names = mention.split(".");
       let value: unknown = scopes.find((scope) => Object.hasOwn(scope, names[0]!));
       if (!value) continue;
       const root: unknown = Reflect.get(value, names[0]!);
+      if (lasting.has(root as object)) continue;
+      // Two helpers may capture different objects under one name.
+      let variable = names[0]!;
+      if (root === Object(root)) {
+        while ((roots.get(variable) ?? root) !== root) variable += "'";
+        roots.set(variable, root);
+      }
+      const path = names.with(0, variable).join(".");
       for (const name of names) {
         const field = Object.getOwnPropertyDescriptor(Object(value), name);
         // A method or getter stands for its whole object.
@@ -79,7 +99,7 @@ function unavailable(): object[] {
   return [];
 }
 
-function localScopes(target: unknown): object[] {
+function scopesOf(target: unknown): V8Scope[] {
   const bridge = { target, scopes: [] as V8Scope[] };
   const shared = `globalThis[Symbol.for("${BRIDGE}")]`;
   Reflect.set(globalThis, Symbol.for(BRIDGE), bridge);
@@ -103,7 +123,11 @@ function localScopes(target: unknown): object[] {
     Reflect.deleteProperty(globalThis, Symbol.for(BRIDGE));
     post("releaseObjectGroup", { objectGroup: BRIDGE });
   }
-  const scopes = bridge.scopes.filter(({ description }) => !/^(Global|Script)/.test(description));
+  return bridge.scopes.filter(({ description }) => !/^(Global|Script)/.test(description));
+}
+
+function localScopes(target: unknown): object[] {
+  const scopes = scopesOf(target);
   // The variables of a module belong to no run.
   if (scopes.length && isModule(scopes.at(-1)!)) scopes.pop();
   return scopes.map(({ object }) => object);

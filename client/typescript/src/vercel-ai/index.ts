@@ -5,6 +5,7 @@ import { FinalFailure } from "../errors.js";
 import { handled } from "../latch.js";
 import { Run, runs } from "../run/run.js";
 import { placeOf, type ToolContext } from "./callers.js";
+import { noteSurroundings } from "./closures.js";
 import { Conversation } from "./conversation.js";
 import { guardRun, installGuard } from "./guard.js";
 import { checkDurableOptions, type DurableOptions } from "./options.js";
@@ -79,6 +80,7 @@ function intercept(
 ): Invoke {
   const invoke = (run: Run, call: Settings, lostContext: boolean) => {
     guardRun(run.live);
+    noteSurroundings(run.live.handler);
     const says = options.says ?? caller instanceof Run;
     // A transform may remove text that the reader must not see.
     if (says && !options.says && call.experimental_transform)

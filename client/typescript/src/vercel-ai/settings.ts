@@ -71,9 +71,11 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
       attempt(() => digest([settings.runtimeContext, settings.toolsContext, settings.options])),
     ]),
   });
-  const hasApprovals =
-    settings.toolApproval !== undefined ||
-    Object.values(settings.tools ?? {}).some((tool) => tool?.needsApproval);
+  const returnsApprovals = Object.values(settings.tools ?? {}).some(
+    (tool) =>
+      (settings.toolApproval ?? tool?.needsApproval) &&
+      (conversation.options.approvalOptions === false || !tool?.execute),
+  );
   const wrap = (step: Step) =>
     durableModel(conversation, tools, resolve(step.model ?? model), {
       maxRetries,
@@ -85,7 +87,7 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
     ...settings,
     ...toolSettings,
     // No public option sets the ids of approval requests, which a replay must return unchanged.
-    ...(hasApprovals && {
+    ...(returnsApprovals && {
       _internal: { generateId: conversation.generateId, ...(settings._internal as object) },
     }),
     model: wrap(settings),

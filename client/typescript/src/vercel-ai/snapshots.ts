@@ -1,7 +1,17 @@
 // Finds and applies in-place changes to plain data.
 import { isContainer } from "../json.js";
 
-export type Snapshot = Map<object, { path: unknown[]; fields: Map<unknown, unknown> }>;
+interface Seen {
+  path: unknown[];
+  fields: Map<unknown, unknown>;
+  /** The fields that a parallel tool has recorded since, which may have changed back. */
+  touched?: Set<unknown>;
+}
+
+export type Snapshot = Map<object, Seen>;
+
+/** A key without a value was deleted. */
+export type Field = [key: unknown, value?: unknown, appended?: true];
 
 /** Neither enters instances of classes nor calls getters. */
 export function fieldsOf(value: unknown): Map<unknown, unknown> | undefined {
@@ -15,7 +25,8 @@ export function fieldsOf(value: unknown): Map<unknown, unknown> | undefined {
 }
 
 /** An empty `value` deletes the field. */
-export function setField(target: object, key: unknown, value: unknown[]): void {
+export function setField(target: object, key: unknown, value: unknown[], appended = false): void {
+  if (appended) setField(target, key, []);
   if (target instanceof Date) target.setTime(value[0] as number);
   else if (target instanceof Set) target[value.length ? "add" : "delete"](key);
   else if (target instanceof Map) target[value.length ? "set" : "delete"](key, value[0]);
@@ -33,8 +44,22 @@ export function snapshot(root: unknown, admits: (value: object) => boolean = () 
   };
   visit(root, []);
   for (const { path, fields } of found.values())
-    for (const [key, value] of fields) visit(value, path, key);
+    for (const [index, [key, value]] of [...fields].entries()) {
+      // A key that is an object is identified by its position.
+      visit(value, path, key === Object(key) ? [index, 1] : key);
+      visit(key, path, [index, 0]);
+    }
   return found;
+}
+
+/** Follows a path through the data as it was in the snapshot. */
+export function locate(before: Snapshot, path: unknown[]): unknown {
+  return path.reduce((at, step) => {
+    const fields = before.get(at as object)?.fields ?? fieldsOf(at);
+    if (!Array.isArray(step)) return fields?.get(step);
+    const [index, side] = step as [number, 0 | 1];
+    return [...(fields ?? [])][index]?.[side];
+  }, before.keys().next().value);
 }
 
 export function flatten(root: unknown): unknown[] {
@@ -50,12 +75,18 @@ export function isData(root: unknown): boolean {
   );
 }
 
-export function* differences(before: Snapshot) {
-  for (const [target, { path, fields }] of before) {
-    const now = fieldsOf(target)!;
-    for (const key of fields.keys()) if (!now.has(key)) yield { target, path, key, value: [] };
-    for (const [key, value] of now)
-      if (!fields.has(key) || !Object.is(fields.get(key), value))
-        yield { target, path, key, value: [value] };
+export function differences(target: object, seen?: Seen): Field[] {
+  const now = fieldsOf(target)!;
+  const keys = [...(seen?.fields.keys() ?? [])];
+  const found: Field[] = [...new Set([...keys, ...(seen?.touched ?? [])])]
+    .filter((key) => !now.has(key))
+    .map((key) => [key]);
+  let place = 0;
+  for (const [key, value] of now) {
+    if (place >= 0) place = keys.indexOf(key, place);
+    if (place < 0 && !Array.isArray(target)) found.push([key, value, true]);
+    else if (place < 0 || seen?.touched?.has(key) || !Object.is(seen?.fields.get(key), value))
+      found.push([key, value]);
   }
+  return found;
 }

@@ -121,19 +121,25 @@ export class Tools {
         }
         const variables = conversation.variables.watch(name, toolName, tool.execute);
         const changes = new Changes(conversation, name, tool.execute);
-        return recordCall(conversation, "tool", name, options, (call, abortSignal) =>
-          changes
-            .record(call.number, async () => {
-              enterTool(abortSignal, conversation.run, call);
-              let result = tool.execute!(input, { ...context, abortSignal });
-              if (Symbol.asyncIterator in Object(result)) {
-                const outputs = result as AsyncIterable<unknown>;
-                result = undefined;
-                for await (const output of outputs) result = output;
-              }
-              return result;
-            })
-            .finally(variables.record),
+        return recordCall(
+          conversation,
+          "tool",
+          name,
+          options,
+          (call, abortSignal) =>
+            changes
+              .record(call.number, async () => {
+                enterTool(abortSignal, conversation.run, call);
+                let result = tool.execute!(input, { ...context, abortSignal });
+                if (Symbol.asyncIterator in Object(result)) {
+                  const outputs = result as AsyncIterable<unknown>;
+                  result = undefined;
+                  for await (const output of outputs) result = output;
+                }
+                return result;
+              })
+              .finally(variables.record),
+          (call) => changes.record(call.number, variables.record),
         ).finally(() => {
           changes.restore(toolName);
           variables.compare();

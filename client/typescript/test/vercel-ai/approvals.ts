@@ -41,7 +41,8 @@ cases(0, {
     assert.equal(second!.text, 'Allow pay({"n":1})? Big.');
     await untilSuspended(server, handle);
     await handle.answer(second!, true);
-    await until(() => done.length === 2);
+    // Calls with the same id are reported in the order in which their results were recorded.
+    await until(() => seen.some((each) => each.includes('{"n":1}')));
     await handle.answer(first!, false, { note: "Too much." });
     assert.equal(await output(handle), "go text:ok,text:ok,execution-denied:Too much.");
     assert.deepEqual([done, checks, model.doStreamCalls.length], [[2, 1], 2, 2]);

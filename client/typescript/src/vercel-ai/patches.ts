@@ -1,0 +1,129 @@
+// Describes in-place changes as data, and applies them with the identity of each object intact.
+import { isDeepStrictEqual } from "node:util";
+import {
+  differences,
+  type Field,
+  fieldsOf,
+  isData,
+  locate,
+  setField,
+  type Snapshot,
+} from "./snapshots.js";
+
+/** Objects that existed when the tool began have a path. Those that tools have made have an id. */
+type Reference = [path: unknown[]] | [id: string, kind: number];
+
+export interface Patch {
+  /** Leads to the target, or to the object that a new target was put in. */
+  path: unknown[];
+  target: Reference;
+  /** An array among these keys and values is a reference. */
+  fields: Field[];
+  /** The object is new, and has no other fields. */
+  whole: boolean;
+}
+
+const KINDS: (new () => object)[] = [Array, Map, Set, Date, Object];
+
+export class PatchError extends Error {}
+
+const fieldIn = (fields: Map<unknown, unknown> | undefined, key: unknown) =>
+  fields?.has(key) ? [fields.get(key)] : [];
+const same = (a: unknown[], b?: unknown[]) => a.length === b?.length && Object.is(a[0], b[0]);
+
+/** Belongs to one pass, because parallel tools may each record the same new object. */
+export class Patches {
+  readonly #ids = new WeakMap<object, string>();
+  readonly #objects = new Map<string, object>();
+  readonly #applied = new WeakMap<object, Map<unknown, { time: number; value: unknown[] }>>();
+
+  /** A patch without fields stands for a change that is not plain data. New objects come first. */
+  since(
+    before: Snapshot,
+    time: number,
+    owns: (value: object) => boolean,
+    rivals: Snapshot[],
+  ): Map<object, Patch> {
+    const patches: [object, Patch][] = [];
+    const targets = new Map<object, unknown[]>();
+    for (const [target, { path }] of before) if (owns(target)) targets.set(target, path);
+    for (const [target, home] of targets) {
+      const refer = (object: object): Reference => {
+        const path = before.get(object)?.path;
+        if (path && !this.#ids.has(object)) return [path];
+        if (!path && !targets.has(object)) targets.set(object, home);
+        if (!this.#ids.has(object)) this.#name(object, `${time}.${targets.size}`);
+        return [this.#ids.get(object)!, KINDS.findIndex((kind) => object instanceof kind)];
+      };
+      const old = before.get(target);
+      const changed = differences(target, old);
+      if (old && !changed.length) continue;
+      for (const seen of rivals.flatMap((rival) => rival.get(target) ?? []))
+        for (const [key] of changed) (seen.touched ??= new Set()).add(key);
+      const fits = changed.flat().every((each) => fieldsOf(each) ?? isData(each));
+      const fields = (fits ? changed : []).map(
+        (field) => field.map((each) => (fieldsOf(each) ? refer(each as object) : each)) as Field,
+      );
+      patches.push([target, { path: home, target: refer(target), fields, whole: fits && !old }]);
+    }
+    return new Map(patches.reverse());
+  }
+
+  apply(before: Snapshot, time: number, patch: Patch): void {
+    if (!patch.whole && !patch.fields.length) throw new PatchError("it is not plain data");
+    const target = this.#resolve(before, patch.target) as object;
+    const applied =
+      this.#applied.get(target) ?? new Map<unknown, { time: number; value: unknown[] }>();
+    this.#applied.set(target, applied);
+    const [old, now] = [before.get(target)?.fields, fieldsOf(target)!];
+    const fields = new Map(patch.whole ? [...now.keys()].map((key) => [key, [] as unknown[]]) : []);
+    for (const field of patch.fields) {
+      const [key, ...value] = field.map((each) => this.#resolve(before, each));
+      fields.delete(key);
+      fields.set(key, value);
+    }
+    // Callbacks and concurrent code make their own changes again.
+    const added = [...now.keys()].filter((key) => !old?.has(key) && !applied.has(key));
+    for (const [key, field] of fields) {
+      const value = field.slice(0, 1);
+      const last = applied.get(key);
+      if (last && last.time > time) continue;
+      const index = key as number;
+      const found = Array.isArray(target) ? target.slice(index, index + 1) : fieldIn(now, key);
+      if (value.length && fieldsOf(key) && added.some((each) => this.#adopt(key, each))) continue;
+      if (patch.whole || same(found, fieldIn(old, key)) || same(found, last?.value))
+        setField(target, key, value, Boolean(field[1]));
+      else if (found.length === value.length && this.#adopt(value[0], found[0])) continue;
+      else if (Array.isArray(target) && !old?.has(key)) target.splice(index, 0, ...value);
+      else throw new PatchError("other code changed the same field while the tool ran");
+      applied.set(key, { time, value });
+    }
+  }
+
+  /** Lets an equal object that this pass has made take the place of its recorded copy. */
+  #adopt(copy: unknown, own: unknown): boolean {
+    if (!isDeepStrictEqual(copy, own)) return false;
+    const id = this.#ids.get(copy as object);
+    if (!id || this.#objects.get(id) === own) return true;
+    this.#name(own as object, id);
+    const fields = fieldsOf(own)!;
+    for (const [key, value] of fieldsOf(copy)!) this.#adopt(value, fields.get(key));
+    return true;
+  }
+
+  #resolve(before: Snapshot, value: unknown): unknown {
+    if (!Array.isArray(value)) return value;
+    const [place, kind] = value as Reference;
+    if (typeof place === "string")
+      return this.#objects.get(place) ?? this.#name(new (KINDS.at(kind!)!)(), place);
+    const found = locate(before, place);
+    if (!fieldsOf(found)) throw new PatchError("its structure is now different");
+    return found;
+  }
+
+  #name(object: object, id: string): object {
+    this.#ids.set(object, id);
+    this.#objects.set(id, object);
+    return object;
+  }
+}
