@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import math
 import re
 import zlib
 from collections.abc import Iterable, Iterator
@@ -31,8 +32,9 @@ _SMALL_BYTES_MAX = 1024
 _PIECE_BYTES_MIN = 160
 _PIECE_BYTES_MAX = 4096
 _BLOB_BYTES_MAX = 60_000
-_RECENT_THREADS_MAX = 8
-_RECENT_THREAD_BYTES_MAX = 8_000_000
+_INLINE_NAMES_MAX = 4
+_RECENT_THREADS_MAX = 256
+_RECENT_BYTES_MAX = 64_000_000
 # How LangGraph's serializer begins and ends a Pydantic model, such as a message.
 _MODEL_START = re.compile(rb"(?:\xc7.|\xc8..|\xc9....)\x05\x94", re.S)
 _MODEL_END = b"model_validate_json"
@@ -113,20 +115,31 @@ class Recent:
     """The pieces that the last reads used. A name is a hash, so a piece is never out of date."""
 
     def __init__(self) -> None:
-        self._threads: dict[str, Pieces] = {}
+        self._threads: dict[str, tuple[Pieces, int]] = {}
 
     def take(self, part: str) -> Pieces:
-        return self._threads.pop(part, {})
+        return self._threads.pop(part, ({}, 0))[0]
 
     def keep(self, part: str, pieces: Pieces) -> None:
-        if 0 < sum(len(piece[1]) for piece in pieces.values()) <= _RECENT_THREAD_BYTES_MAX:
-            self._threads[part] = pieces
-        for old in [*self._threads][:-_RECENT_THREADS_MAX]:
-            self.take(old)
+        if size := sum(len(piece[1]) for piece in pieces.values()):
+            self._threads[part] = pieces, size
+        room = _RECENT_BYTES_MAX
+        for count, (each, (_, size)) in enumerate(reversed(self._threads.copy().items())):
+            room -= size
+            if room < 0 or count >= _RECENT_THREADS_MAX:
+                self.take(each)
 
 
 def is_split(value: Record) -> bool:
     return len(value) == 3
+
+
+def inline_size(value: Record) -> float:
+    """A copy of a long list of names in each checkpoint would cost more than a second request."""
+    if not is_split(value):
+        return len(value[1])
+    fits = len(value[2]) <= _INLINE_NAMES_MAX * _NAME_BYTES
+    return len(value[1][1]) + len(value[2]) if fits else math.inf
 
 
 def piece_key(part: str, name: bytes) -> str:

@@ -36,7 +36,7 @@ from caxton.langgraph._layout import (
     head_key,
     path,
 )
-from caxton.langgraph._pieces import Codec, Pieces, Recent, fetch, is_split, piece_key
+from caxton.langgraph._pieces import Codec, Pieces, Recent, fetch, inline_size, piece_key
 from caxton.langgraph._records import TTL_SECONDS_MAX, Record, Records
 from caxton.langgraph._sweeper import Sweeper, sweep
 from caxton.langgraph._threads import Thread, Threads
@@ -115,9 +115,9 @@ class CaxtonSaver(BaseCheckpointSaver[str]):
             for key, channel in head.value_keys().items():
                 if channel not in values:
                     head.inline[channel] = None
-                elif key in stored and not is_split(stored[key]) and len(stored[key][1]) <= room:
+                elif key in stored and (size := inline_size(stored[key])) <= room:
                     head.inline[channel] = stored[key]
-                    room -= len(stored[key][1])
+                    room -= int(size)
             await records.put(_by_key(thread, new) | stored | head.records())
             thread.stored.update(new)
 
