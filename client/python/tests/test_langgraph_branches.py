@@ -2,19 +2,22 @@
 
 import asyncio
 import operator
+from dataclasses import dataclass
 from typing import Annotated, TypedDict
 
 import pytest
-from langchain.agents import create_agent
+from langchain.agents import AgentState, create_agent
 from langchain.agents.middleware import (
     ModelCallLimitMiddleware,
     PIIMiddleware,
     ToolCallLimitMiddleware,
 )
-from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage
+from langchain.tools import ToolRuntime
+from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage, ToolMessage
 from langgraph.func import entrypoint, task
-from langgraph.graph import START, MessagesState, StateGraph
-from langgraph.types import interrupt
+from langgraph.graph import START, MessagesState, StateGraph, add_messages
+from langgraph.types import Command, interrupt
+from pydantic import BaseModel
 from scripted_chat import ScriptedChat, calling
 from test_langgraph_nodes import THREAD, fail_once
 from test_langgraph_serving import answer
@@ -376,3 +379,110 @@ def test_a_dead_letter_never_continues_on_an_empty_thread(app, caxton_server, de
                 handles[1].result_sync(60)
         else:
             assert handles[1].result_sync(60)["shipped"] == [0, 1]
+
+
+def test_a_removed_message_does_not_return(app):
+    fail = fail_once(FinalFailure("no"))
+
+    def reply(state):
+        return fail() or {"messages": [RemoveMessage(m.id) for m in state["messages"][:-1]] or "ok"}
+
+    graph = sequence(MessagesState, reply)
+    overtaken(app, graph, {"messages": ["card"]}, {"messages": ["forget"]})
+    assert [m.content for m in graph.get_state(THREAD).values["messages"]] == ["forget", "ok"]
+
+
+def test_a_merge_keeps_the_limit_of_a_reducer(app):
+    class Window(TypedDict):
+        messages: Annotated[list, lambda a, b: add_messages(a, b)[-3:]]
+
+    fail = fail_once(FinalFailure("no"))
+    graph = sequence(Window, lambda s: fail() or {"messages": s["messages"][-1].content.upper()})
+    overtaken(app, graph, {"messages": ["a"]}, {"messages": ["b"]})
+    assert [m.content for m in graph.get_state(THREAD).values["messages"]] == ["B", "a", "A"]
+
+
+def test_a_broken_branch_does_not_block_the_thread(app, monkeypatch, caplog):
+    monkeypatch.setattr("caxton.langgraph._served.merges.merge", lambda *_: 1 / 0)
+    graph = sequence(Order, fail_once(FinalFailure("no")))
+    served = serve_graph(app, graph, name="g", attempts=1).options(ordering_key="t")
+    with app.worker():
+        handle = served.submit_sync({"name": "a"})
+        served.call_sync({"name": "b"})
+        handle.resume_sync()
+        assert served.call_sync({"name": "c"})["name"] == "c"
+    assert "without the work of a resumed turn: ZeroDivisionError" in caplog.text
+
+
+def test_a_merge_loads_no_later_states_and_accepts_equal_values(app, monkeypatch, caplog):
+    loaded, load, fail = set(), CaxtonSaver._tuple, fail_once(FinalFailure("no"))
+    monkeypatch.setattr(CaxtonSaver, "_tuple", lambda *a: loaded.add(a[2].id) or load(*a))
+    graph = sequence(Order, *[lambda _: {}] * 15, lambda _: fail() or {"receipt": "done"})
+    overtaken(app, graph, {"receipt": "new"}, {"name": "b"})
+    assert (len(loaded) < 10, "both changed" in caplog.text) == (True, False)
+
+
+class Tally(BaseModel):
+    name: str = ""
+    count: int = 0
+    receipt: str = ""
+
+
+@dataclass
+class PlainTally:
+    name: str = ""
+    count: int = 0
+    receipt: str = ""
+
+
+@pytest.mark.parametrize("schema", [Order, Tally, PlainTally])
+@pytest.mark.parametrize("kind", ["flat", "nested", "in parts", "input"])
+def test_a_lost_update_fails_the_run_once(app, schema, kind):
+    paid, fail, again = [], fail_once(FinalFailure("no")), fail_once(FinalFailure("no"))
+    read = (lambda state, name: state[name]) if schema is Order else getattr
+
+    def pay(state):
+        fail()
+        paid.append(repr(state))
+        return {"count": read(state, "count") + 1, "receipt": read(state, "name")}
+
+    def echo(state):
+        if read(state, "receipt") == "a" and kind == "in parts":
+            again()
+        return state
+
+    graph = sequence(schema, sequence(schema, pay) if kind == "nested" else pay, echo)
+    graph.checkpointer = CaxtonSaver(app.client)
+    served = serve_graph(app, graph, name="g").options(ordering_key="t")
+    with app.worker():
+        handle = served.submit_sync({"name": "a", "count": 0})
+        served.call_sync({"name": "b"} | ({"count": 8} if kind == "input" else {}))
+        handle.resume_sync()
+        if kind == "in parts":
+            served.call_sync({"name": "c"})
+            handle.resume_sync()
+        if kind != "input":
+            with pytest.raises(RunFailed, match=r"'count' to 1, .* turn's 1\.") as failure:
+                handle.result_sync(60)
+            assert "receipt" not in str(failure.value)
+            graph.update_state(THREAD, {"count": 9})
+            handle.resume_sync()
+        assert handle.result_sync(60)["count"] == 1
+    assert (graph.get_state(THREAD).values["count"], len(paid)) == (9, 2 + (kind == "in parts"))
+
+
+def test_a_lost_update_in_a_tool_fails_the_run(app):
+    class Logged(AgentState):
+        log: list
+
+    fail = fail_once(FinalFailure("no"))
+
+    def work(job: str, runtime: ToolRuntime):
+        """Works."""
+        done = fail() or ToolMessage(job, tool_call_id=runtime.tool_call_id)
+        return Command(update={"log": [*runtime.state.get("log", []), job], "messages": [done]})
+
+    graph = create_agent(ScriptedChat(), [work], state_schema=Logged)
+    with pytest.raises(RunFailed, match=r"'log' to \['a'\], .* \['b'\]"):
+        overtaken(app, graph, *(calling(("work", {"job": job})) for job in "ab"))
+    assert len(graph.get_state(THREAD).values["messages"]) == 8

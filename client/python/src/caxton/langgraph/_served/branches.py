@@ -7,15 +7,15 @@ new turn merges the changes so far, and a further merge continues from there.
 
 from collections import defaultdict
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
+from langgraph.channels import AnyValue, LastValue
 from langgraph.checkpoint.base import CheckpointTuple, empty_checkpoint
 
-from caxton._log import log
-from caxton.errors import FinalFailure
+from caxton._log import describe, log
+from caxton.errors import CaxtonError, FinalFailure, NotFound
 from caxton.langgraph._layout import Head, Write
 from caxton.langgraph._served import hooks, merges
 from caxton.langgraph._served.checkpoints import (
@@ -29,7 +29,8 @@ from caxton.langgraph._served.checkpoints import (
 from caxton.langgraph._served.later_writes import later_writes
 from caxton.langgraph._served.unanswered import close_tool_calls
 
-_START, _KEPT = "caxton_start", "caxton_kept"
+_START, _KEPT, _LOST = "caxton_start", "caxton_kept", "caxton_lost"
+_REPORT = "merge-conflict"
 # How much of an unfinished branch the thread has.
 _PROGRESS = "caxton_progress"
 # The newest checkpoint in this namespace lists the branches that ran since the last new turn.
@@ -44,8 +45,17 @@ async def merge_stopped(marks: Marks, channels: dict[str, Any]) -> None:
         deltas = {name: each for name, each in channels.items() if hooks.is_delta(each)}
         for invocation in invocations:
             branch = Branch(replace(marks, invocation=invocation, deltas=deltas), channels)
-            with suppress(FinalFailure):  # A deleted branch must not block the thread.
+            try:
                 await branch.merge(has_stopped=True)
+            except Exception as error:
+                # A failed request is retried, but a broken branch must not block the thread.
+                if isinstance(error, CaxtonError) and not isinstance(error, NotFound):
+                    raise
+                log.warning(
+                    "thread '%s' continues without the work of a resumed turn: %s",
+                    marks.thread,
+                    describe(error),
+                )
         await _set_entered(marks, [])
 
 
@@ -68,6 +78,10 @@ def _progress(head: Head, writes: Sequence[Write]) -> list[Any]:
     return [head.id, len(hooks.state_writes([(each.channel, None) for each in writes]))]
 
 
+def _shown(value: Any) -> str:
+    return text if len(text := repr(value)) <= 160 else f"{text[:40]}...{text[-117:]}"
+
+
 class Branch:
     def __init__(self, marks: Marks, channels: dict[str, Any]) -> None:
         self._marks, self._saver, self._channels = marks, marks.saver, channels
@@ -80,6 +94,11 @@ class Branch:
             raise refusal(DELETED)
         if heads or await self._create(after):
             self._marks.branch = self._namespace
+            self._marks.watched = [
+                name
+                for name, channel in hooks.lasting(self._channels).items()
+                if isinstance(channel, LastValue | AnyValue)
+            ]
             if self._marks.invocation not in (entered := await _entered(self._marks)):
                 await _set_entered(self._marks, [*entered, self._marks.invocation])
 
@@ -116,6 +135,25 @@ class Branch:
         await self._put(self._config(self._namespace), saved, metadata)
         return True
 
+    async def finish(self) -> None:
+        """Merges the branch. If that loses an update, the run fails until it is resumed."""
+        run = self._marks.run
+        lost = (await run.step("merge", self.merge)).get("lost_updates")
+        # A failed step runs again only after a resume, so a crash cannot skip the report.
+        is_reported = _REPORT in run._live.history.entries
+
+        async def report() -> None:
+            if lost and not is_reported:
+                raise FinalFailure(
+                    "this turn updated a field that has no reducer, and a later turn also wrote "
+                    "it. Everything else is merged. Add a reducer, or correct the field with "
+                    "update_state. Another resume completes the run without repeating anything. "
+                    + " ".join(lost)
+                )
+
+        if lost:
+            await run.step(_REPORT, report)
+
     async def merge(self, *, has_stopped: bool = False) -> dict[str, list[str]]:
         """Returns the fields in which the thread keeps a later value instead of this turn's."""
         saver, marks = self._saver, self._marks
@@ -123,14 +161,15 @@ class Branch:
         if not steps or (first := steps[-1][0]).parent:
             raise refusal(DELETED)
         origin, progress = saver._load(first.metadata), _progress(*steps[0])
-        merged = origin.get(_PROGRESS, [first.id, 0])
+        merged, lost = origin.get(_PROGRESS, [first.id, 0]), dict[str, str]()
         async for head, _ in saver._find(self._config()):
             if head.id <= first.id:
                 break
             metadata = saver._load(head.metadata)
             if metadata.get(TURN) == marks.invocation and _KEPT in metadata:
+                lost = metadata.get(_LOST, {})
                 if not (merged := metadata.get(_PROGRESS)):
-                    return {"kept_later": metadata[_KEPT]}
+                    return {"kept_later": metadata[_KEPT], "lost_updates": [*lost.values()]}
                 break
         if has_stopped and merged == progress:
             return {}
@@ -145,14 +184,26 @@ class Branch:
         if has_stopped:
             close_tool_calls(own, marks.run._grant.payload)
             del writes[0]  # Their step has not finished.
-        others = await later_writes(marks, first.id)
         states = [each.checkpoint["channel_values"] for each in (before, base, now, own)]
+        fields = {
+            name: merges.Sides(*(each.get(name, merges.ABSENT) for each in states))
+            for name in hooks.lasting(self._channels)
+        }
+        changed = {name for name, each in fields.items() if not merges.same(each.own, each.base)}
+        others = await later_writes(marks, first.id, changed)
         values, kept = dict(states[-1]), list[str]()
         versions: Any = own.checkpoint["channel_versions"]
-        for name, channel in hooks.lasting(self._channels).items():
+        for name, sides in fields.items():
             updates = [[w[2] for w in step or () if w[1] == name] for step in reversed(writes)]
-            sides = merges.Sides(*(each.get(name, merges.ABSENT) for each in states))
-            value = merges.merge(name, channel, sides, updates, others[name], kept)
+            channel = self._channels[name]
+            value = merges.merge(name, channel, sides, updates, others.values[name], kept)
+            if name in changed and value is sides.later and others.overtake_update(name):
+                lost[name] = (
+                    f"This turn changed '{name}' to {_shown(sides.own)}, "
+                    f"and the thread keeps the later turn's {_shown(value)}."
+                )
+                if name not in kept:
+                    kept.append(name)
             values.pop(name, None)
             if value is not merges.ABSENT:
                 values[name], versions[name] = (
@@ -162,7 +213,7 @@ class Branch:
         merges.align_summary(values, *states[2:])
         fresh = empty_checkpoint()
         own.checkpoint.update({"id": fresh["id"], "ts": fresh["ts"], "channel_values": values})
-        metadata = {**own.metadata, "step": now.metadata["step"] + 1, _KEPT: kept}
+        metadata = {**own.metadata, "step": now.metadata["step"] + 1, _KEPT: kept, _LOST: lost}
         await self._put(now.config, own, metadata | {_PROGRESS: progress if has_stopped else None})
         if kept:
             log.warning(
@@ -171,7 +222,7 @@ class Branch:
                 ", ".join(kept),
                 marks.thread,
             )
-        return {"kept_later": kept}
+        return {"kept_later": kept, "lost_updates": [*lost.values()]}
 
     async def _read(self, namespace: str = "", id: Any = None) -> CheckpointTuple:
         if not (saved := await self._saver.aget_tuple(self._config(namespace, id))):

@@ -35,28 +35,32 @@ def merge(
 ) -> Any:
     """`updates` has the writes of each step since `base`. Adds the conflicts to `kept`."""
     _, base, later, own = sides
-    if _same(own, base):
+    if same(own, base):
         return later
-    if later is ABSENT or (_same(later, base) and not later_writes):
+    if later is ABSENT or (same(later, base) and not later_writes):
         return own
     if isinstance(channel, LastValue | AnyValue):
-        if _same(later, base) and not any(_same(each, later) for each in later_writes):
+        if same(later, base) and not any(same(each, later) for each in later_writes):
             return own
-        kept.append(name)
+        if not same(later, own):
+            kept.append(name)
         return later
     if isinstance(own, list) and isinstance(later, list) and any(map(_role, own + later)):
-        return _messages([each if isinstance(each, list) else [] for each in sides])
+        merged = _messages([each if isinstance(each, list) else [] for each in sides])
+        # An empty update lets a reducer apply its limit, without processing a message twice.
+        limited = _reduce(channel, merged, [[[]]])
+        return limited if isinstance(limited, list) and 0 < len(limited) < len(merged) else merged
 
     def choose(
         name: str, writes: list[Any], base: Any, later: Any, own: Any, reduced: Any, reverse: Any
     ) -> Any:
-        if _same(own, base):
+        if same(own, base):
             return later
-        is_restated = _same(reverse, later) and any(_same(each, later) for each in writes)
-        if _same(later, base) and not is_restated:
+        is_restated = same(reverse, later) and any(same(each, later) for each in writes)
+        if same(later, base) and not is_restated:
             return own
         # Unlike `max`, a reducer that takes the last write has another result in reverse order.
-        if _same(reduced, own) and not (_same(later, own) or _same(reverse, own)):
+        if same(reduced, own) and not (same(later, own) or same(reverse, own)):
             kept.append(name)
             return later
         return reduced
@@ -65,7 +69,7 @@ def merge(
         kept.append(name)
         return later
     values = base, later, own, reduced, _reduce(channel, own, [[later]])
-    if type(reduced) is not dict or not _same(_reduce(channel, later, [[{}]]), later):
+    if type(reduced) is not dict or not same(_reduce(channel, later, [[{}]]), later):
         return choose(name, later_writes, *values)
     # A subgraph writes all keys back, including those that only a later turn has changed.
     dicts = [each if isinstance(each, dict) else {} for each in values]
@@ -124,7 +128,7 @@ def _messages(sides: list[list[Any]]) -> list[Any]:
     def newest(key: Any, default: Any) -> Any:
         if key not in base or key not in later:
             return default
-        return own.get(key, default) if _same(later[key], base[key]) else later[key]
+        return own.get(key, default) if same(later[key], base[key]) else later[key]
 
     # A summary precedes the messages that it has left.
     merged = [own[key] for key in keys[:start] if key not in base and key not in later]
@@ -134,7 +138,14 @@ def _messages(sides: list[list[Any]]) -> list[Any]:
             call_is_gone = key in gone
         if not call_is_gone and key not in gone:
             merged.append(newest(key, message))
-    return merged + [newest(key, own[key]) for key in keys[start:]]
+    # What a later turn has removed stays removed, unless it belongs with a new tool result.
+    is_needed, moved = False, []
+    for key in reversed(keys[start:]):
+        is_needed = is_needed or key not in base
+        if is_needed or key in later:
+            moved.append(newest(key, own[key]))
+        is_needed = is_needed and _role(own[key]) == "tool"
+    return merged + moved[::-1]
 
 
 def _locate(turn: list[Any], later: list[Any]) -> list[Any]:
@@ -161,8 +172,8 @@ def _role(item: Any) -> Any:
     return isinstance(item, BaseMessage) and item.type
 
 
-def _same(first: Any, second: Any) -> bool:
+def same(first: Any, second: Any) -> bool:
     try:
         return bool(first == second)
-    except (ValueError, RuntimeError):  # Arrays and tensors compare by element.
+    except Exception:  # Arrays and tensors compare by element.
         return pickle.dumps(first) == pickle.dumps(second)

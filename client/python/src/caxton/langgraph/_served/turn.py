@@ -69,7 +69,7 @@ class Turn:
                 value, interrupts = await self._pass(input, self._config(**place))
                 if not interrupts:
                     if marks.branch:
-                        await marks.run.step("merge", branch.merge)
+                        await branch.finish()
                     return value
                 await self._ask(interrupts)
                 if len(self._answers.known) == delivered:
