@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 final class CallNumbers {
   /** A request's place among the requests for the same tool in one response. */
   private record Place(
-      String requester,
       Object response,
       int index,
       int count,
@@ -76,17 +75,12 @@ final class CallNumbers {
         .anyMatch(owner -> owner != null && (branch || owner != thread));
   }
 
-  /** The key of the model call that made this request. */
-  static Optional<String> requester(ToolExecutionRequest request) {
-    return Optional.ofNullable(PLACES.get(request)).map(Place::requester);
-  }
-
   boolean isOnOtherThread() {
     return Thread.currentThread().threadId() != creator;
   }
 
   /** Returns an equal message whose tool requests have known places. */
-  AiMessage ordered(AiMessage message, String key, Optional<CallOrigin> origin) {
+  AiMessage ordered(AiMessage message, Optional<CallOrigin> origin) {
     Object response = new Object();
     List<String> names =
         message.toolExecutionRequests().stream().map(ToolExecutionRequest::name).toList();
@@ -96,7 +90,6 @@ final class CallNumbers {
       PLACES.put(
           copy,
           new Place(
-              key,
               List.of(response, String.valueOf(copy.name())),
               Collections.frequency(names.subList(0, copies.size()), copy.name()),
               Collections.frequency(names, copy.name()),

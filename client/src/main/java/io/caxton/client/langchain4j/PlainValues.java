@@ -3,18 +3,25 @@ package io.caxton.client.langchain4j;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InvalidObjectException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
+import java.io.Serializable;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Java serialization that is limited to exceptions, enums and the JDK's value and collection types.
- * Other objects are written as null and rejected when read, because any client can write a record.
+ * Java serialization that is limited to exceptions, enums, records and the JDK's value and
+ * collection types. Other objects are written as null and rejected when read, because any client
+ * can write to a history.
  */
 final class PlainValues {
   private static final Pattern ALLOWED =
@@ -25,16 +32,57 @@ final class PlainValues {
   private static final ObjectInputFilter FILTER =
       ObjectInputFilter.merge(
           ObjectInputFilter.Config.createFilter("maxdepth=20;maxrefs=100000;maxarray=1000000"),
-          ObjectInputFilter.allowFilter(PlainValues::isAllowed, ObjectInputFilter.Status.REJECTED));
+          ObjectInputFilter.allowFilter(
+              type -> type.isRecord() || isAllowed(type), ObjectInputFilter.Status.REJECTED));
+
+  /** Stands for a record, which need not be serializable. Histories contain this class's name. */
+  private record StoredRecord(String name, List<Object> values) implements Serializable {
+    static StoredRecord of(Record value) throws IOException {
+      List<Object> values = new ArrayList<>();
+      for (RecordComponent component : value.getClass().getRecordComponents()) {
+        try {
+          var field = value.getClass().getDeclaredField(component.getName());
+          field.setAccessible(true);
+          values.add(field.get(value));
+        } catch (ReflectiveOperationException e) {
+          throw new IOException(e);
+        }
+      }
+      return new StoredRecord(value.getClass().getName(), values);
+    }
+
+    private Object readResolve() throws InvalidObjectException {
+      try {
+        var type =
+            Class.forName(name, false, Thread.currentThread().getContextClassLoader())
+                .asSubclass(Record.class);
+        var constructor =
+            type.getDeclaredConstructor(
+                Stream.of(type.getRecordComponents())
+                    .map(RecordComponent::getType)
+                    .toArray(Class<?>[]::new));
+        constructor.setAccessible(true);
+        return constructor.newInstance(values.toArray());
+      } catch (ReflectiveOperationException e) {
+        throw new InvalidObjectException(name, e);
+      }
+    }
+  }
 
   private static final class Output extends ObjectOutputStream {
-    Output(OutputStream bytes) throws IOException {
+    private final boolean records;
+
+    Output(OutputStream bytes, boolean records) throws IOException {
       super(bytes);
+      this.records = records;
       enableReplaceObject(true);
     }
 
     @Override
-    protected Object replaceObject(Object value) {
+    protected Object replaceObject(Object value) throws IOException {
+      if (records && value instanceof Record data) {
+        return StoredRecord.of(data);
+      }
       if (value instanceof StackTraceElement[]) {
         return new StackTraceElement[0];
       }
@@ -53,10 +101,17 @@ final class PlainValues {
             || ALLOWED.matcher(type.getName()).matches();
   }
 
-  /** Returns an empty string if the value cannot be written. */
+  /**
+   * Leaves out records, which could lack a component. Returns an empty string if the value cannot
+   * be written.
+   */
   static String encode(Object value) {
+    return encode(value, false);
+  }
+
+  private static String encode(Object value, boolean records) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (Output out = new Output(bytes)) {
+    try (Output out = new Output(bytes, records)) {
       out.writeObject(value);
     } catch (IOException | RuntimeException notSerializable) {
       return "";
@@ -66,7 +121,7 @@ final class PlainValues {
 
   /** Returns nothing if the decoded value would differ. Exceptions have no equality to check. */
   static Optional<String> encodeWhole(Object value) {
-    String text = encode(value);
+    String text = encode(value, !(value instanceof Throwable));
     return decode(text)
         .filter(copy -> copy instanceof Throwable || Objects.deepEquals(copy, value))
         .map(copy -> text);

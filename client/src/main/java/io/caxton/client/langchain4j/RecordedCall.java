@@ -11,7 +11,6 @@ import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.AdapterCall;
-import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.failure.Classifier;
 import io.caxton.client.agent.failure.Kind;
@@ -36,7 +35,6 @@ abstract class RecordedCall<T> implements AdapterCall {
   private final Map<ByteString, T> returned = new ConcurrentHashMap<>();
   private final Map<ByteString, RuntimeException> threw = new ConcurrentHashMap<>();
   private volatile Supplier<T> work;
-  volatile Optional<String> predecessor = Optional.empty();
 
   RecordedCall(Supplier<T> work) {
     this.work = work;
@@ -52,11 +50,6 @@ abstract class RecordedCall<T> implements AdapterCall {
     // The run keeps this object until the handler ends, and a request holds the whole chat.
     work = null;
     return original != null ? original : decode(stored.toStringUtf8());
-  }
-
-  @Override
-  public final Optional<String> predecessor() {
-    return predecessor.map(Keys::escape);
   }
 
   @Override

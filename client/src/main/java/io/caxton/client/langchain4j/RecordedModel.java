@@ -1,7 +1,6 @@
 package io.caxton.client.langchain4j;
 
 import com.google.common.hash.Hashing;
-import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.exception.InvalidRequestException;
 import dev.langchain4j.exception.ToolArgumentsException;
 import dev.langchain4j.guardrail.OutputGuardrailException;
@@ -102,9 +101,6 @@ public final class RecordedModel implements ChatModel {
     SwapGuard guard = guards.computeIfAbsent(numbers.scope(), unseen -> new SwapGuard(run, name));
     SwapGuard.Call sent = guard.begin(numbers.next(name), request, numbers.isOnOtherThread());
     ModelCall call = new ModelCall(() -> RetryAfterHttpClient.reporting(ask), guard, sent, request);
-    if (request.messages().getLast() instanceof ToolExecutionResultMessage) {
-      call.predecessor = Optional.of(name + '/' + (sent.number - 1));
-    }
     String key = name + '/' + sent.number;
     ChatResponse response;
     try {
@@ -121,7 +117,7 @@ public final class RecordedModel implements ChatModel {
     request.toolSpecifications().forEach(tool -> call.unknownTools.remove(tool.name()));
     last = call;
     return ChatResponse.builder()
-        .aiMessage(numbers.ordered(response.aiMessage(), key, call.origin))
+        .aiMessage(numbers.ordered(response.aiMessage(), call.origin))
         .metadata(response.metadata())
         .build();
   }

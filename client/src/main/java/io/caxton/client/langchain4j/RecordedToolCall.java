@@ -1,5 +1,7 @@
 package io.caxton.client.langchain4j;
 
+import com.google.common.base.Throwables;
+import com.google.common.collect.MapMaker;
 import dev.langchain4j.data.image.Image;
 import dev.langchain4j.data.message.ChatMessageDeserializer;
 import dev.langchain4j.data.message.ChatMessageSerializer;
@@ -15,19 +17,18 @@ import dev.langchain4j.service.tool.ToolExecutionResult;
 import dev.langchain4j.service.tool.ToolExecutor;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.Run;
-import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Stores a tool's result. Text is stored as it is, which is also how an operator or a look-up
@@ -36,66 +37,62 @@ import java.util.stream.Stream;
 final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   private static final String MARKER = "caxton-tool-result-1:";
 
-  /**
-   * Stands for data that cannot be restored. For a client, which can be rebuilt, a replay warns.
-   */
+  /** Precedes what could be stored of a parameter that cannot be restored completely. */
   private static final String LOST = "!";
 
+  /** The names that a replay could not restore, by the identity of an invocation's parameters. */
+  private static final Map<Object, Set<String>> MISSING = new MapMaker().weakKeys().makeMap();
+
   private static final String ADVICE =
-      "cannot be restored in a replay. Use a string, number, enum or collection of these";
+      "cannot be restored in a replay. Use a string, number, enum, or a record or collection of"
+          + " these";
 
   private record Stored(String message, Map<String, String> parameters, List<String> removed) {}
 
-  /** Replaces lost data, so that only code that uses it fails. A failed cast shows this name. */
-  private record ParameterThatCannotBeRestored(Run run, String problem) {
-    @Override
-    public String toString() {
-      return reject(run, problem).getMessage();
-    }
-  }
-
-  private final Run run;
   private final Optional<Type> returnType;
   private final Map<String, Object> parameters;
   private final Map<String, Object> parametersBefore;
 
   RecordedToolCall(
       Run run, ToolExecutor tool, InvocationContext context, Supplier<ToolExecutionResult> work) {
-    super(() -> rejectingLostData(run, work));
-    this.run = run;
+    super(() -> rejectingLostData(run, parameters(context), work));
     returnType =
         tool instanceof DefaultToolExecutor method
             ? Optional.of(valueType(method.originalMethod()))
             : Optional.empty();
-    parameters =
-        Optional.ofNullable(context)
-            .map(InvocationContext::invocationParameters)
-            .map(InvocationParameters::asMap)
-            .orElseGet(HashMap::new);
+    parameters = parameters(context);
     parametersBefore = new HashMap<>(parameters);
   }
 
-  /** The model must not be told of an error that only a replay has. */
+  private static Map<String, Object> parameters(InvocationContext context) {
+    return Optional.ofNullable(context)
+        .map(InvocationContext::invocationParameters)
+        .map(InvocationParameters::asMap)
+        .orElseGet(HashMap::new);
+  }
+
+  /**
+   * The model must not be told of an error that only a replay has. The tool runs first, because it
+   * may not need the lost value or may rebuild it.
+   */
   private static ToolExecutionResult rejectingLostData(
-      Run run, Supplier<ToolExecutionResult> work) {
+      Run run, Map<String, Object> parameters, Supplier<ToolExecutionResult> work) {
     try {
       return work.get();
     } catch (RuntimeException thrown) {
-      if (Objects.requireNonNullElse(thrown.getCause(), thrown) instanceof ClassCastException cast
-          && String.valueOf(cast.getMessage())
-              .contains(ParameterThatCannotBeRestored.class.getName())) {
-        throw reject(run, "a tool read an invocation parameter that " + ADVICE);
+      Set<String> missing = MISSING.getOrDefault(parameters, Set.of());
+      if (!missing.isEmpty()
+          && Throwables.getRootCause(thrown) instanceof NullPointerException cause) {
+        throw reject(
+            run,
+            "a tool threw " + cause + ", and the invocation parameters " + missing + " " + ADVICE);
       }
       throw thrown;
     }
   }
 
-  private static boolean isData(Object value) {
-    return value instanceof Serializable
-        || value instanceof Iterable<?>
-        || Stream.of(value.getClass().getMethods())
-            .filter(method -> !method.getDeclaringClass().equals(Object.class))
-            .anyMatch(method -> method.getName().equals("equals"));
+  private Set<String> missing() {
+    return MISSING.computeIfAbsent(parameters, unseen -> ConcurrentHashMap.newKeySet());
   }
 
   private static Type valueType(Method method) {
@@ -111,8 +108,10 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
     parameters.forEach(
         (name, value) -> {
           if (!value.equals(parametersBefore.get(name))) {
+            missing().remove(name);
             changed.put(
-                name, PlainValues.encodeWhole(value).orElseGet(() -> isData(value) ? LOST : ""));
+                name,
+                PlainValues.encodeWhole(value).orElseGet(() -> LOST + PlainValues.encode(value)));
           }
         });
     List<String> removed =
@@ -156,17 +155,14 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   }
 
   private void restore(String name, String value) {
-    String problem = "invocation parameter '" + name + "' " + ADVICE;
-    if (value.equals(LOST)) {
-      parameters.put(name, new ParameterThatCannotBeRestored(run, problem));
-      return;
+    Optional<Object> decoded = PlainValues.decode(value.replace(LOST, ""));
+    decoded.ifPresent(copy -> parameters.put(name, copy));
+    missing().remove(name);
+    if (decoded.isEmpty() || value.startsWith(LOST)) {
+      missing().add(name);
+      System.getLogger(RecordedTools.class.getName())
+          .log(System.Logger.Level.WARNING, "Invocation parameter '" + name + "' " + ADVICE);
     }
-    PlainValues.decode(value)
-        .ifPresentOrElse(
-            decoded -> parameters.put(name, decoded),
-            () ->
-                System.getLogger(RecordedTools.class.getName())
-                    .log(System.Logger.Level.WARNING, problem));
   }
 
   private ToolExecutionResult.Builder result(List<Content> contents) {

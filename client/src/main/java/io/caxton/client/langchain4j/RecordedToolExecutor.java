@@ -46,7 +46,6 @@ record RecordedToolExecutor(
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
     boolean byAiService = context != null && context.interfaceName() != null;
     RecordedToolCall call = new RecordedToolCall(run, tool, context, work);
-    call.predecessor = CallNumbers.requester(request);
     String prefix = key + '/' + name + '/';
     try {
       return numbers.inScopeOf(

@@ -92,7 +92,7 @@ final class LangChain4jProgram implements ChatModel {
 
     @Tool
     void remember(InvocationParameters parameters) {
-      parameters.put("orders", new ArrayList<>(orders()));
+      parameters.put("orders", new ArrayList<>(List.of(orders(), new Object())));
     }
 
     @Tool(returnBehavior = ReturnBehavior.IMMEDIATE)

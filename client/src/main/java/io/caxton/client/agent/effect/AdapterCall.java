@@ -7,11 +7,6 @@ import java.util.Optional;
 
 /** A call made for a framework, which must see the same exceptions in every replay. */
 public interface AdapterCall extends EffectCall<ByteString> {
-  /** The key, within its scope, of the model call whose conversation this call continues. */
-  default Optional<String> predecessor() {
-    return Optional.empty();
-  }
-
   /** Returns the bytes to store with a failed try. */
   ByteString encodeFailure(Exception thrown);
 

@@ -48,32 +48,37 @@ final class AdapterOutcomes {
 
   /** A model that was told of the failure may have repeated the operation under another key. */
   static boolean hasReacted(Invocation live, RecordedEffect failed, AdapterCall adapter) {
-    return live.journal.log.entries(live.history.runId, List.of()).getEntriesList().stream()
+    List<RecordedEffect> entries =
+        live.journal.log.entries(live.history.runId, List.of()).getEntriesList();
+    List<String> unordered =
+        entries.stream()
+            .filter(entry -> entry.getOrigin().getTurn() == 0 && !entry.getOrigin().getRepaired())
+            .map(entry -> entry.getKey() + "/")
+            .toList();
+    return entries.stream()
         .filter(
             later ->
                 History.isDone(later)
                     && later.getKind() == EntryKind.ENTRY_KIND_EFFECT
                     && later.getBegunPosition() > failed.getEndedPosition()
-                    && mayKnow(later, failed, adapter))
+                    && clusterMayOverlook(later, failed, unordered))
         .anyMatch(later -> adapter.reactsToFailure(live.references().load(later.getResult())));
   }
 
-  /** Among concurrent calls, only the model that requested a tool is told of its failure. */
-  private static boolean mayKnow(RecordedEffect later, RecordedEffect failed, AdapterCall adapter) {
-    String scope = later.getKey().substring(0, later.getOrigin().getScopeLength());
-    String model = withoutNumber(later.getKey());
-    boolean sequential = later.getOrigin().getSite() == 0 && failed.getOrigin().getSite() == 0;
-    boolean requested =
-        !model.equals(withoutNumber(failed.getKey()))
-            && adapter
-                .predecessor()
-                .filter(key -> model.equals(scope + withoutNumber(key)))
-                .isPresent();
-    return sequential || (requested && failed.getKey().startsWith(scope));
-  }
-
-  private static String withoutNumber(String key) {
-    return key.substring(0, key.lastIndexOf('/') + 1);
+  /**
+   * The cluster keeps a handled failure unless an operator forces its retry. It overlooks reactions
+   * below feature level 12, inside an unfinished step, and on a thread that a step or effect
+   * started, which uses the handler's keys and may record no turn.
+   */
+  private static boolean clusterMayOverlook(
+      RecordedEffect later, RecordedEffect failed, List<String> unordered) {
+    String scope = failed.getKey().substring(0, failed.getOrigin().getScopeLength());
+    boolean onThread =
+        later.getOrigin().getScopeLength() == 0
+            || unordered.stream().anyMatch(later.getKey()::startsWith);
+    boolean inside = !scope.isEmpty() && (onThread || later.getKey().startsWith(scope));
+    return !later.getOrigin().getRepaired()
+        && (failed.getOutcome() == 0 || unordered.contains(failed.getKey() + "/") || inside);
   }
 
   /**

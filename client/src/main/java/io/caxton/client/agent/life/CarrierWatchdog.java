@@ -1,7 +1,9 @@
 package io.caxton.client.agent.life;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.lang.management.ManagementFactory;
 import java.lang.management.PlatformManagedObject;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -12,6 +14,7 @@ final class CarrierWatchdog {
   private static final int PATIENCE_TICKS = 3;
   private static final int CARRIERS_MAX = 256;
   private static final int BURST = 20_000;
+  private static final Duration RELIEF = Duration.ofSeconds(10);
 
   /** The look-up reads jars, so it must precede the deadlock. */
   private static final Runnable ADD_CARRIERS = lookUp();
@@ -43,10 +46,31 @@ final class CarrierWatchdog {
       int carriers = (int) type.getMethod("getParallelism").invoke(scheduler);
       if (carriers < CARRIERS_MAX) {
         type.getMethod("setParallelism", int.class).invoke(scheduler, CARRIERS_MAX);
+        Thread.ofVirtual().start(() -> restoreLater(type, scheduler, carriers));
         // The scheduler starts a carrier only when one of its queues was empty or has to grow.
         for (int i = 0; i < BURST; i++) {
           Thread.ofVirtual().start(() -> {});
         }
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Has its own thread, because logging may need the contended lock and the agent may close. */
+  private static void restoreLater(Class<?> type, Object scheduler, int carriers) {
+    System.getLogger(CarrierWatchdog.class.getName())
+        .log(
+            System.Logger.Level.WARNING,
+            "All {0} carrier threads are busy or pinned, so their limit is raised to {1} for {2}"
+                + " seconds. Run long computations on platform threads.",
+            carriers,
+            CARRIERS_MAX,
+            RELIEF.toSeconds());
+    Uninterruptibles.sleepUninterruptibly(RELIEF);
+    try {
+      if ((int) type.getMethod("getParallelism").invoke(scheduler) == CARRIERS_MAX) {
+        type.getMethod("setParallelism", int.class).invoke(scheduler, carriers);
       }
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
