@@ -15,7 +15,7 @@ pytest.importorskip("pydantic_ai")
 from pydantic_ai import ModelResponse, TextPart
 from pydantic_ai.models.function import FunctionModel
 from pydantic_ai_passes import passes as two_passes
-from test_pydantic_ai import durable
+from test_pydantic_ai import durable, scripted
 
 from caxton.errors import RetryAfter, RunFailed
 
@@ -130,3 +130,47 @@ def test_variables_that_differ_in_each_pass_are_not_a_swap(app, names):
 
     first, second = two_passes(app, body)
     assert (first, next(numbers)) == (second, 2 * len(names))
+
+
+async def reports_progress(fetch, ask):
+    progress = asyncio.Queue()
+    for city in "ab":
+        weather = await fetch(city)
+        progress.put_nowait(await ask(city + weather))
+
+
+async def awaits_in_order(fetch, ask):
+    for city in "ab":
+        request = asyncio.create_task(fetch(city))
+        weather = await request
+        await ask(city + weather)
+
+
+async def keeps_a_work_list(fetch, ask):
+    cities = asyncio.Queue()
+    for city in "ab":
+        cities.put_nowait(city)
+    while not cities.empty():
+        weather = await fetch(city := await cities.get())
+        await ask(city + weather)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("later", [("fog", "snow"), ("sun", "rain")])
+@pytest.mark.parametrize("shape", [reports_progress, awaits_in_order, keeps_a_work_list])
+def test_a_sequential_loop_replays_in_order(app, shape, later):
+    agent, weather = durable(scripted(log := [])), iter(["rain", "sun", *later])
+
+    async def fetch(_):
+        await (await asyncio.create_subprocess_exec("sleep", "0.1")).wait()
+        return next(weather)
+
+    async def body(*_):
+        async def ask(prompt):
+            answers.append((await agent.run(prompt)).output)
+
+        answers = []
+        await shape(fetch, ask)
+        return answers
+
+    assert (two_passes(app, body), len(log)) == ([["arain", "bsun"]] * 2, 2)

@@ -2,6 +2,7 @@
 
 import asyncio
 import threading
+from types import SimpleNamespace
 
 import pytest
 from waiting import until
@@ -69,6 +70,26 @@ def test_changes_to_deps_are_made_once(app, kind):
         return sum(deps["cart"])
 
     assert (passes(app, body), sorted(log)) == ([70, 70], amounts)
+
+
+@pytest.mark.parametrize("exists", [True, False])
+def test_data_in_deps_refers_to_its_parent(app, exists):
+    async def add(context: RunContext[dict], n: int) -> None:
+        order = context.deps.setdefault("order", SimpleNamespace(lines=[]))
+        context.deps["last"] = line = SimpleNamespace(order=order, amount=n)
+        order.lines.append(line)
+
+    agent = durable(scripted([], ("add", {"n": 30}), ("add", {"n": 40})), add)
+
+    async def body(*_):
+        deps = {"last": None, "order": SimpleNamespace(lines=[])} if exists else {}
+        for _ in range(2):
+            await agent.run("go", deps=deps)
+        order = deps["order"]
+        total = sum(line.amount for line in order.lines if line.order is order)
+        return total, deps["last"] is order.lines[-1]
+
+    assert passes(app, body) == [(140, True)] * 2
 
 
 def test_the_model_receives_field_aliases(app):

@@ -2,12 +2,14 @@
 
 import asyncio
 import dis
+import gc
 import queue
 import sys
 from collections.abc import Iterator
 from concurrent.futures import Future
 from functools import lru_cache
 from itertools import pairwise
+from traceback import walk_stack
 from types import CodeType, CoroutineType, FrameType
 from typing import Any
 
@@ -16,6 +18,9 @@ _LIBRARIES = {*_FRAMEWORKS, *sys.stdlib_module_names}
 _ENGINE = ("caxton._runtime", "caxton._engine", "caxton._worker")
 _FUTURES = (asyncio.Future, CoroutineType, Future)
 _QUEUES = (asyncio.Queue, queue.Queue)
+_GETS, _PUTS = {"get", "get_nowait"}, {"put", "put_nowait"}
+# asyncio.as_completed yields calls of _wait_for_one.
+_RACES = {"as_completed", "_wait_for_one", "FIRST_COMPLETED"}
 _EXITS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
 _GOTOS = ("JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_ABSOLUTE")
 
@@ -53,12 +58,46 @@ def current_item(is_branch: bool) -> tuple[list[tuple[str, object]], bool] | Non
     return values, bool(frames and not loops)
 
 
+def received_futures(kind: type) -> Iterator[Any]:
+    """Yields the futures in the job that a calling loop has taken from a queue."""
+    thread = (frame for frame, _ in walk_stack(sys._getframe()))
+    for frame in thread if kind is Future else _callers():
+        code, module = frame.f_code, frame.f_globals.get("__name__", "")
+        if module.partition(".")[0] in _LIBRARIES or _GETS.isdisjoint(code.co_names):
+            continue
+        # The creator of a future shares its own result, as a cache does.
+        if {"Future", "create_future"}.isdisjoint(code.co_names):
+            for job in map(frame.f_locals.get, _loop_names(code, frame.f_lasti) or ()):
+                parts = job, *gc.get_referents(job, getattr(job, "__dict__", None))
+                yield from (each for each in parts if type(each) is kind)
+
+
 def _receives_items(frame: FrameType) -> bool:
-    assigned = _loop_names(frame.f_code, frame.f_lasti) or ()
-    return any(
-        isinstance(value, _QUEUES) or (name in assigned and isinstance(value, _FUTURES))
-        for name, value in frame.f_locals.items()
-    )
+    """Whether other tasks or threads decide the order of a loop's items."""
+    code, variables = frame.f_code, frame.f_locals
+    assigned = map(variables.get, _loop_names(code, frame.f_lasti) or ())
+    futures = [each for each in assigned if isinstance(each, _FUTURES)]
+    names = {*code.co_names, *(getattr(each, "__name__", "") for each in futures)}
+    if futures and (names & _RACES or "wait" in _uses(code, "asyncio")):
+        return True
+    for name, value in variables.items():
+        if isinstance(value, _QUEUES) and (uses := _uses(code, name)) & _GETS:
+            shared = name in code.co_cellvars + code.co_freevars or "" in uses
+            if shared or futures or not uses & _PUTS:
+                return True
+    return False
+
+
+@lru_cache(maxsize=1024)
+def _uses(code: CodeType, name: str) -> set[str]:
+    """Returns the attributes of a variable that the code reads, and "" if it passes it on."""
+    steps = (each for each in dis.Bytecode(code) if each.opname != "EXTENDED_ARG")
+    return {
+        after.argval if after.opname in ("LOAD_ATTR", "LOAD_METHOD") else ""
+        for step, after in pairwise(steps)
+        if "LOAD_" in step.opname
+        and name in (step.argval if isinstance(step.argval, tuple) else [step.argval])
+    }
 
 
 def _callers() -> Iterator[FrameType]:

@@ -21,6 +21,7 @@ from uuid import UUID
 
 from caxton._agent_callers import current_item
 from caxton._agent_matching import RunMatcher
+from caxton._agent_owner import check_owner
 from caxton._agent_starts import BOUND, Clues, Start
 from caxton._engine.call_sites import branch_site
 from caxton._engine.invocation import Invocation, current_invocation
@@ -121,6 +122,8 @@ async def begin_agent_run(
 def current_branch() -> str:
     """Identifies the caller's branch, followed by the item that it works on."""
     live, numbering = _current()
+    if branch_site.get():
+        check_owner()
     # The tasks of a graph vary on a resume.
     is_branch = branch_site.get() and live.key_space() is live.scope()
     branch = _digest(place.get().after) if is_branch else ""

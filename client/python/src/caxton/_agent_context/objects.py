@@ -39,9 +39,12 @@ class Objects:
             tree = applied(change, tree)
         self._wanted, self._used = places, set(places.values())
         self._done: dict[int, Any] = {}
+        self._parents: dict[Path, Any] = {}
         self._patched(context, freeze(context), tree, ())
 
     def _patched(self, current: Any, old: Any, new: Any, path: Path) -> Any:
+        if kind_of(new) == "parent":
+            return self._parents[path[: -new[2]]]
         same = old == new and type(old) is type(new)
         if kind_of(new) not in ("items", "dict", "object", "buffer"):
             return current if same else thaw(new)
@@ -51,14 +54,15 @@ class Objects:
         if same and isinstance(current, tuple | frozenset):
             return current
         if id(target) in self._done:
-            # Another path has led to the same object.
-            return target if self._done[id(target)] == new else thaw(new)
+            # Another path has led to the same object. A cycle looks different from each path.
+            done = self._done[id(target)]
+            return target if done == new or _has_cycle(done) or _has_cycle(new) else thaw(new)
         old = old if target is current else freeze(target)
         if not kind_of(old) or old[:2] != new[:2] or isinstance(target, tuple | frozenset):
             target, old = thaw(new), new
         if name is not None and name not in self.named:
             self._names[id(target)], self.named[name] = name, target
-        self._done[id(target)] = new
+        self._done[id(target)], self._parents[path] = new, target
         self._fill(target, old[2], new, path)
         return target
 
@@ -100,3 +104,9 @@ class Objects:
         elif isinstance(target, set) and old != new:
             target.clear()
             target.update(thaw(tree))
+
+
+def _has_cycle(tree: Any) -> bool:
+    if (kind := kind_of(tree)) in ("items", "dict", "object"):
+        return any(map(_has_cycle, tree[2] if kind == "items" else tree[2].values()))
+    return kind == "parent"

@@ -44,6 +44,8 @@ _BUFFERS = (StringIO, BytesIO, bytearray)
 # A factory that uses only these names has no side effects, and always returns the same.
 _PURE = {"collections", *(cls.__name__ for cls in (*_SCALARS, *_SEQUENCES, *_MAPPINGS, Decimal))}
 _FIELDS_SET = "__pydantic_fields_set__"
+# Marks a tuple or set, whose members cannot be linked to their parents afterwards.
+_FIXED = 0
 _adapter: Any = cache(TypeAdapter)
 
 
@@ -65,6 +67,7 @@ def freeze(
         # A subclass with attributes is more than its items.
         bare = isinstance(value, (dict, *_SEQUENCES)) and not getattr(value, "__dict__", None)
         if bare and isinstance(value, _SEQUENCES):
+            inner += () if isinstance(value, list | deque) else (_FIXED,)
             items = [freeze(each, inner, strict, seen) for each in list(value)]
             if isinstance(value, deque) and value.maxlen is not None:
                 name += f"|{value.maxlen}"
@@ -97,6 +100,8 @@ def freeze(
                 pass
     if strict:
         raise PayloadError(f"a value of type {name} is not plain data")
+    if seen and id(value) in outer and _FIXED not in outer:
+        return ["parent", name, len(outer) - outer.index(id(value))]
     if seen and isinstance(value, asyncio.Queue | queue.Queue | queue.SimpleQueue):
         seen.queues.append(value)
     return ["opaque", name, id(value)]
@@ -145,6 +150,8 @@ def thaw(data: Any) -> Any:
 
 def _thawed(kind: str, name: str, content: Any) -> Any:
     name, _, option = name.partition("|")
+    if kind == "parent":  # `Objects` adds the link.
+        return None
     if kind == "error":
         return causes.rebuild(*content)
     if kind == "range":

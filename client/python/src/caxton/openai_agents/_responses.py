@@ -1,6 +1,7 @@
 """JSON for a model's responses and stream events, in the format of the Responses API."""
 
 from contextlib import suppress
+from dataclasses import fields
 from typing import Any
 
 import openai
@@ -56,7 +57,8 @@ def load_stream(record: Record) -> list[Any]:
 
 
 def streamed_response(final: Any) -> ModelResponse:
-    counts = {k: v for k, v in final.usage or () if v and k in Usage.__dataclass_fields__}
+    names = {each.name for each in fields(Usage)}
+    counts = {k: v for k, v in final.usage or () if v and k in names}
     response = ModelResponse([], Usage(), None)
     response.usage = Usage(**{"requests": 1, **counts})
     response.output, response.response_id = final.output, final.id

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Coroutine
+from contextvars import copy_context
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -10,6 +11,7 @@ import agents
 from agents import RunContextWrapper, RunResult, RunResultStreaming
 
 from caxton._agent_keys import AgentRun, begin_agent_run, current_branch
+from caxton._agent_owner import join_submitter, warn_if_unrecorded
 from caxton._runtime import invoke, is_blocking, run_sync
 from caxton.openai_agents._calls import check
 from caxton.openai_agents._state import Settings, State, current, setting
@@ -37,7 +39,9 @@ class CaxtonRunner(Settings):
                 raise TypeError("'permits' cannot be set, because it is always the tool call")
 
     async def run(self, starting_agent: agents.Agent[Any], input: Any, **options: Any) -> RunResult:
+        join_submitter(starting_agent.name)
         if (run := current_run()) is None:
+            warn_if_unrecorded(starting_agent.name)
             return await agents.Runner.run(starting_agent, input, **options)
         note_use(run, recorded=True)
         options = _prepared(starting_agent, options)
@@ -47,6 +51,10 @@ class CaxtonRunner(Settings):
 
     def run_sync(self, starting_agent: agents.Agent[Any], input: Any, **options: Any) -> RunResult:
         if current_run() is None:
+            (joined := copy_context()).run(join_submitter, starting_agent.name)
+            if joined.run(current_run):
+                return joined.run(self.run_sync, starting_agent, input, **options)
+            warn_if_unrecorded(starting_agent.name)
             return agents.Runner.run_sync(starting_agent, input, **options)
         if not is_blocking():
             raise RuntimeError("run_sync would block the event loop; use 'await Runner.run(...)'")
@@ -56,7 +64,10 @@ class CaxtonRunner(Settings):
     def run_streamed(
         self, starting_agent: agents.Agent[Any], input: Any, context: Any = None, **options: Any
     ) -> RunResultStreaming:
+        if asyncio.current_task():
+            join_submitter(starting_agent.name)
         if (run := current_run()) is None:
+            warn_if_unrecorded(starting_agent.name)
             return agents.Runner.run_streamed(starting_agent, input, context, **options)
         note_use(run, recorded=True)
         options = _prepared(starting_agent, options | {"context": context})

@@ -27,6 +27,7 @@ from pydantic_ai.models import Model
 from pydantic_core import to_json
 
 from caxton import _codec
+from caxton._agent_owner import join_submitter, warn_if_unrecorded
 from caxton._approval_text import permits_for, shortened
 from caxton._failures.causes import extended
 from caxton.charge import Charge
@@ -79,13 +80,19 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
 
     @property
     def in_durable_context(self) -> bool:
-        return current_run() is not None
+        return self._current_run() is not None
+
+    def _current_run(self) -> Run | None:
+        # An asyncio task has its own context, whereas that of a pool's thread outlives the job.
+        if asyncio._get_running_loop():
+            join_submitter(self.name)
+        return current_run()
 
     def get_durable_operation_backend(self) -> EffectBackend:
         return self._backend
 
     def get_default_run_id(self) -> str | None:
-        run = current_run()
+        run = self._current_run()
         return _keys.next_run_id(run, self.name) if run and run.id else None
 
     def get_default_conversation_id(self, run_id: str) -> str | None:
@@ -94,7 +101,8 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
     async def wrap_run(
         self, ctx: RunContext[Any], *, handler: WrapRunHandler
     ) -> AgentRunResult[Any]:
-        if current_run() is None:
+        if self._current_run() is None:
+            warn_if_unrecorded(self.name)
             return await handler()
         token = _keys.agent_run.set(await _keys.begin(self.name, ctx))
         try:
