@@ -3,6 +3,7 @@
 import asyncio
 from concurrent.futures import Future, ThreadPoolExecutor
 from queue import Queue
+from threading import Event
 from types import SimpleNamespace
 
 import pytest
@@ -14,10 +15,14 @@ pytest.importorskip("agents")
 
 from agents import RunConfig
 from agents.testing import ScriptedModel, assistant_message
+from pydantic_ai import Agent as Clerk
+from pydantic_ai.models.test import TestModel
 from test_pydantic_ai import durable, scripted
 
+from caxton import current_run
 from caxton.errors import RunFailed
 from caxton.openai_agents import Agent, Runner
+from caxton.pydantic_ai import CaxtonDurability
 
 pytestmark = pytest.mark.long
 
@@ -77,6 +82,25 @@ def test_each_task_records_its_own_agents(app, echo, limiter):
         handles = [task.submit_sync(names) for names in ("abc", "def")]
         assert [each.result_sync(20) for each in handles] == ["abc", "def"]
     assert (list(map(model_calls, handles)), len(echo.calls)) == ([3, 3], 6)
+
+
+def test_an_agent_in_a_pool_finishes_although_nothing_awaits_it(app):
+    started, jobs = Event(), []
+
+    async def work(n: int) -> None:
+        started.set()
+        await current_run().sleep("pause", 0.2)
+
+    agent = Clerk(TestModel(), name="clerk", tools=[work], capabilities=[CaxtonDurability()])
+
+    @app.task
+    def forgets(run) -> None:
+        jobs.append(pool.submit(agent.run_sync, "go"))
+        started.wait(20)
+
+    with ThreadPoolExecutor(1) as pool, app.worker():
+        forgets.submit_sync().result_sync(30)
+        assert "work" in jobs[-1].result(20).output
 
 
 def test_a_consumer_in_a_pool_records_nothing_in_the_task_that_started_it(app, echo, caplog):

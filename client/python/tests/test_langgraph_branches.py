@@ -2,7 +2,6 @@
 
 import asyncio
 import operator
-from dataclasses import dataclass
 from typing import Annotated, TypedDict
 
 import pytest
@@ -428,14 +427,7 @@ class Tally(BaseModel):
     receipt: str = ""
 
 
-@dataclass
-class PlainTally:
-    name: str = ""
-    count: int = 0
-    receipt: str = ""
-
-
-@pytest.mark.parametrize("schema", [Order, Tally, PlainTally])
+@pytest.mark.parametrize("schema", [Order, Tally])
 @pytest.mark.parametrize("kind", ["flat", "nested", "in parts", "input"])
 def test_a_lost_update_fails_the_run_once(app, schema, kind):
     paid, fail, again = [], fail_once(FinalFailure("no")), fail_once(FinalFailure("no"))
@@ -483,6 +475,16 @@ def test_a_lost_update_in_a_tool_fails_the_run(app):
         return Command(update={"log": [*runtime.state.get("log", []), job], "messages": [done]})
 
     graph = create_agent(ScriptedChat(), [work], state_schema=Logged)
-    with pytest.raises(RunFailed, match=r"'log' to \['a'\], .* \['b'\]"):
-        overtaken(app, graph, *(calling(("work", {"job": job})) for job in "ab"))
+    with pytest.raises(RunFailed, match=r"'log' to \[0, 'a'\], .* \[0, 'b'\]"):
+        first, second = (calling(("work", {"job": job})) for job in "ab")
+        overtaken(app, graph, first | {"log": [0]}, second)
     assert len(graph.get_state(THREAD).values["messages"]) == 8
+
+
+def test_a_field_that_each_turn_drafts_and_revises_is_no_conflict(app):
+    fail = fail_once(FinalFailure("no"))
+    graph = sequence(
+        Order, lambda s: {"receipt": s["name"]}, lambda s: fail() or {"receipt": s["receipt"] + "!"}
+    )
+    overtaken(app, graph, {"name": "a"}, {"name": "b"})
+    assert graph.get_state(THREAD).values["receipt"] == "b!"

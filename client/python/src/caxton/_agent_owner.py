@@ -1,8 +1,10 @@
 """Finds the task that an agent run belongs to, if tasks share a thread pool or a queue."""
 
 import asyncio
+from collections.abc import Iterator
 from concurrent.futures import Future
-from contextvars import Context
+from contextlib import contextmanager
+from contextvars import Context, ContextVar
 
 from caxton._agent_callers import received_futures
 from caxton._engine.invocation import current_invocation
@@ -11,9 +13,10 @@ from caxton._engine.places import place
 from caxton._engine.scope import current_scope
 from caxton._engine.thread_hooks import _submitter, starter
 from caxton._log import log
-from caxton._runtime import worker_loop
+from caxton._runtime import Promise, worker_loop
 from caxton.errors import FinalFailure
 
+_has_joined = ContextVar("caxton_has_joined", default=False)
 _FOREIGN = (
     "an agent would be recorded in the task or attempt that started a shared queue's consumer. "
     "Run the agent in its own handler, and limit concurrency with asyncio.Semaphore"
@@ -34,6 +37,19 @@ def join_submitter(name: str) -> None:
     for variable, value in context.items():
         if variable in (current_invocation, current_scope, current_activity, place, worker_loop):
             variable.set(value)
+    _has_joined.set(True)
+
+
+@contextmanager
+def delaying_submitter() -> Iterator[None]:
+    """A handler need not await its pool's job, whose agent its return would otherwise cut off."""
+    ended: Promise[None] = Promise()
+    if _has_joined.get() and (live := current_invocation.get()):
+        live.pooled_agents.append(ended)
+    try:
+        yield
+    finally:
+        ended.set(None)
 
 
 def warn_if_unrecorded(name: str) -> None:

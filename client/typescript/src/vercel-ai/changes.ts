@@ -3,6 +3,7 @@
 import { parse } from "../codec.js";
 import type { Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
+import { isContainer } from "../json.js";
 import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
 import { type Patch, PatchError, Patches } from "./patches.js";
@@ -24,6 +25,14 @@ const passes = new WeakMap<Invocation, Pass>();
 /** An object that two passes have seen, such as a cache, belongs to neither. */
 const owners = new WeakMap<object, symbol | undefined>();
 
+/** A method or a setter could change any field. */
+const isRecord = (value: unknown) =>
+  isContainer(value) &&
+  !Array.isArray(value) &&
+  Object.values(Object.getOwnPropertyDescriptors(value)).every(
+    (field) => "value" in field && typeof field.value !== "function",
+  );
+
 export class Changes {
   readonly #pass: Pass;
   readonly #roots: Map<string, unknown>;
@@ -40,9 +49,16 @@ export class Changes {
       passes.set(live, { id: Symbol(), clock: 0, open: new Map(), patches: new Patches() });
     this.#pass = passes.get(live)!;
     this.#roots = new Map([["the context", [...conversation.contexts]]]);
-    for (const [path, { root }] of captured(execute, true))
-      this.#roots.set(path.split(".")[0]!, root);
-    this.#before = snapshot(this.#roots, this.#owns);
+    // Changes to the fields that the tool does not name are those of callbacks or other branches.
+    const watched = new Map<unknown, Set<unknown> | undefined>();
+    for (const each of snapshot(this.#roots, this.#owns).keys()) watched.set(each, undefined);
+    for (const [path, { root }] of captured(execute, true)) {
+      const [variable, field] = path.split(".");
+      this.#roots.set(variable!, root);
+      if (!field || !isRecord(root)) watched.set(root, undefined);
+      else watched.set(root, (watched.has(root) ? watched.get(root) : new Set())?.add(field));
+    }
+    this.#before = snapshot(this.#roots, this.#owns, watched);
   }
 
   readonly #owns = (value: object): boolean => {

@@ -31,6 +31,15 @@ const fieldIn = (fields: Map<unknown, unknown> | undefined, key: unknown) =>
   fields?.has(key) ? [fields.get(key)] : [];
 const same = (a: unknown[], b?: unknown[]) => a.length === b?.length && Object.is(a[0], b[0]);
 
+/** Moves later items into the next gap, unless a patch has placed one of them. */
+function insert(list: unknown[], index: number, value: unknown[], placed: Map<unknown, unknown>) {
+  let gap = index;
+  for (; gap in list; gap++) if (placed.has(gap)) return false;
+  list.splice(gap, 1);
+  list.splice(index, 0, ...value);
+  return true;
+}
+
 /** Belongs to one pass, because parallel tools may each record the same new object. */
 export class Patches {
   readonly #ids = new WeakMap<object, string>();
@@ -89,13 +98,15 @@ export class Patches {
       const last = applied.get(key);
       if (last && last.time > time) continue;
       const index = key as number;
-      const found = Array.isArray(target) ? target.slice(index, index + 1) : fieldIn(now, key);
+      const found = Array.isArray(target)
+        ? Object.values(target.slice(index, index + 1))
+        : fieldIn(now, key);
       if (value.length && fieldsOf(key) && added.some((each) => this.#adopt(key, each))) continue;
-      if (patch.whole || same(found, fieldIn(old, key)) || same(found, last?.value))
+      if (patch.whole || [fieldIn(old, key), last?.value, value].some((each) => same(found, each)))
         setField(target, key, value, Boolean(field[1]));
       else if (found.length === value.length && this.#adopt(value[0], found[0])) continue;
-      else if (Array.isArray(target) && !old?.has(key)) target.splice(index, 0, ...value);
-      else throw new PatchError("other code changed the same field while the tool ran");
+      else if (!(Array.isArray(target) && !old?.has(key) && insert(target, index, value, applied)))
+        throw new PatchError("other code changed the same field while the tool ran");
       applied.set(key, { time, value });
     }
   }

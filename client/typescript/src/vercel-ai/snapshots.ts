@@ -6,6 +6,8 @@ interface Seen {
   fields: Map<unknown, unknown>;
   /** The fields that a parallel tool has recorded since, which may have changed back. */
   touched?: Set<unknown>;
+  /** The only fields that are watched. */
+  only?: Set<unknown>;
 }
 
 export type Snapshot = Map<object, Seen>;
@@ -35,16 +37,21 @@ export function setField(target: object, key: unknown, value: unknown[], appende
   else Reflect.deleteProperty(target, key as string);
 }
 
-export function snapshot(root: unknown, admits: (value: object) => boolean = () => true): Snapshot {
+export function snapshot(
+  root: unknown,
+  admits: (value: object) => boolean = () => true,
+  watched?: Map<unknown, Set<unknown> | undefined>,
+): Snapshot {
   const found: Snapshot = new Map();
   const visit = (value: unknown, parent: unknown[], ...key: unknown[]) => {
     if (typeof value !== "object" || !value || found.has(value) || !admits(value)) return;
     const fields = fieldsOf(value);
-    if (fields) found.set(value, { path: [...parent, ...key], fields });
+    if (fields) found.set(value, { path: [...parent, ...key], fields, only: watched?.get(value) });
   };
   visit(root, []);
-  for (const { path, fields } of found.values())
+  for (const { path, fields, only } of found.values())
     for (const [index, [key, value]] of [...fields].entries()) {
+      if (only && !only.has(key)) continue;
       // A key that is an object is identified by its position.
       visit(value, path, key === Object(key) ? [index, 1] : key);
       visit(key, path, [index, 0]);
@@ -88,5 +95,5 @@ export function differences(target: object, seen?: Seen): Field[] {
     else if (place < 0 || seen?.touched?.has(key) || !Object.is(seen?.fields.get(key), value))
       found.push([key, value]);
   }
-  return found;
+  return found.filter(([key]) => seen?.only?.has(key) ?? true);
 }

@@ -3,7 +3,8 @@ import * as ai from "ai";
 import { App } from "caxton-sdk";
 import { durable } from "caxton-sdk/vercel-ai";
 import { action, loop, scripted } from "../scripted-ai.js";
-import { cases, replay } from "../serving.js";
+import { cases, gate, replay } from "../serving.js";
+import { until } from "../until.js";
 import { generate, io, never, wrap } from "./fixtures.js";
 
 const use = (tool: ai.Tool, calls = 1, more = {}) =>
@@ -80,6 +81,41 @@ cases(0, {
       replay(run);
     });
     assert.deepEqual(seen[1], seen[0]);
+  },
+
+  async "long: a callback's changes are not those of a tool that reads the same object"({ call }) {
+    const result = await call(async (run) => {
+      const state = { file: 1, times: [] as number[], total: 0 };
+      const tool = action(async ({ n }) => {
+        await until(() => state.file > n);
+      });
+      const onToolExecutionEnd = () =>
+        state.times.push((state.total += performance.now()), state.file++);
+      await use(tool, 3, { onToolExecutionEnd });
+      replay(run);
+      return state.times.length;
+    });
+    assert.equal(result, 6);
+  },
+
+  async "long: a tool may append after an earlier one and finish before it"({ call }) {
+    const [started, ended] = [gate(), gate()];
+    const result = await call(async (run) => {
+      const sources: string[] = [];
+      const slow = use(action(() => (sources.push("a"), started.open(), ended.opened)));
+      await run.step("started", () => started.opened);
+      sources.push("between");
+      await use(
+        action(() => sources.push("b")),
+        1,
+        { prompt: "other" },
+      );
+      ended.open();
+      await slow;
+      replay(run);
+      return sources;
+    });
+    assert.deepEqual(result, ["a", "between", "b"]);
   },
 
   async "long: a replay repeats what a tool changed before its timeout"({ call }) {

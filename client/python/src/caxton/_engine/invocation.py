@@ -67,6 +67,7 @@ class Invocation:
         self.commit: Message | None = None
         self.continuation: Continuation | None = None
         self.may_continue = False
+        self.pooled_agents: list[Promise[None]] = []
         self.unread_signals = UnreadSignals()
         # The last observed outcome when the handler first read each started operation's failure.
         self.failures_read: dict[str, int] = {}
@@ -130,6 +131,8 @@ class Invocation:
     async def _run_forgotten_tasks(self) -> None:
         """Tasks that never competed with another branch were meant to run, although unawaited."""
         root = self.root
+        for ended in self.pooled_agents:
+            await self.until(root, ended)
         if any(map(_is_unstarted, list(root.activity.tasks))) and not root.overlapped:
             self.scheduler.drained = Promise()
             await self.until(root, self.scheduler.drained)

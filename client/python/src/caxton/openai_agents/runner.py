@@ -11,7 +11,7 @@ import agents
 from agents import RunContextWrapper, RunResult, RunResultStreaming
 
 from caxton._agent_keys import AgentRun, begin_agent_run, current_branch
-from caxton._agent_owner import join_submitter, warn_if_unrecorded
+from caxton._agent_owner import delaying_submitter, join_submitter, warn_if_unrecorded
 from caxton._runtime import invoke, is_blocking, run_sync
 from caxton.openai_agents._calls import check
 from caxton.openai_agents._state import Settings, State, current, setting
@@ -45,9 +45,10 @@ class CaxtonRunner(Settings):
             return await agents.Runner.run(starting_agent, input, **options)
         note_use(run, recorded=True)
         options = _prepared(starting_agent, options)
-        keys = await _begin(starting_agent, input, options)
-        with setting(current, State(run, self, keys)):
-            return await agents.Runner.run(starting_agent, input, **options)
+        with delaying_submitter():
+            keys = await _begin(starting_agent, input, options)
+            with setting(current, State(run, self, keys)):
+                return await agents.Runner.run(starting_agent, input, **options)
 
     def run_sync(self, starting_agent: agents.Agent[Any], input: Any, **options: Any) -> RunResult:
         if current_run() is None:

@@ -27,7 +27,7 @@ from pydantic_ai.models import Model
 from pydantic_core import to_json
 
 from caxton import _codec
-from caxton._agent_owner import join_submitter, warn_if_unrecorded
+from caxton._agent_owner import delaying_submitter, join_submitter, warn_if_unrecorded
 from caxton._approval_text import permits_for, shortened
 from caxton._failures.causes import extended
 from caxton.charge import Charge
@@ -104,11 +104,12 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         if self._current_run() is None:
             warn_if_unrecorded(self.name)
             return await handler()
-        token = _keys.agent_run.set(await _keys.begin(self.name, ctx))
-        try:
-            return await super().wrap_run(ctx, handler=handler)
-        finally:
-            _keys.agent_run.reset(token)
+        with delaying_submitter():
+            token = _keys.agent_run.set(await _keys.begin(self.name, ctx))
+            try:
+                return await super().wrap_run(ctx, handler=handler)
+            finally:
+                _keys.agent_run.reset(token)
 
     async def on_run_error(
         self, ctx: RunContext[Any], *, error: BaseException

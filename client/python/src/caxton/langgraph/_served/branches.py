@@ -11,7 +11,6 @@ from dataclasses import replace
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
-from langgraph.channels import AnyValue, LastValue
 from langgraph.checkpoint.base import CheckpointTuple, empty_checkpoint
 
 from caxton._log import describe, log
@@ -94,11 +93,6 @@ class Branch:
             raise refusal(DELETED)
         if heads or await self._create(after):
             self._marks.branch = self._namespace
-            self._marks.watched = [
-                name
-                for name, channel in hooks.lasting(self._channels).items()
-                if isinstance(channel, LastValue | AnyValue)
-            ]
             if self._marks.invocation not in (entered := await _entered(self._marks)):
                 await _set_entered(self._marks, [*entered, self._marks.invocation])
 
@@ -145,8 +139,8 @@ class Branch:
         async def report() -> None:
             if lost and not is_reported:
                 raise FinalFailure(
-                    "this turn updated a field that has no reducer, and a later turn also wrote "
-                    "it. Everything else is merged. Add a reducer, or correct the field with "
+                    "this turn and a later one both added to a field that has no reducer. "
+                    "Everything else is merged. Add a reducer, or correct the field with "
                     "update_state. Another resume completes the run without repeating anything. "
                     + " ".join(lost)
                 )
@@ -197,7 +191,9 @@ class Branch:
             updates = [[w[2] for w in step or () if w[1] == name] for step in reversed(writes)]
             channel = self._channels[name]
             value = merges.merge(name, channel, sides, updates, others.values[name], kept)
-            if name in changed and value is sides.later and others.overtake_update(name):
+            if name in changed - others.assigned and merges.both_grew(
+                name, channel, sides, updates
+            ):
                 lost[name] = (
                     f"This turn changed '{name}' to {_shown(sides.own)}, "
                     f"and the thread keeps the later turn's {_shown(value)}."

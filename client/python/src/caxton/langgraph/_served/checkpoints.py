@@ -27,7 +27,7 @@ from caxton.langgraph.saver import CaxtonSaver
 from caxton.run.run import Run
 
 INVOCATION, _STEP, _COUNTS = "caxton_invocation", "caxton_step", "caxton_counts"
-TURN, NOTES = "caxton_turn", "__caxton_calls__"
+TURN, _NOTES = "caxton_turn", "__caxton_calls__"
 # The sources of the checkpoints that update_state writes.
 EDITS = ("update", "fork")
 _STOPS = (hooks.INTERRUPT, hooks.ERROR)
@@ -50,8 +50,6 @@ class Marks:
     deltas: dict[str, Any] = field(default_factory=dict)
     # The namespace that stands in for the root's after later turns; see `branches`.
     branch: str = ""
-    # On a branch, the fields without a reducer.
-    watched: list[str] = field(default_factory=list)
     # The notes from before a fork, by node key.
     _inherited: dict[str, Notes] = field(default_factory=dict)
 
@@ -60,7 +58,7 @@ class Marks:
         async for saved in self.saver.alist(
             {"configurable": {"thread_id": thread}}, filter={TURN: invocation}
         ):
-            batches = [each for each in saved.pending_writes or () if each[1] == NOTES]
+            batches = [each for each in saved.pending_writes or () if each[1] == _NOTES]
             for _, _, notes in sorted(batches, key=lambda each: -int(each[0].partition("+")[2])):
                 for key, value in notes.items():
                     if key.startswith("call/"):
@@ -73,7 +71,7 @@ class Marks:
             if task.is_saved and task.thread == self.thread:
                 config: RunnableConfig = self.stored({"configurable": task.place()})
                 notes = notes | {"node": node.key}
-                await self.saver.aput_writes(config, [(NOTES, notes)], f"{task.id}+{number}")
+                await self.saver.aput_writes(config, [(_NOTES, notes)], f"{task.id}+{number}")
 
         inherited = self._inherited.get(node.key, {}) if node.first_round == 1 else {}
         return Calls({0: inherited} | self.notes.pop(task.id, {}), save)
@@ -161,7 +159,7 @@ class _MarkingSaver(CaxtonSaver):
                 if channel == hooks.INTERRUPT:
                     marks.interrupts[task_id] = list(value)
                     counts.clear()  # LangGraph also counts from zero after an interrupt.
-                elif channel == NOTES:
+                elif channel == _NOTES:
                     owner, _, number = task_id.partition("+")
                     marks.notes.setdefault(owner, {})[int(number)] = value
             return found

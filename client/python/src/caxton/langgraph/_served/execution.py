@@ -18,7 +18,7 @@ from caxton._engine.scope import Operation
 from caxton._log import describe, log
 from caxton._runtime import is_blocking
 from caxton.errors import FinalFailure, HandlerExit, LeaseLost, OperationFailed
-from caxton.langgraph._served import hooks, reads
+from caxton.langgraph._served import hooks
 from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.calls import Slot
 from caxton.langgraph._served.checkpoints import Marks
@@ -95,10 +95,6 @@ class Execution:
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any:
         number = self._claim("task", name, input).number
         return current_node.get().owner.tasks.call(number, partial(start, number), is_async)
-
-    def watch(self, state: Any) -> Any:
-        fields = self._marks.watched
-        return reads.watch(state, fields, current_node.get().owner.calls) if fields else state
 
     def start_subgraph(self, input: Any) -> int:
         number = self._claim("graph", None, input).number
@@ -209,7 +205,6 @@ class Execution:
         now = time.monotonic()
         live.longest_call = max(live.longest_call, now - max(begun, live.root.waited_until))
         if not task.is_hidden and not node.is_foreign:
-            await reads.save_updates(task.writes, node.calls)
             self._streams.update(node, task)
             await self._timeline.record(node, task, now - begun)
         await self._store_output(node)

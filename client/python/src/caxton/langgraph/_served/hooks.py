@@ -60,7 +60,6 @@ class Host(Protocol):
     async def run(self, task: Task) -> Any: ...
     async def run_tool(self, call: Any, execute: Callable[[], Awaitable[Any]]) -> Any: ...
     def call(self, name: str, input: Any, start: Callable[[int], Any], is_async: bool) -> Any: ...
-    def watch(self, state: Any) -> Any: ...
     def start_subgraph(self, input: Any) -> int: ...
     def channels(self, config: RunnableConfig, declared: Any) -> Any: ...
     def interrupt(self, plain: Callable[..., Any], value: Any, response_schema: Any) -> Any: ...
@@ -80,7 +79,6 @@ def install() -> None:
             (runner, "run_with_retry", _on_thread(_run)),
             (tools, "_arun_one", _run_tool),
             (tools, "_run_one", _on_thread(_run_tool)),
-            (tools, "_extract_state", _tool_state),
             (loop, "__init__", _start_graph),
         ]
         wrappers = [(owner, name, _wrap(getattr(owner, name), hook)) for owner, name, hook in hooks]
@@ -122,10 +120,6 @@ async def _run_tool(
     served: Host, plain: Callable[..., Any], node: Any, call: Any, *args: Any
 ) -> Any:
     return await served.run_tool(call, lambda: plain(node, call, *args))
-
-
-def _tool_state(served: Host, plain: Callable[..., Any], *args: Any, **options: Any) -> Any:
-    return served.watch(plain(*args, **options))
 
 
 def _start_graph(
@@ -184,9 +178,7 @@ async def _run(
             _CALL: call,
             _RUNTIME: runtime.override(stream_writer=write),
         }
-        state = task.input if is_call else served.watch(task.input)
-        watched = task if state is task.input else replace(task, input=state)
-        return await plain(watched, *args, configurable=changes, **options)
+        return await plain(task, *args, configurable=changes, **options)
 
     return await served.run(
         Task(

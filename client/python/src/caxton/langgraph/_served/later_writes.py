@@ -8,22 +8,14 @@ from typing import Any
 from langchain_core.runnables import RunnableConfig
 
 from caxton.langgraph._pieces import Pieces, fetch
-from caxton.langgraph._served.checkpoints import NOTES, TURN, Marks
-from caxton.langgraph._served.reads import UPDATED
+from caxton.langgraph._served.checkpoints import TURN, Marks
 
 
 @dataclass
 class LaterWrites:
     values: dict[str, list[Any]] = field(default_factory=lambda: defaultdict(list))
-    by_input: set[str] = field(default_factory=set)
-    by_node: set[str] = field(default_factory=set)
-    # The fields that a node of the resumed turn has read and then changed.
-    updated: set[str] = field(default_factory=set)
-
-    def overtake_update(self, name: str) -> bool:
-        # A value without a write comes from the merge of an older turn.
-        is_computed = name in self.by_node or not self.values[name]
-        return is_computed and name in self.updated - self.by_input
+    # The fields that an input or update_state has set.
+    assigned: set[str] = field(default_factory=set)
 
 
 async def later_writes(marks: Marks, after: str, fields: Collection[str]) -> LaterWrites:
@@ -34,7 +26,7 @@ async def later_writes(marks: Marks, after: str, fields: Collection[str]) -> Lat
     config: RunnableConfig = {"configurable": {"thread_id": marks.thread}}
     # The newest come first, so a subgraph precedes the checkpoint of its caller.
     async for thread, head, writes in saver._scan(config, all_namespaces=True):
-        if head.id < after:
+        if head.id <= after:
             break
         namespace, metadata = head.namespace, saver._load(head.metadata)
         if ":" in namespace:
@@ -42,19 +34,13 @@ async def later_writes(marks: Marks, after: str, fields: Collection[str]) -> Lat
         else:  # With checkpointer=True, the namespace does not name the calling task.
             callers.update(metadata.get("parents", {}).values())
         is_input = metadata["source"] == "input"
-        if namespace and metadata.get(TURN) == marks.invocation:
-            wanted = [each for each in writes if each.channel == NOTES]
-        elif head.id == after or head.id in callers or (namespace and is_input):
+        is_own = metadata.get(TURN) == marks.invocation
+        if head.id in callers or (namespace and (is_input or is_own)):
             continue
-        else:
-            wanted = [w for w in writes if w.channel in fields and w.task_id not in callers]
+        wanted = [w for w in writes if w.channel in fields and w.task_id not in callers]
         await fetch(saver._records, thread.part, [each.value for each in wanted], pieces)
         for write in wanted:
-            value = saver._load(write.value, pieces)
-            if write.channel == NOTES:
-                found.updated.update(value.get(UPDATED, ()))
-                continue
-            found.values[write.channel].append(value)
-            if "__pregel" in write.task_path:  # The writes of update_state have another path.
-                (found.by_input if is_input else found.by_node).add(write.channel)
+            found.values[write.channel].append(saver._load(write.value, pieces))
+            if is_input or "__pregel" not in write.task_path:
+                found.assigned.add(write.channel)
     return found

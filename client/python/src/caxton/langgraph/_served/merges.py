@@ -14,6 +14,8 @@ from caxton.langgraph._served.identity import canonical
 
 ABSENT: Any = object()
 _SUMMARY = "_summarization_event"
+# Users cannot add a reducer to these.
+_LIBRARY_COUNTERS = ("thread_model_call_count",)
 
 
 class Sides(NamedTuple):
@@ -82,6 +84,22 @@ def merge(
         for key in dicts[1] | reduced
     }
     return {key: value for key, value in chosen.items() if value is not ABSENT}
+
+
+def both_grew(name: str, channel: Any, sides: Sides, updates: list[list[Any]]) -> bool:
+    """Whether a field without a reducer counts or collects, so that neither value is right."""
+    _, base, later, own = sides
+    if not isinstance(channel, LastValue | AnyValue) or name in _LIBRARY_COUNTERS:
+        return False
+    if {type(own), type(later)} <= {int, float}:
+        if type(base) in (int, float) and base:
+            return bool(base < min(own, later))
+        # Any result exceeds zero, but only a counter begins with one.
+        return later > 0 and next((each for step in updates for each in step if each), 0) == 1
+    return isinstance(base, list | str) and all(
+        type(each) is type(base) and 0 < len(base) < len(each) and same(each[: len(base)], base)
+        for each in (own, later)
+    )
 
 
 def align_summary(merged: dict[str, Any], later: dict[str, Any], own: dict[str, Any]) -> None:

@@ -83,7 +83,16 @@ class ReferenceTest {
     anywhere.remove("caxton_server"); // This is the pytest fixture.
     // These are fields that the framework adapters store.
     Stream.of(
-            "counts", "deps", "format", "invocation", "parts", "progress", "step", "turn", "usage")
+            "counts",
+            "deps",
+            "format",
+            "invocation",
+            "lost",
+            "parts",
+            "progress",
+            "step",
+            "turn",
+            "usage")
         .forEach(field -> anywhere.remove("caxton_" + field));
 
     // when

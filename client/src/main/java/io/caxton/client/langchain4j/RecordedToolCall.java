@@ -156,7 +156,7 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
 
   private void restore(String name, String value) {
     Optional<Object> decoded = PlainValues.decode(value.replace(LOST, ""));
-    decoded.ifPresent(copy -> parameters.put(name, copy));
+    decoded.ifPresentOrElse(copy -> parameters.put(name, copy), () -> parameters.remove(name));
     missing().remove(name);
     if (decoded.isEmpty() || value.startsWith(LOST)) {
       missing().add(name);
