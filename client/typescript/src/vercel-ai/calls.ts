@@ -10,16 +10,24 @@ import type { Conversation } from "./conversation.js";
 import type { CallOptions } from "./options.js";
 import { load, store } from "./values.js";
 
+/** The key of the model call that each error has ended. */
+const modelErrors = new WeakMap<object, string>();
+
 /** Ends an effect's tries. Its fields are recorded. */
 class CallFailed extends FinalFailure {
   /** The symbols by which `isInstance` recognizes the AI SDK's errors. */
   readonly markers: string[];
+  /** Precedes the message. From it, a resume learns which call of a sub-agent to retry. */
+readonly origin: string;
 
   constructor(
     cause: unknown,
     readonly aborted: boolean,
   ) {
-    super(messageOf(cause), { cause });
+    const key = modelErrors.get(cause as object);
+const origin = key ? `'${key}' failed: ` : "";
+super(origin + messageOf(cause), { cause });
+    this.origin = origin;
     this.name = text(cause, "name") || "Error";
     this.markers = Object.getOwnPropertySymbols(Object(cause))
       .filter((symbol) => Reflect.get(cause as object, symbol) === true)
@@ -45,6 +53,7 @@ export async function recordCall(
   const forgiven = entry ? Math.max(0, entry.tries - entry.failures - entry.unknowns) : 0;
   const interrupted = kind === "tool" && entry?.state === pb.EffectState.UNKNOWN;
   let inDoubt = false;
+  const unanswered = kind === "model" ? conversation.unanswered.splice(0) : [];
   const hasFailed = (error: unknown, number: number) => {
     if (error instanceof HandlerExit || error instanceof EffectUnknown || asksForLater(error))
       return false;
@@ -88,16 +97,23 @@ export async function recordCall(
     );
   } catch (error) {
     if (!(error instanceof EffectFailed && error.cause instanceof CallFailed)) throw error;
-    const original = originalOf(error, error.cause);
+    const original = originalOf(
+      unanswered.length ? new AggregateError([error, ...unanswered]) : error,
+      error.cause,
+    );
+    // Until the model has seen this error, a resume may continue the sub-agent.
+
+    if (kind === "tool" && error.cause.origin) conversation.unanswered.push(error);
+    if (kind === "model") modelErrors.set(Object(original) as object, error.key);
     if (error.cause.aborted && kind === "model") throw new ModelAborted("", { cause: original });
     throw original;
   }
 }
 
-function originalOf(failure: EffectFailed, recorded: CallFailed): unknown {
+function originalOf(failure: Error, recorded: CallFailed): unknown {
   const { name, message, markers, cause = Object.assign(new Error(), { name }) } = recorded;
   if (!(cause instanceof Error)) return cause;
-  cause.message = message;
+  cause.message = message.replace(recorded.origin, "");
   for (const marker of markers) Reflect.set(cause, Symbol.for(marker), true);
   // A resume retries the failures that are among the causes of the handler's error.
   delete recorded.cause;

@@ -1,6 +1,7 @@
 // Records how a tool changes its contexts and the data that it captures, and repeats those changes
 // when a replay skips the tool.
 import { parse } from "../codec.js";
+import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
 import { isContainer } from "../json.js";
@@ -9,6 +10,7 @@ import type { Conversation } from "./conversation.js";
 import { type Patch, PatchError, Patches } from "./patches.js";
 import { locate, type Snapshot, snapshot } from "./snapshots.js";
 import { load, store } from "./values.js";
+import { switchTo, Writer } from "./writers.js";
 
 /** The unfinished tool calls that may have made a change instead. */
 type Rivals = [key: string, interruptions: number][];
@@ -17,7 +19,7 @@ interface Pass {
   id: symbol;
   /** Orders the records, because parallel tools may be delivered in another order. */
   clock: number;
-  open: Map<string, Snapshot>;
+  open: Map<string, Writer>;
   patches: Patches;
 }
 
@@ -37,6 +39,7 @@ export class Changes {
   readonly #pass: Pass;
   readonly #roots: Map<string, unknown>;
   readonly #before: Snapshot;
+  readonly #read: () => Snapshot;
   #ran = false;
 
   constructor(
@@ -58,7 +61,8 @@ export class Changes {
       if (!field || !isRecord(root)) watched.set(root, undefined);
       else watched.set(root, (watched.has(root) ? watched.get(root) : new Set())?.add(field));
     }
-    this.#before = snapshot(this.#roots, this.#owns, watched);
+    this.#read = () => snapshot(this.#roots, this.#owns, watched);
+    this.#before = this.#read();
   }
 
   readonly #owns = (value: object): boolean => {
@@ -67,25 +71,34 @@ export class Changes {
     return owns;
   };
 
-  async record<T>(number: number, tool: () => Promise<T>): Promise<T> {
+  async record<T>({ number, signal }: EffectCall, tool: () => Promise<T>): Promise<T> {
     const { run } = this.conversation;
     const { history } = run.live;
     const pass = this.#pass;
     const own = run.live.scope().owner!.key;
     this.#ran = true;
-    pass.open.set(own, this.#before);
+    // Every snapshot has the map of roots and the list of contexts.
+    if (this.#before.size <= 2) return tool();
+    const writer = new Writer(run.live.scope(), this.#before, this.#read);
+    pass.open.set(own, writer);
+    writer.watch();
+    signal.addEventListener("abort", writer.stop);
     try {
       return await tool();
     } finally {
+      writer.stop();
       pass.open.delete(own);
+      const others = [...pass.open.values()].map(({ before }) => before);
       const time = (pass.clock = Math.max(pass.clock + 1, history.entries.size * 10_000));
-      const patches = pass.patches.since(this.#before, time, this.#owns, [...pass.open.values()]);
+      const patches = pass.patches.since(this.#before, time, this.#owns, others);
       if (patches.size) {
         const targets = [...patches.keys()];
         const rivals: Rivals = [...pass.open]
           .filter(
-            ([other, seen]) =>
-              !own.startsWith(`${other}/`) && targets.some((each) => seen.has(each)),
+            ([other, { before, hasWritten }]) =>
+              hasWritten &&
+              !own.startsWith(`${other}/`) &&
+              targets.some((each) => before.has(each)),
           )
           .map(([other]) => [other, history.known(other).unknowns]);
         const stored = await store(run, [time, [...patches.values()], rivals]);
@@ -107,6 +120,7 @@ export class Changes {
     ];
     const isShared = (value: unknown) => value === Object(value) && !this.#owns(value as object);
     const interrupted = rivals.some(([other, count]) => history.settled(other)?.unknowns !== count);
+    switchTo();
     for (const patch of patches) {
       const { path } = patch;
       const variable = String(path[0]);
@@ -117,14 +131,14 @@ export class Changes {
       if (isForeign && !patch.whole) continue;
       try {
         if (interrupted && !isForeign)
-          throw new PatchError("a parallel tool that also uses it was interrupted");
+          throw new PatchError("a parallel tool was interrupted after changing it");
         this.#pass.patches.apply(this.#before, time, patch);
       } catch (error) {
         if (!(error instanceof PatchError)) throw error;
         throw run.live.fail(
           new FinalFailure(
             `a replay cannot repeat what tool '${tool}' changed in '${variable}', because ${error.message}. ` +
-              "Return the data from the tool. Keep clients and caches in module variables or instances of classes",
+              "Return the data from the tool, and keep clients and caches outside the handler",
           ),
         );
       }

@@ -20,6 +20,8 @@ export class Conversation {
   /** The number of model calls that have begun. */
   turn = 0;
   exit?: HandlerExit;
+  /** The tools of this turn whose sub-agents have failed. */
+  unanswered: Error[] = [];
   /** The AI SDK sees only recorded aborts, so that a replay stops at the same point. */
   readonly controller = new AbortController();
   readonly outlet = new Outlet(this.controller);

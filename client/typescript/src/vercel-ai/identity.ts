@@ -116,7 +116,7 @@ export async function identify(
       starts.callers.some((each) => each.moved && each.prompt === request.prompt);
   if (contested) throw unclear();
   // If nothing unrecorded decided the order, the next record is this call before an edit.
-  const edited = due().find(
+  const edited = ([...starts.unclaimed].some(isUntraced) ? [] : due()).find(
     (each) => areSame(each, branch) && scope.queue.reacting && !each.origin.lagMillis,
   );
   if (!exact) checkNotMoved(run, request, branch);

@@ -5,6 +5,7 @@ import {
   type Field,
   fieldsOf,
   isData,
+  isDataInstance,
   locate,
   setField,
   type Snapshot,
@@ -69,7 +70,10 @@ export class Patches {
       if (old && !changed.length) continue;
       for (const seen of rivals.flatMap((rival) => rival.get(target) ?? []))
         for (const [key] of changed) (seen.touched ??= new Set()).add(key);
-      const fits = changed.flat().every((each) => fieldsOf(each) ?? isData(each));
+      // A replay could not give a new instance its class.
+      const fits =
+        !(!old && isDataInstance(target)) &&
+        changed.flat().every((each) => fieldsOf(each) ?? isData(each));
       const fields = (fits ? changed : []).map(
         (field) => field.map((each) => (fieldsOf(each) ? refer(each as object) : each)) as Field,
       );

@@ -1,4 +1,5 @@
 // Finds and applies in-place changes to plain data.
+import { EventEmitter } from "node:events";
 import { isContainer } from "../json.js";
 
 interface Seen {
@@ -15,12 +16,31 @@ export type Snapshot = Map<object, Seen>;
 /** A key without a value was deleted. */
 export type Field = [key: unknown, value?: unknown, appended?: true];
 
-/** Neither enters instances of classes nor calls getters. */
+const dataInstances = new WeakMap<object, boolean>();
+
+/** Whether it is an instance of a class that, unlike a client, held only data when first seen. */
+export function isDataInstance(value: unknown): value is object {
+  if (Object.prototype.toString.call(value) !== "[object Object]" || isContainer(value))
+    return false;
+  const instance = value as object;
+  if (!dataInstances.has(instance)) {
+    dataInstances.set(instance, false);
+    const fields = Object.values(Object.getOwnPropertyDescriptors(instance));
+    const isPlain = fields.length > 0 && !(instance instanceof EventEmitter);
+    dataInstances.set(
+      instance,
+      isPlain && fields.every((each) => "value" in each && isData(each.value)),
+    );
+  }
+  return dataInstances.get(instance)!;
+}
+
+/** Neither enters clients nor calls getters. */
 export function fieldsOf(value: unknown): Map<unknown, unknown> | undefined {
   if (value instanceof Date) return new Map([["time", value.getTime()]]);
   if (value instanceof Map || value instanceof Set || Array.isArray(value))
     return new Map<unknown, unknown>(value.entries());
-  if (!isContainer(value)) return undefined;
+  if (!isContainer(value) && !isDataInstance(value)) return undefined;
   return new Map(
     Object.keys(value).map((key) => [key, Object.getOwnPropertyDescriptor(value, key)?.value]),
   );

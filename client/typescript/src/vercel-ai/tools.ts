@@ -128,7 +128,7 @@ export class Tools {
           options,
           (call, abortSignal) =>
             changes
-              .record(call.number, async () => {
+              .record(call, async () => {
                 enterTool(abortSignal, conversation.run, call);
                 let result = tool.execute!(input, { ...context, abortSignal });
                 if (Symbol.asyncIterator in Object(result)) {
@@ -139,7 +139,7 @@ export class Tools {
                 return result;
               })
               .finally(variables.record),
-          (call) => changes.record(call.number, variables.record),
+          (call) => changes.record(call, variables.record),
         ).finally(() => {
           changes.restore(toolName);
           variables.compare();

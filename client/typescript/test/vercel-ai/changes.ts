@@ -15,6 +15,13 @@ const use = (tool: ai.Tool, calls = 1, more = {}) =>
     ...more,
   });
 
+class Cart {
+  items: number[] = [];
+  add(n: number) {
+    this.items.push(n);
+  }
+}
+
 cases(0, {
   async "long: generated changes keep the identity of objects in a replay"({ call }) {
     for (let seed = 1; seed <= 40; seed++) {
@@ -116,6 +123,41 @@ cases(0, {
       return sources;
     });
     assert.deepEqual(result, ["a", "between", "b"]);
+  },
+
+  async "long: a kill matters only if the interrupted tool had changed shared data"({ server }) {
+    for (const early of [false, true]) {
+      let hangs = true;
+      const recorded = gate();
+      const app = new App();
+      const f = app.task(`killed-${early}`, async (run) => {
+        const cart = new Cart();
+        const t = action(async ({ n }) => {
+          if (early) cart.add(9);
+          await io();
+          if (n && hangs) await never();
+          cart.add(n);
+        });
+        await durable(
+          run,
+          ai.generateText,
+        )({
+          ...loop,
+          model: scripted(["t", "t"]),
+          tools: { t },
+          onToolExecutionEnd: recorded.open,
+        });
+        return cart.items;
+      });
+      const worker = await server.serve(app, { grace: 0 });
+      const handle = await f.submit(undefined);
+      await recorded.opened;
+      await worker.stop();
+      hangs = false;
+      await server.serve(app);
+      if (early) await assert.rejects(handle.result(), /interrupted after changing/);
+      else assert.deepEqual(await handle.result(), [0, 1]);
+    }
   },
 
   async "long: a replay repeats what a tool changed before its timeout"({ call }) {

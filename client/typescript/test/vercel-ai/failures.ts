@@ -122,6 +122,25 @@ cases(0, {
     }
   },
 
+  async "long: a resume continues the sub-agents of an outage"({ submit }) {
+    let [broken, paid] = [true, 0];
+    const failing = (tools: string[]) =>
+      scripted(tools, ({ prompt }) => broken && prompt[1] && Promise.reject(httpError(401)));
+    const pay = action(() => (paid++, "paid"));
+    const sub = action(
+      async () => (await generate({ ...loop, model: failing(["pay"]), tools: { pay } })).text,
+    );
+    const handle = await submit(
+      async () =>
+        (await generate({ ...loop, model: failing(["sub", "sub"]), tools: { sub } })).text,
+      1,
+    );
+    await assert.rejects(handle.result(), /scripted/);
+    broken = false;
+    await handle.resume();
+    assert.deepEqual([await handle.result(), paid], ["text:text:paid,text:text:paid", 2]);
+  },
+
   async "long: an error after an interruption is not reported as the tool's failure"({ server }) {
     const keys: string[] = [];
     const pay = action(() => {

@@ -106,8 +106,7 @@ public final class AgentLife implements Life {
     long idleMillis = Watchdog.idleMillis(registered.getLeaseMillis());
     agent.timer.scheduleWithFixedDelay(
         agent.watchdog::tick, idleMillis, idleMillis, TimeUnit.MILLISECONDS);
-    var unused =
-        agent.timer.scheduleWithFixedDelay(new CarrierWatchdog()::tick, 1, 1, TimeUnit.SECONDS);
+    CarrierWatchdog.watchUntil(agent.stopped());
     return agent;
   }
 

@@ -4,6 +4,9 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import java.lang.management.ManagementFactory;
 import java.lang.management.PlatformManagedObject;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -19,7 +22,22 @@ final class CarrierWatchdog {
   /** The look-up reads jars, so it must precede the deadlock. */
   private static final Runnable ADD_CARRIERS = lookUp();
 
+  /** An agent's own timer may be waiting for a lock that a starved virtual thread holds. */
+  private static final ScheduledThreadPoolExecutor TIMER =
+      new ScheduledThreadPoolExecutor(
+          1, Thread.ofPlatform().daemon().name("caxton-carriers").factory());
+
+  static {
+    TIMER.setKeepAliveTime(1, TimeUnit.SECONDS);
+    TIMER.allowCoreThreadTimeOut(true);
+  }
+
   private final AtomicInteger starvedTicks = new AtomicInteger();
+
+  static void watchUntil(CompletionStage<?> end) {
+    var ticks = TIMER.scheduleWithFixedDelay(new CarrierWatchdog()::tick, 1, 1, TimeUnit.SECONDS);
+    var unused = end.whenComplete((reason, error) -> ticks.cancel(false));
+  }
 
   /** Must be called regularly on a platform thread. */
   void tick() {

@@ -1,0 +1,63 @@
+// Finds out which of several parallel tools have changed the data that they share.
+import { createHook, executionAsyncResource } from "node:async_hooks";
+import { current, type Scope } from "../engine/scope.js";
+import { differences, type Snapshot } from "./snapshots.js";
+
+/** A tool whose data takes longer than this to compare counts as having changed it. */
+const COMPARISON_MILLIS_MAX = 500;
+
+const watched = new Map<Scope, Writer>();
+const scopes = new WeakMap<object, Scope | undefined>();
+/** The tool whose code ran last, and its data at the time that it took over. */
+let active: { writer: Writer; data: Snapshot } | undefined;
+
+const hook = createHook({
+  init: (_id, _type, _trigger, resource) => void scopes.set(resource, current.getStore()),
+  before() {
+    let scope = scopes.get(executionAsyncResource());
+    if (!scope) return;
+    while (scope && !watched.has(scope)) scope = scope.owner?.scope;
+    switchTo(scope && watched.get(scope));
+  },
+});
+
+/** Attributes the changes that follow to this tool, or to none. */
+export function switchTo(next?: Writer): void {
+  if (active?.writer === next) return;
+  if (active) {
+    const { writer, data } = active;
+    writer.hasWritten ||= [...data].some(([target, seen]) => differences(target, seen).length);
+  }
+  active = next && !next.hasWritten ? { writer: next, data: next.read() } : undefined;
+}
+
+export class Writer {
+  hasWritten = false;
+  #millis = 0;
+
+  constructor(
+    private readonly scope: Scope,
+    readonly before: Snapshot,
+    private readonly snapshot: () => Snapshot,
+  ) {}
+
+  read(): Snapshot {
+    const start = performance.now();
+    const data = this.snapshot();
+    this.#millis += performance.now() - start;
+    this.hasWritten ||= this.#millis > COMPARISON_MILLIS_MAX;
+    return data;
+  }
+
+  watch(): void {
+    watched.set(this.scope, this);
+    hook.enable();
+    switchTo(this);
+  }
+
+  readonly stop = (): void => {
+    switchTo();
+    watched.delete(this.scope);
+    if (!watched.size) hook.disable();
+  };
+}
