@@ -58,6 +58,17 @@ def warn_if_unrecorded(name: str) -> None:
         log.warning("a replay repeats agent '%s'. Submit each run to a ThreadPoolExecutor", name)
 
 
+def missing_call(otherwise: str) -> RuntimeError:
+    """The key of the enclosing call would make a provider take several payments for one."""
+    if current_invocation.get() or not starter():
+        return RuntimeError(otherwise)
+    return RuntimeError(
+        "current_call() has no call in a thread that a tool, step or handler has started, and "
+        "the calls of an agent in this thread are not recorded separately. Run sub-agents with "
+        "asyncio.gather in an 'async def' tool, or pass the thread a key of its own"
+    )
+
+
 def check_owner() -> None:
     """A consumer keeps the context of the handler that started it, whoever awaits its reply."""
     for reply in received_futures(asyncio.Future):

@@ -207,3 +207,25 @@ def test_a_resume_continues_a_sub_agent_that_failed_with_its_parent(start, api):
         handle.result_sync(20)
     handle.resume_sync()
     assert (handle.result_sync(20), len(api.requests)) == ("a", 5)
+
+
+@long
+@pytest.mark.parametrize("parent_fails", [False, True])
+def test_a_sub_agent_in_a_function_tool_resumes_only_with_its_parent(start, api, parent_fails):
+    @function_tool(failure_error_function=lambda *_: "failed")
+    async def delegate(wrapper: agents.RunContextWrapper):
+        wrapper.context.append(1)
+        return await ask(Agent("helper"), "a")
+
+    async def supervise():
+        clerk, notes = Agent("clerk", tools=[delegate]), []
+        return await ask(clerk, calling("delegate"), context=notes), notes
+
+    api.script += [None, 401, 401 if parent_fails else None]
+    handle = start(supervise)
+    if parent_fails:
+        with pytest.raises(RunFailed, match="401"):
+            handle.result_sync(20)
+        handle.resume_sync()
+    expected = ("('a', [1])", 5) if parent_fails else ("('failed', [1])", 3)
+    assert (handle.result_sync(20), len(api.requests)) == expected

@@ -133,6 +133,6 @@ def test_changes_to_what_another_task_shares_are_not_recorded():
 
     cart = Cart()
     logs = log_of("a", cart), log_of("b", Cart(notes=cart.notes))
-    with logs[0].call([]) as changes:
+    with logs[0].call([], context.Earlier("tool")) as changes:
         cart.count = cart.notes["cached"] = 1
     assert [each.path for each in changes] == [["count"]]

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from caxton._agent_context.values import freeze, thaw
+from caxton.errors import PayloadError
 
 MISSING = ["missing", "", None]
 Path = tuple[str, ...]
@@ -26,6 +27,13 @@ class Change(NamedTuple):
             thaw(["items", "builtins:list", self.value[2]])
         elif self.kind == "set" and self.value != MISSING:
             thaw(self.value)
+
+    def is_data(self) -> bool:
+        try:
+            self.check()
+        except PayloadError:
+            return False
+        return True
 
 
 def differences(old: Any, new: Any, path: list[str]) -> Iterator[tuple[list[str], Any, Any]]:

@@ -2,6 +2,9 @@
 
 Parallel calls share the real object. Comparing it whenever a call resumes or pauses shows which
 call made a change, so that a call that is repeated after a crash does not make it twice.
+
+A restarted call sees the context as it was at the time, until it has caught up with its earlier
+try. Other running calls see all recorded changes, so that each change keeps its place.
 """
 
 from __future__ import annotations
@@ -12,13 +15,14 @@ from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from itertools import count
+from itertools import count, takewhile
 from typing import Any
 from weakref import WeakValueDictionary, ref
 
 from caxton._agent_context import changes as _changes
 from caxton._agent_context.changes import Change, Path
 from caxton._agent_context.objects import Objects
+from caxton._agent_context.restarts import Earlier
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.thread_changes import ThreadChanges
 from caxton._agent_context.values import freeze, thaw
@@ -54,26 +58,41 @@ class ContextLog:
         self._known: set[tuple[int, ...]] = set()
         self._open: dict[int, list[Change]] = {}
         self._recorded: dict[int, list[Any]] = {}
+        self._earlier: dict[int, Earlier] = {}
+        self._running: set[int] = set()
+        # The changes of unfinished calls that no record has yet, each with its call's key.
+        self._drafts: list[tuple[str, Change]] = []
+        # The changes that the context shows early, and those that it hides.
+        self._view: tuple[list[Change], list[Change]] = [], []
         # Counts the starts and ends of overlapping calls, which have one order in every pass.
         self._epoch = 0
+        # A resume takes back the ends of failed calls, so a record may have a later epoch.
+        self._latest = 0
         _logs[id(self)] = self
 
     @staticmethod
     def of(run: Run, context: object) -> ContextLog:
         logs = _logs_of(run)
+        for log, _ in _owners.get():
+            # A sub-agent may get a part of its caller's context.
+            if log._peers is logs and id(context) in log._ids:
+                return log
         return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run))
 
     def overlaps(self, other: ContextLog) -> bool:
         return not self._ids.isdisjoint(other._ids)
 
     @contextmanager
-    def call(self, recorded: list[Any]) -> Iterator[list[Change]]:
+    def call(self, recorded: list[Any], earlier: Earlier) -> Iterator[list[Change]]:
         """Collects a call's own changes, and those meanwhile whose origin cannot be seen."""
         self._compare(own=False)
         if not self._open:
             self._base, self._changes, self._epoch = Objects(self._seen, self._objects), [], 0
+            self._latest = 0
         changes: list[Change] = []
         self._open[id(changes)] = changes
+        drafts, nested = self._missing(earlier.drafts), self._missing(earlier.nested)
+        self._earlier[id(changes)] = Earlier(earlier.key, drafts, nested)
         self._recorded[id(changes)] = [] if self._callers() else recorded
         self._epoch += not self._callers()
         try:
@@ -81,35 +100,51 @@ class ContextLog:
         finally:
             self._compare(own=False)
             self._epoch += not self._callers()
-            del self._open[id(changes)], self._recorded[id(changes)]
+            del self._open[id(changes)], self._recorded[id(changes)], self._earlier[id(changes)]
+            self._drafts = [each for each in self._drafts if each[0] != earlier.key]
+            self._show()
+
+    def surroundings(self, changes: list[Change]) -> dict[str, Any]:
+        """Returns what a call records for the unfinished calls, in case they restart."""
+        key = self._earlier[id(changes)].key
+        outer = (self._earlier.get(id(each)) for each in self._callers())
+        callers = [each.key for each in outer if each]
+        drafts = [[k, list(each)] for k, each in self._drafts if k != key and each.is_data()]
+        return {name: each for name, each in (("callers", callers), ("drafts", drafts)) if each}
 
     async def watch(self, work: Awaitable[Any], changes: list[Change]) -> Any:
         self._compare(own=False)
         outer = _owners.get()
         queues = [(each, each.qsize()) for each in self._snapshot.queues]
         _owners.set((*outer, (self, changes)))
+        self._running.add(id(changes))
         try:
-            return await self._stepped(work.__await__())
+            return await self._stepped(work.__await__(), id(changes))
         finally:
+            self._running.discard(id(changes))
             _owners.set(outer)
             # Restoring the items could make a consumer outside the handler act twice.
             if any(each.qsize() != size for each, size in queues):
                 logger.warning("a replay omits a tool's changes to a queue. Keep results in a list")
 
-    def restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
-        self._restore(recorded, meanwhile)
+    def restore(self, outcome: dict[str, Any], meanwhile: list[Change]) -> None:
+        saved = {tuple(change[0]) for _, change in outcome.get("drafts", ())}
+        self._drafts = [each for each in self._drafts if tuple(each[1].order) not in saved]
+        self._restore(outcome.get("context", []), meanwhile)
         # The code that runs next also saw what the unfinished calls had changed so far.
         for call, others in () if self._callers() else self._recorded.items():
             self._restore([each for each in others if each[0][0] <= self._epoch], self._open[call])
 
-    def _restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
+    def _missing(self, recorded: list[Any]) -> list[Change]:
         changes = [Change(*each) for each in recorded if tuple(each[0]) not in self._known]
-        changes = [
+        return [
             self._detached(each)
             for each in changes
             if self._id(each) not in _applied_to(self._target(each))
         ]
-        if not changes:
+
+    def _restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
+        if not (changes := self._missing(recorded)):
             return
         self._compare(own=False)
         # What a hook has done again in this pass is in the record already.
@@ -117,15 +152,77 @@ class ContextLog:
         redone = [each for each in meanwhile if (each.order[0], each.path) in beside]
         for log in (self._changes, *self._open.values()):
             log[:] = [each for each in log if each not in redone]
-        callers = self._callers()
+        if callers := self._callers():
+            self._put_first(callers[-1], changes)
         for change in changes:
-            self._known.add(tuple(change.order))
-            self._add(change._replace(order=self._now()) if callers else change, callers)
-        self._base.restore(self._context, sorted(self._changes))
-        self._look()
+            self._add(change, callers)
+        self._show(changed=True)
         for change in changes:
             self._remember(change)
-        self._tell_peers()
+
+    def _put_first(self, caller: list[Change], nested: list[Change]) -> None:
+        """What a caller has prepared for its sub-agent precedes that agent's recorded changes."""
+        if not (earlier := self._earlier.get(id(caller))):
+            return
+        first = min(nested).order
+        # Drafts cover neither threads nor the records in an object store.
+        in_thread = any(map(earlier.key.endswith, self.threads._users))
+        for each in caller if in_thread or not earlier.nested else ():
+            is_late = each.order[1] == self._fence and each.order > first
+            if is_late and (each.own or in_thread):
+                each.order[:] = self._just_before(first)
+                self._known.add(tuple(each.order))
+
+    def _pending(self, call: int) -> list[Change]:
+        """Returns the changes that a restarted call has yet to reach."""
+        earlier = self._earlier.get(call)
+        if not earlier or not (earlier.drafts or earlier.nested):
+            return []
+        reached = max((each.order for each in self._open[call] if each.own), default=[])
+        changes = (each for each in earlier.drafts + earlier.nested if each.order > reached)
+        return sorted(each for each in changes if tuple(each.order) not in self._known)
+
+    def _show(self, call: int = 0, changed: bool = False) -> None:
+        """Puts the context into the state that the call, or else any other code, must see."""
+        ahead: list[Change] = []
+        hidden: list[Change] = []
+        restarted = [k for k, each in self._earlier.items() if each.drafts or each.nested]
+        if restarted and (call or not all(map(self._pending, self._running))):
+            for other, earlier in self._earlier.items():
+                ahead += (
+                    self._pending(other) + earlier.nested + self._missing(self._recorded[other])
+                )
+            unique = {tuple(each.order): each for each in ahead}
+            ahead = [each for order, each in unique.items() if order not in self._known]
+            self._latest = max([self._latest, *(each.order[0] for each in ahead)])
+        if pending := self._pending(call):
+            ahead = [each for each in ahead if each < pending[0]]
+            later = (each for each in self._changes if each > pending[0] and each.is_data())
+            hidden = [each for each in later if each.own or each.order[1] != self._fence]
+        if changed or self._view != (ahead, hidden):
+            self._view = ahead, hidden
+            shown = [each for each in self._changes if each not in hidden]
+            self._base.restore(self._context, sorted(shown + ahead))
+            self._look()
+            self._tell_peers()
+
+    def _placed(self, change: Change, call: int, pending: list[Change]) -> Change:
+        """Gives a change that a restarted call makes again the place of the original."""
+        earlier = self._earlier[call]
+        pending = [each for each in pending if tuple(each.order) not in self._known]
+        for draft in takewhile(earlier.drafts.__contains__, pending):
+            if draft.path == change.path:
+                names = {tuple(below): name for below, name in draft.names}
+                for each in change.names:
+                    if each[1].startswith(f"#{self._fence}."):
+                        each[1] = self._base.rename(each[1], names.get(tuple(each[0]), each[1]))
+                return change._replace(order=draft.order)
+        if nested := next((each for each in pending if each in earlier.nested), None):
+            return change._replace(order=self._just_before(nested.order))
+        return change
+
+    def _just_before(self, order: list[int]) -> list[int]:
+        return [*order[:-1], order[-1] - 1, self._fence, next(self._numbers)]
 
     def _tell_peers(self) -> None:
         """Keeps their calls from recording the same changes, unless they enclose this call."""
@@ -134,15 +231,23 @@ class ContextLog:
                 peer._compare(bool(peer._callers()), self._ids)
 
     @types.coroutine
-    def _stepped(self, steps: Generator[Any, Any, Any]) -> Generator[Any, Any, Any]:
+    def _stepped(self, steps: Generator[Any, Any, Any], call: int) -> Generator[Any, Any, Any]:
         error: BaseException | None = None
         while True:
+            self._show(call)
+            drafts = len(self._drafts)
             try:
                 future = steps.send(None) if error is None else steps.throw(error)
             except StopIteration as stop:
                 return stop.value
+            except BaseException:
+                self._compare(own=True, call=call)
+                # The next try need not repeat what this one did about its failure.
+                del self._drafts[drafts:]
+                raise
             finally:
-                self._compare(own=True)
+                self._compare(own=True, call=call)
+                self._show()
             try:
                 error = yield future
             except BaseException as thrown:
@@ -155,7 +260,7 @@ class ContextLog:
         self._objects: dict[Path, Any] = dict(_changes.containers(self._context, self._seen))
         self._ids: frozenset[int] = frozenset(map(id, self._objects.values()))
 
-    def _compare(self, own: bool, foreign: frozenset[int] = frozenset()) -> None:
+    def _compare(self, own: bool, foreign: frozenset[int] = frozenset(), call: int = 0) -> None:
         if self._snapshot.is_current():
             return
         before, objects = self._seen, self._objects
@@ -175,7 +280,13 @@ class ContextLog:
                 outer.names.append([below, name])
             elif objects.get(place) is not value:
                 replaced.append(Change(self._now(), own, [*place], "replace", None, [[[], name]]))
+        pending = self._pending(call)
         for change in (*found.values(), *replaced):
+            if call in self._earlier:
+                change = self._placed(change, call, pending)
+                # Showing a draft early must not discard a client.
+                if change.kind != "set" or "'opaque'" not in repr(_changes.at(before, change.path)):
+                    self._drafts.append((self._earlier[call].key, change))
             changed = self._target(change), self._objects.get(tuple(change.path))
             beside = [*self._open.values()] if foreign.isdisjoint(map(id, changed)) else []
             if beside and not own and self._is_shared(tuple(change.path), objects):
@@ -233,13 +344,14 @@ class ContextLog:
         return object() if value is None or isinstance(value, tuple | frozenset) else value
 
     def _now(self) -> list[int]:
-        return [self._epoch, self._fence, next(self._numbers)]
+        return [max(self._epoch, self._latest), self._fence, next(self._numbers)]
 
     def _callers(self) -> list[list[Change]]:
         return [changes for log, changes in _owners.get() if log is self]
 
     def _add(self, change: Change, owners: list[list[Change]]) -> None:
         self._known.add(tuple(change.order))
+        self._latest = max(self._latest, change.order[0])
         for changes in (self._changes, *owners):
             changes.append(change)
 

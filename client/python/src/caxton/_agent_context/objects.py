@@ -26,6 +26,16 @@ class Objects:
                 self._beside.add(id(value))
         return self._names[id(value)]
 
+    def rename(self, name: str, recorded: str) -> str:
+        """Gives an object that was made again the name by which recorded changes know it."""
+        if name == recorded or not name[:1] == recorded[:1] == "#":
+            return name
+        # Keeping the displaced object keeps its id from being reused.
+        self.named[f"-{name}"] = self.named.get(recorded)
+        value = self.named[recorded] = self.named[name]
+        self._names[id(value)] = recorded
+        return recorded
+
     def restore(self, context: Any, changes: list[Change]) -> None:
         tree, places = self._base, dict(self._places)
         for change in changes:

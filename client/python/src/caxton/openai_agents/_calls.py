@@ -13,12 +13,14 @@ from pydantic import TypeAdapter
 
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
+from caxton._agent_context.restarts import earlier_tries
+from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
 from caxton._failures import Kind, classify
 from caxton._log import describe
-from caxton._protocol import pb
+from caxton._protocol import Message, pb
 from caxton.errors import EffectFailed, EffectUnknown, FinalFailure, PayloadError
 from caxton.openai_agents._state import Options, State, current, rejection, setting
 from caxton.run.options import EffectOptions, tries_for
@@ -29,6 +31,8 @@ _OPTIONS = ("tries", "backoff", "timeout", "retry_if", "hold_for", "charges")
 _FORMAT = "caxton_format"
 # Keeps the doubt about an interrupted try, which the effect's own entry loses in a back-off.
 _INTERRUPTED = "caxton-interrupted"
+# Keeps the outcome of a tool whose sub-agent failed. The effect fails, so a resume can repeat it.
+_REPORTED = "caxton-failed"
 
 _call: ContextVar[EffectCall | None] = ContextVar("caxton_call", default=None)
 
@@ -43,7 +47,7 @@ class CallFailed(FinalFailure):
 def current_call() -> EffectCall:
     """Returns the running tool's call, which has its idempotency key."""
     if (call := _call.get()) is None:
-        raise RuntimeError("current_call() works only in a recorded tool, inside a task")
+        raise missing_call("current_call() works only in a recorded tool, inside a task")
     return call
 
 
@@ -103,14 +107,21 @@ async def record(
                         call.spent(budget, unit, 0)
                 if (outcome := await recover(error) if recover else None) is None:
                     raise CallFailed(describe(error)) from error
+                if "_unhandled" in vars(error) and options.get("hold_for") is None:
+                    text = json.dumps({_FORMAT: 1, **await split(state.run, outcome)})
+                    await state.run._value(f"{_REPORTED}-{call.number}", lambda: text)
+                    raise CallFailed(describe(error)) from error
         return {_FORMAT: 1, **await split(state.run, outcome or {})}
 
     effect: Options = {**options, "tries": tries, "timeout": None}
     try:
         outcome = await state.run.effect(key, call_once, returns=Any, **effect)
     except EffectFailed as failure:
-        error = _as_original(failure)
-        raise error from error.__cause__
+        if not (reported := _reported(state, key)):
+            error = _as_original(failure)
+            raise error from error.__cause__
+        state.unanswered.append(failure)
+        outcome = json.loads(reported.result)
     if isinstance(outcome, dict) and _FORMAT in outcome:
         return joined(state.run, outcome)
     note = "The call succeeded." if outcome is None else outcome
@@ -135,18 +146,20 @@ async def record_with_context(
             if changes:
                 outcome["context"] = list(map(list, changes))
                 outcome["threads"] = log.threads.beside(key)
+                outcome |= log.surroundings(changes)
             if usage.added != Usage():
                 outcome["usage"] = USAGE.dump_python(usage.added, mode="json")
         return outcome
 
     recover_watched = (lambda error: watched(recover(error))) if recover else None
-    with log.call(_recorded_changes(state, key)) as changes:
+    earlier = earlier_tries(state.run, state.run._live.key_space().prefix + key)
+    with log.call(_recorded_changes(state, key), earlier) as changes:
         outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
         try:
             # The first pass restores nothing, but must fail if a replay would.
             for each in outcome.get("context", ()):
                 Change(*each).check()
-            log.restore(outcome.get("context", []), changes)
+            log.restore(outcome, changes)
         except PayloadError as error:
             advice = "Store only data there, and create clients before the agent runs"
             raise rejection(f"'{key}' changed the context, but {error}. {advice}") from None
@@ -164,6 +177,11 @@ class _CallUsage(Usage):
     def add(self, other: Usage) -> None:
         super().add(other)
         self.added.add(other)
+
+
+def _reported(state: State, key: str) -> Message | None:
+    entry = state.entry(key)
+    return state.entry(f"{key}/{_REPORTED}-{entry.tries}") if entry else None
 
 
 def _recorded_changes(state: State, key: str) -> list[Any]:

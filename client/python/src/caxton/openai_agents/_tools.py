@@ -15,6 +15,7 @@ from agents import FunctionTool, Tool, ToolGuardrailFunctionOutput
 from agents import tool as framework
 from agents.tool_context import ToolContext
 
+from caxton._agent_context.captured import warning_of_lost_changes
 from caxton._agent_context.values import freeze, thaw
 from caxton._agent_keys import AgentRun
 from caxton._engine.loop_hooks import own_executor
@@ -60,7 +61,7 @@ def with_options(*, record: bool = True, **options: Any) -> Callable[[FunctionTo
     return decorate
 
 
-def recorded_tool(tool: Tool) -> Tool:
+def recorded_tool(tool: Tool, is_local: bool) -> Tool:
     """A RunState keeps these tools for a later run, so they look their run up when called."""
     state = current.get()
     asks = state is not None and state.settings.approval_options is not False
@@ -82,7 +83,7 @@ def recorded_tool(tool: Tool) -> Tool:
         return await _approvals.is_needed(running(), tool, wrapper, json.dumps(args), id)
 
     async def invoke(context: ToolContext[Any], arguments: str) -> Any:
-        return await _invoke(running(), tool, context, arguments)
+        return await _invoke(running(), tool, context, arguments, is_local)
 
     outer = copy.copy(tool)
     outer.on_invoke_tool, outer.timeout_seconds = invoke, None
@@ -114,7 +115,9 @@ async def _gate(tool: FunctionTool, guardrails: list[Any], data: Any) -> Any:
     return ToolGuardrailFunctionOutput.allow()
 
 
-async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str) -> Any:
+async def _invoke(
+    state: State, tool: FunctionTool, context: Any, arguments: str, is_local: bool
+) -> Any:
     id, options = context.tool_call_id, getattr(tool, _OPTIONS, {})
     if tool.needs_approval is False and (
         message := await _approvals.tool_denial(state, tool, context, needed=False)
@@ -132,7 +135,9 @@ async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str
             )
         state.order.add(id, inner.order.resumes if inner else 0)
         return result
-    return await _record(state, key, tool, context, arguments)
+    function = getattr(tool, "__wrapped__", None) if is_local and not state.entry(key) else None
+    with warning_of_lost_changes(state.run, function, context.context, "the context"):
+        return await _record(state, key, tool, context, arguments)
 
 
 async def _record(state: State, key: str, tool: FunctionTool, context: Any, arguments: str) -> Any:

@@ -24,6 +24,8 @@ from pydantic_ai.durable_exec import (
     ToolsetCallToolId,
 )
 
+from caxton._agent_context.captured import warning_of_lost_changes
+from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.operations import call_local
@@ -51,7 +53,7 @@ _call: ContextVar[EffectCall | None] = ContextVar("caxton_call", default=None)
 def current_call() -> EffectCall:
     """Returns the running tool's call, which has its idempotency key."""
     if (call := _call.get()) is None:
-        raise RuntimeError("current_call() needs an agent with CaxtonDurability, inside a task")
+        raise missing_call("current_call() needs an agent with CaxtonDurability, inside a task")
     return call
 
 
@@ -62,6 +64,9 @@ def checked(options: Options | None) -> Options:
 
 
 class EffectBackend(JournalCallableOperationBackend[Options]):
+    # A handler has created the agent, so its tools may hold the handler's data.
+    is_local = False
+
     def __init__(self, model: Options, tools: Options, metering: Metering) -> None:
         def for_tool(
             operation: DurableOperationId, tool: object, _: str
@@ -107,7 +112,9 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         in_thread = not getattr(getattr(params, "tool", None), "is_async", True)
 
         async def metered() -> object:
-            payload = await body()
+            function = _function_of(params) if is_tool and self.is_local else None
+            with warning_of_lost_changes(run, function, getattr(context, "deps", None), "deps"):
+                payload = await body()
             if reserved:
                 self._metering.report(current_call(), reserved, codec.load(payload))
             return payload
@@ -160,6 +167,12 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             if settled.startswith("done") and settled != "done, says the kept result":
                 payload = _from_person(payload, is_tool, is_model)
             return deps.restore(usage.restore(joined(run, payload)))
+
+
+def _function_of(params: Any) -> object:
+    with suppress(AttributeError):
+        return params.tool.call_func.__self__.function
+    return None
 
 
 def _from_person(note: Any, is_tool: bool, is_model: bool) -> Any:

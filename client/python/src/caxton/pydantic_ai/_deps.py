@@ -10,11 +10,10 @@ from typing import Any
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.rejection import rejection
+from caxton._agent_context.restarts import DEPS_FIELD, earlier_tries
 from caxton._log import log
 from caxton.errors import PayloadError
 from caxton.run.run import Run
-
-_FIELD = "caxton_deps"
 
 
 class ToolDeps:
@@ -31,8 +30,8 @@ class ToolDeps:
         recorded = []
         with suppress(LookupError, TypeError, ValueError):
             if not (entry := self._run._live.history.entries[self._key]).failure:
-                recorded = json.loads(entry.result)[_FIELD]["context"]
-        with self._log.call(recorded) as self._changes:
+                recorded = json.loads(entry.result)[DEPS_FIELD]["context"]
+        with self._log.call(recorded, earlier_tries(self._run, self._key)) as self._changes:
             yield
 
     async def watch(self, work: Awaitable[object], in_thread: bool) -> object:
@@ -47,14 +46,15 @@ class ToolDeps:
         if not self._log or not changes:
             return record
         threads = self._log.threads.beside(self._key)
-        return {**record, _FIELD: {"context": changes, "threads": threads}}
+        outcome = {"context": changes, "threads": threads, **self._log.surroundings(self._changes)}
+        return {**record, DEPS_FIELD: outcome}
 
     def restore(self, record: Any) -> Any:
         """Makes the recorded changes that are missing, and returns the rest of the record."""
-        outcome = record.pop(_FIELD, {}) if isinstance(record, dict) else {}
+        outcome = record.pop(DEPS_FIELD, {}) if isinstance(record, dict) else {}
         if self._log:
             try:
-                self._log.restore(outcome.get("context", []), self._changes)
+                self._log.restore(outcome, self._changes)
             except PayloadError as error:
                 raise rejection(f"'{self._key}' changed deps, but {error}") from None
             self._log.threads.finish(self._key, outcome)

@@ -78,6 +78,10 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         self._backend = EffectBackend(checked(model_options), checked(tool_options), metering)
         self._approval_options = approval_options
 
+    def for_agent(self, agent: Any) -> Any:
+        self._backend.is_local |= current_run() is not None
+        return super().for_agent(agent)
+
     @property
     def in_durable_context(self) -> bool:
         return self._current_run() is not None

@@ -1,0 +1,52 @@
+"""Finds what a restarted call had changed, which the changes of other calls may build on."""
+
+import json
+from collections import defaultdict
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from caxton._agent_context.changes import Change
+from caxton._agent_parts import joined
+from caxton._protocol import pb
+from caxton.run.run import Run
+
+DEPS_FIELD = "caxton_deps"
+
+
+@dataclass
+class Earlier:
+    """The changes of a call's earlier tries."""
+
+    key: str
+    # The call's own code makes these again. Calls that finished meanwhile have recorded them.
+    drafts: list[Change] = field(default_factory=list)
+    # The finished tools of its sub-agents restore these.
+    nested: list[Change] = field(default_factory=list)
+
+
+def earlier_tries(run: Run, key: str) -> Earlier:
+    live = run._live
+    entry = live.history.entries.get(key)
+    if not entry or entry.state == pb.EFFECT_STATE_DONE:
+        return Earlier(key)
+    if "earlier_changes" not in vars(live):
+        vars(live)["earlier_changes"] = _index(run)
+    drafts, nested = vars(live)["earlier_changes"]
+    return Earlier(key, sorted(drafts[key].values()), nested[key])
+
+
+def _index(run: Run) -> tuple[dict[str, Any], dict[str, Any]]:
+    drafts: dict[str, dict[object, Change]] = defaultdict(dict)
+    nested: dict[str, list[Change]] = defaultdict(list)
+    for entry in [*run._live.history.entries.values()]:
+        is_done = entry.kind == pb.ENTRY_KIND_EFFECT and entry.state == pb.EFFECT_STATE_DONE
+        if is_done and b'"caxton_' in entry.result:
+            with suppress(AttributeError, LookupError, TypeError, ValueError):
+                record = joined(run, json.loads(entry.result))
+                record = record.get(DEPS_FIELD, record)
+                for key, change in record.get("drafts", ()):
+                    drafts[key][tuple(change[0])] = Change(*change)
+                for key in record.get("callers", ()):
+                    nested[key] += (Change(*each) for each in record["context"])
+    return drafts, nested

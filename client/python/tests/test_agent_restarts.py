@@ -1,0 +1,133 @@
+"""Sub-agents that share a context keep their changes when the tools that run them restart."""
+
+import asyncio
+import random
+from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
+
+import pytest
+from waiting import until
+
+pytest.importorskip("pydantic_ai")
+pytest.importorskip("agents")
+
+from agents import RunConfig, function_tool
+from agents.testing import ScriptedModel, assistant_message, function_call
+from test_pydantic_ai import durable, scripted
+
+from caxton import RetryAfter, openai_agents, pydantic_ai
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(params=[pydantic_ai, openai_agents], ids=["pydantic_ai", "openai_agents"])
+def adapter(request):
+    async def fan_out(tool, numbers, context=None):
+        """Runs an agent that calls the tool for all numbers in parallel."""
+        calls = [(tool.__name__, {"n": n}) for n in numbers]
+        if request.param is pydantic_ai:
+            return await durable(scripted([], *calls), tool).run("go", deps=context)
+        turn = [function_call(*each, call_id=f"c{n}") for n, each in enumerate(calls)]
+        model = ScriptedModel([turn, [assistant_message("done")]])
+        agent = openai_agents.Agent("clerk", model=model, tools=[function_tool(tool)])
+        config = RunConfig(tracing_disabled=True)
+        return await openai_agents.Runner.run(agent, "go", context=context, run_config=config)
+
+    return SimpleNamespace(fan_out=fan_out, current_call=request.param.current_call)
+
+
+def write(notes, event):
+    n, stage = event
+    notes["count"] = notes.get("count", 0) + 1
+    notes["text"] = notes.get("text", "") + f"{n}{stage};"
+    notes["least"] = min(notes.get("least", 99), 10 * n - stage)
+    notes.setdefault("events", []).append({"n": n})
+    if stage == 0:
+        notes[n] = []
+    notes[n].append(stage)
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_generated_interruptions_keep_the_order_of_changes(app, adapter, seed):
+    """Each outer tool writes in its even stages, and runs a sub-agent in the odd ones."""
+    rng, stages = random.Random(seed), [iter(range(5)) for _ in range(3)]
+    events = [(n, next(stages[n])) for n in rng.sample([0, 1, 2] * 5, 15)]
+    stops = sorted(rng.sample([i + 1 for i, (_, stage) in enumerate(events) if stage % 2], 2))
+    done, paid, results, expected = set(), [], [], {}
+    print(seed, events, stops)
+
+    async def turn(event):
+        index = events.index(event)
+        while not done.issuperset(events[:index]) or (stops and index >= stops[0]):
+            await asyncio.sleep(0.01)
+
+    @app.task
+    async def job(run) -> None:
+        async def inner(n: int):
+            await turn(event := divmod(n, 10))
+            paid.append(event)
+            write(notes, event)
+
+        async def outer(n: int):
+            for stage in range(5):
+                await asyncio.sleep(rng.choice([0, 0, 0.1]))
+                if stage % 2:
+                    await adapter.fan_out(inner, [10 * n + stage], notes)
+                else:
+                    await turn((n, stage))
+                    write(notes, (n, stage))
+                done.add((n, stage))
+
+        await adapter.fan_out(outer, range(3), notes := {})
+        results.append(notes)
+        if len(results) == 1:
+            raise RetryAfter(0, charged=False)
+
+    handle = job.submit_sync()
+    while stops:
+        with app.worker(grace=0):
+            until(lambda: len(done) == stops[0])
+        del stops[0]
+    with app.worker():
+        handle.result_sync(30)
+    for event in events:
+        write(expected, event)
+    assert results == [expected] * 2
+    assert paid == [each for each in events if each[1] % 2]
+
+
+def test_changes_that_a_replay_would_lose_are_reported(app, adapter, caplog):
+    class Desk:
+        async def file(self, n: int):
+            self.last = n
+
+    @app.task
+    async def job(run) -> None:
+        lost, kept, unchanged = [], [], [1]
+
+        async def note(n: int):
+            lost.append(n)
+            kept.extend(unchanged)
+
+        await adapter.fan_out(note, range(2), {"kept": kept})
+        await adapter.fan_out(Desk().file, [1])
+
+    with app.worker():
+        job.call_sync()
+    assert [m.split()[0] for m in caplog.messages if "will be lost" in m] == ["'lost'", "'self'"]
+
+
+def test_current_call_explains_the_threads_of_a_tool(app, adapter):
+    errors = []
+
+    def spread(n: int):
+        with ThreadPoolExecutor() as pool:
+            errors.append(pool.submit(adapter.current_call).exception())
+
+    @app.task
+    async def job(run) -> None:
+        await adapter.fan_out(spread, [1])
+
+    with app.worker():
+        job.call_sync()
+    assert "asyncio.gather" in str(errors[0])
