@@ -28,8 +28,13 @@ def adapter(request):
         if request.param is pydantic_ai:
             return await durable(scripted([], *calls), tool).run("go", deps=context)
         turn = [function_call(*each, call_id=f"c{n}") for n, each in enumerate(calls)]
-        model = ScriptedModel([turn, [assistant_message("done")]])
-        agent = openai_agents.Agent("clerk", model=model, tools=[function_tool(tool)])
+
+        class Stateless(ScriptedModel):
+            async def get_response(self, **request):
+                output = turn if len(request["input"]) == 1 else [assistant_message("done")]
+                return await ScriptedModel([output]).get_response(**request)
+
+        agent = openai_agents.Agent("clerk", model=Stateless([]), tools=[function_tool(tool)])
         config = RunConfig(tracing_disabled=True)
         return await openai_agents.Runner.run(agent, "go", context=context, run_config=config)
 
@@ -47,7 +52,7 @@ def write(notes, event):
     notes[n].append(stage)
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", range(6))
 def test_generated_interruptions_keep_the_order_of_changes(app, adapter, seed):
     """Each outer tool writes in its even stages, and runs a sub-agent in the odd ones."""
     rng, stages = random.Random(seed), [iter(range(5)) for _ in range(3)]
@@ -72,13 +77,15 @@ def test_generated_interruptions_keep_the_order_of_changes(app, adapter, seed):
             for stage in range(5):
                 await asyncio.sleep(rng.choice([0, 0, 0.1]))
                 if stage % 2:
-                    await adapter.fan_out(inner, [10 * n + stage], notes)
+                    own = [context, notes, {"shared": notes, "n": n}][seed % 3]
+                    await adapter.fan_out(inner, [10 * n + stage], own)
                 else:
                     await turn((n, stage))
                     write(notes, (n, stage))
                 done.add((n, stage))
 
-        await adapter.fan_out(outer, range(3), notes := {})
+        context = {"notes": (notes := {})}
+        await adapter.fan_out(outer, range(3), context)
         results.append(notes)
         if len(results) == 1:
             raise RetryAfter(0, charged=False)

@@ -13,7 +13,7 @@ import json
 import types
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Generator, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from itertools import count, takewhile
 from typing import Any
@@ -59,6 +59,9 @@ class ContextLog:
         self._open: dict[int, list[Change]] = {}
         self._recorded: dict[int, list[Any]] = {}
         self._earlier: dict[int, Earlier] = {}
+        # The log of an enclosing call orders the changes to the objects that both contexts have.
+        self._host: ContextLog | None = None
+        self._hosted: dict[int, list[Change]] = {}
         self._running: set[int] = set()
         # The changes of unfinished calls that no record has yet, each with its call's key.
         self._drafts: list[tuple[str, Change]] = []
@@ -73,10 +76,6 @@ class ContextLog:
     @staticmethod
     def of(run: Run, context: object) -> ContextLog:
         logs = _logs_of(run)
-        for log, _ in _owners.get():
-            # A sub-agent may get a part of its caller's context.
-            if log._peers is logs and id(context) in log._ids:
-                return log
         return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run))
 
     def overlaps(self, other: ContextLog) -> bool:
@@ -89,6 +88,8 @@ class ContextLog:
         if not self._open:
             self._base, self._changes, self._epoch = Objects(self._seen, self._objects), [], 0
             self._latest = 0
+            outer = (log for log, call in reversed(_owners.get()) if id(call) in log._open)
+            self._host = next(filter(self.overlaps, outer), None)
         changes: list[Change] = []
         self._open[id(changes)] = changes
         drafts, nested = self._missing(earlier.drafts), self._missing(earlier.nested)
@@ -96,8 +97,11 @@ class ContextLog:
         self._recorded[id(changes)] = [] if self._callers() else recorded
         self._epoch += not self._callers()
         try:
-            yield changes
+            host = self._host and self._host.call([], earlier.of(f"{earlier.key}^"))
+            with host or nullcontext(changes) as self._hosted[id(changes)]:
+                yield changes
         finally:
+            self._hosted.pop(id(changes), None)
             self._compare(own=False)
             self._epoch += not self._callers()
             del self._open[id(changes)], self._recorded[id(changes)], self._earlier[id(changes)]
@@ -106,14 +110,23 @@ class ContextLog:
 
     def surroundings(self, changes: list[Change]) -> dict[str, Any]:
         """Returns what a call records for the unfinished calls, in case they restart."""
+        if id(changes) not in self._open:  # An effect outlives a cancelled caller.
+            return {}
         key = self._earlier[id(changes)].key
         outer = (self._earlier.get(id(each)) for each in self._callers())
         callers = [each.key for each in outer if each]
         drafts = [[k, list(each)] for k, each in self._drafts if k != key and each.is_data()]
-        return {name: each for name, each in (("callers", callers), ("drafts", drafts)) if each}
+        record: dict[str, Any] = {"callers": callers, "drafts": drafts} if changes else {}
+        if self._host:
+            hosted = self._hosted[id(changes)]
+            if (around := self._host.surroundings(hosted)) or hosted:
+                record["host"] = {"context": [list(c) for c in hosted if c.is_data()], **around}
+        return {name: each for name, each in record.items() if each}
 
     async def watch(self, work: Awaitable[Any], changes: list[Change]) -> Any:
         self._compare(own=False)
+        if self._host and id(changes) in self._hosted:
+            work = self._host.watch(work, self._hosted[id(changes)])
         outer = _owners.get()
         queues = [(each, each.qsize()) for each in self._snapshot.queues]
         _owners.set((*outer, (self, changes)))
@@ -128,6 +141,8 @@ class ContextLog:
                 logger.warning("a replay omits a tool's changes to a queue. Keep results in a list")
 
     def restore(self, outcome: dict[str, Any], meanwhile: list[Change]) -> None:
+        if self._host:
+            self._host.restore(outcome.get("host", {}), self._hosted[id(meanwhile)])
         saved = {tuple(change[0]) for _, change in outcome.get("drafts", ())}
         self._drafts = [each for each in self._drafts if tuple(each[1].order) not in saved]
         self._restore(outcome.get("context", []), meanwhile)
@@ -261,6 +276,8 @@ class ContextLog:
         self._ids: frozenset[int] = frozenset(map(id, self._objects.values()))
 
     def _compare(self, own: bool, foreign: frozenset[int] = frozenset(), call: int = 0) -> None:
+        if host := self._host if self._open else None:
+            host._compare(own=False)
         if self._snapshot.is_current():
             return
         before, objects = self._seen, self._objects
@@ -282,12 +299,16 @@ class ContextLog:
                 replaced.append(Change(self._now(), own, [*place], "replace", None, [[[], name]]))
         pending = self._pending(call)
         for change in (*found.values(), *replaced):
+            changed = self._target(change), self._objects.get(tuple(change.path))
+            in_place = changed[1] is objects.get(tuple(change.path))
+            if host and not host._ids.isdisjoint(map(id, changed if in_place else changed[:1])):
+                self._add(change._replace(own=False), [])
+                continue
             if call in self._earlier:
                 change = self._placed(change, call, pending)
                 # Showing a draft early must not discard a client.
                 if change.kind != "set" or "'opaque'" not in repr(_changes.at(before, change.path)):
                     self._drafts.append((self._earlier[call].key, change))
-            changed = self._target(change), self._objects.get(tuple(change.path))
             beside = [*self._open.values()] if foreign.isdisjoint(map(id, changed)) else []
             if beside and not own and self._is_shared(tuple(change.path), objects):
                 beside = []

@@ -23,6 +23,11 @@ class Earlier:
     drafts: list[Change] = field(default_factory=list)
     # The finished tools of its sub-agents restore these.
     nested: list[Change] = field(default_factory=list)
+    index: tuple[dict[str, Any], dict[str, Any]] | None = None
+
+    def of(self, key: str) -> "Earlier":
+        drafts, nested = self.index or ({}, {})
+        return Earlier(key, sorted(drafts.get(key, {}).values()), nested.get(key, []), self.index)
 
 
 def earlier_tries(run: Run, key: str) -> Earlier:
@@ -32,8 +37,7 @@ def earlier_tries(run: Run, key: str) -> Earlier:
         return Earlier(key)
     if "earlier_changes" not in vars(live):
         vars(live)["earlier_changes"] = _index(run)
-    drafts, nested = vars(live)["earlier_changes"]
-    return Earlier(key, sorted(drafts[key].values()), nested[key])
+    return Earlier(key, index=vars(live)["earlier_changes"]).of(key)
 
 
 def _index(run: Run) -> tuple[dict[str, Any], dict[str, Any]]:
@@ -45,8 +49,10 @@ def _index(run: Run) -> tuple[dict[str, Any], dict[str, Any]]:
             with suppress(AttributeError, LookupError, TypeError, ValueError):
                 record = joined(run, json.loads(entry.result))
                 record = record.get(DEPS_FIELD, record)
-                for key, change in record.get("drafts", ()):
-                    drafts[key][tuple(change[0])] = Change(*change)
-                for key in record.get("callers", ()):
-                    nested[key] += (Change(*each) for each in record["context"])
+                while record:
+                    for key, change in record.get("drafts", ()):
+                        drafts[key][tuple(change[0])] = Change(*change)
+                    for key in record.get("callers", ()):
+                        nested[key] += (Change(*each) for each in record["context"])
+                    record = record.get("host")
     return drafts, nested

@@ -146,7 +146,7 @@ async def record_with_context(
             if changes:
                 outcome["context"] = list(map(list, changes))
                 outcome["threads"] = log.threads.beside(key)
-                outcome |= log.surroundings(changes)
+            outcome |= log.surroundings(changes)
             if usage.added != Usage():
                 outcome["usage"] = USAGE.dump_python(usage.added, mode="json")
         return outcome

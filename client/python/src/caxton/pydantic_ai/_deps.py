@@ -43,10 +43,11 @@ class ToolDeps:
 
     def added_to(self, record: Any) -> Any:
         changes = [list(each) for each in self._changes if self._is_data(each)]
-        if not self._log or not changes:
+        around = self._log.surroundings(self._changes) if self._log else {}
+        if not self._log or not (changes or around):
             return record
         threads = self._log.threads.beside(self._key)
-        outcome = {"context": changes, "threads": threads, **self._log.surroundings(self._changes)}
+        outcome = {"context": changes, "threads": threads, **around}
         return {**record, DEPS_FIELD: outcome}
 
     def restore(self, record: Any) -> Any:
