@@ -15,7 +15,7 @@ from agents import RunConfig, function_tool
 from agents.testing import ScriptedModel, assistant_message, function_call
 from test_pydantic_ai import durable, scripted
 
-from caxton import RetryAfter, openai_agents, pydantic_ai
+from caxton import RetryAfter, RunFailed, openai_agents, pydantic_ai
 
 pytestmark = pytest.mark.long
 
@@ -101,6 +101,37 @@ def test_generated_interruptions_keep_the_order_of_changes(app, adapter, seed):
         write(expected, event)
     assert results == [expected] * 2
     assert paid == [each for each in events if each[1] % 2]
+
+
+@pytest.mark.parametrize("adapter", [pydantic_ai], indirect=True)
+def test_sub_agents_that_outlast_a_failed_sibling_keep_their_order(app, adapter):
+    began, failed = asyncio.Event(), asyncio.Event()
+
+    @app.task
+    async def job(run) -> str:
+        def inner(n: int):
+            write(notes, (n, 0))
+
+        async def outer(n: int):
+            if n == 0:
+                began.set()
+                await failed.wait()
+            await adapter.fan_out(inner, [n], notes)
+            await began.wait()
+            if not failed.is_set():
+                raise ValueError("outage")
+
+        try:
+            await adapter.fan_out(outer, range(2), notes := {})
+        finally:
+            failed.set()
+        return notes["text"]
+
+    with app.worker():
+        with pytest.raises(RunFailed, match="outage"):
+            (handle := job.submit_sync()).result_sync(30)
+        handle.resume_sync()
+        assert handle.result_sync(30) == "10;00;"
 
 
 def test_changes_that_a_replay_would_lose_are_reported(app, adapter, caplog):

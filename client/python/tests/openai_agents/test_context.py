@@ -48,7 +48,7 @@ def test_parallel_tools_change_the_context_once(start, interrupted):
         await current_run().sleep("replay", 0.05)
         return options["context"]
 
-    items = ["quick", "slow"] if interrupted else ["slow", "quick"]
+    items = ["slow", "quick"]
     assert start(shop).result_sync(20) == str(Cart(32, items, {7: Receipt(amount=1)}))
     assert paid == [1]
 

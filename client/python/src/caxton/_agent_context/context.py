@@ -9,6 +9,7 @@ try. Other running calls see all recorded changes, so that each change keeps its
 
 from __future__ import annotations
 
+import asyncio
 import json
 import types
 from collections import OrderedDict
@@ -63,6 +64,8 @@ class ContextLog:
         self._host: ContextLog | None = None
         self._hosted: dict[int, list[Change]] = {}
         self._running: set[int] = set()
+        # These calls continue although their callers were cancelled, as when a sibling fails.
+        self._abandoned: set[int] = set()
         # The changes of unfinished calls that no record has yet, each with its call's key.
         self._drafts: list[tuple[str, Change]] = []
         # The changes that the context shows early, and those that it hides.
@@ -85,7 +88,7 @@ class ContextLog:
     def call(self, recorded: list[Any], earlier: Earlier) -> Iterator[list[Change]]:
         """Collects a call's own changes, and those meanwhile whose origin cannot be seen."""
         self._compare(own=False)
-        if not self._open:
+        if self._abandoned.issuperset(self._open) and not self._callers():
             self._base, self._changes, self._epoch = Objects(self._seen, self._objects), [], 0
             self._latest = 0
             outer = (log for log, call in reversed(_owners.get()) if id(call) in log._open)
@@ -101,10 +104,19 @@ class ContextLog:
             with host or nullcontext(changes) as self._hosted[id(changes)]:
                 yield changes
         finally:
-            self._hosted.pop(id(changes), None)
             self._compare(own=False)
             self._epoch += not self._callers()
-            del self._open[id(changes)], self._recorded[id(changes)], self._earlier[id(changes)]
+            if id(changes) in self._running:
+                self._abandoned.add(id(changes))
+            else:
+                self._close(id(changes))
+
+    def _close(self, call: int) -> None:
+        if earlier := self._earlier.pop(call, None):
+            self._compare(own=False)
+            del self._open[call], self._recorded[call]
+            self._hosted.pop(call, None)
+            self._abandoned.discard(call)
             self._drafts = [each for each in self._drafts if each[0] != earlier.key]
             self._show()
 
@@ -135,6 +147,8 @@ class ContextLog:
             return await self._stepped(work.__await__(), id(changes))
         finally:
             self._running.discard(id(changes))
+            if id(changes) in self._abandoned:  # Its record is built first.
+                asyncio.get_running_loop().call_soon(self._close, id(changes))
             _owners.set(outer)
             # Restoring the items could make a consumer outside the handler act twice.
             if any(each.qsize() != size for each, size in queues):

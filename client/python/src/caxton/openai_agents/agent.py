@@ -22,7 +22,7 @@ class Agent(agents.Agent[TContext]):
     """Replaces `agents.Agent`, and behaves like it outside a Caxton task."""
 
     def __post_init__(self) -> None:
-        super().__post_init__()
+        super().__post_init__()  # type: ignore[no-untyped-call]
         # The tools of an agent that a handler has created may hold the handler's data.
         self._is_local = current_run() is not None
 
