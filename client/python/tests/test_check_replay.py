@@ -102,8 +102,8 @@ def program(names, blocking=False):
     return in_thread if blocking else in_task
 
 
-@pytest.mark.parametrize("blocking", [False, True])
-@pytest.mark.parametrize("end", ["", " wait"])
+@pytest.mark.parametrize("blocking", [False, pytest.param(True, marks=pytest.mark.long)])
+@pytest.mark.parametrize("end", ["", pytest.param(" wait", marks=pytest.mark.long)])
 def test_only_unsafe_changes_are_reported(record, blocking, end):
     path = record(program("load card bank" + end, blocking), waits=bool(end))
     for names in ("load card bank", "card load bank", "load marker card bank"):

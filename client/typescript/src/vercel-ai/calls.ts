@@ -11,22 +11,22 @@ import type { CallOptions } from "./options.js";
 import { load, store } from "./values.js";
 
 /** The key of the model call that each error has ended. */
-const modelErrors = new WeakMap<object, string>();
+export const modelErrors = new WeakMap<object, string>();
 
 /** Ends an effect's tries. Its fields are recorded. */
 class CallFailed extends FinalFailure {
   /** The symbols by which `isInstance` recognizes the AI SDK's errors. */
   readonly markers: string[];
   /** Precedes the message. From it, a resume learns which call of a sub-agent to retry. */
-readonly origin: string;
+  readonly origin: string;
 
   constructor(
     cause: unknown,
     readonly aborted: boolean,
   ) {
     const key = modelErrors.get(cause as object);
-const origin = key ? `'${key}' failed: ` : "";
-super(origin + messageOf(cause), { cause });
+    const origin = key ? `'${key}' failed: ` : "";
+    super(origin + messageOf(cause), { cause });
     this.origin = origin;
     this.name = text(cause, "name") || "Error";
     this.markers = Object.getOwnPropertySymbols(Object(cause))

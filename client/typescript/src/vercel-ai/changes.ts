@@ -5,6 +5,7 @@ import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
 import { isContainer } from "../json.js";
+import { modelErrors } from "./calls.js";
 import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
 import { type Patch, PatchError, Patches } from "./patches.js";
@@ -80,11 +81,18 @@ export class Changes {
     // Every snapshot has the map of roots and the list of contexts.
     if (this.#before.size <= 2) return tool();
     const writer = new Writer(run.live.scope(), this.#before, this.#read);
+    for (const [other, rival] of pass.open)
+      if (!own.startsWith(`${other}/`)) writer.hasRivals = rival.hasRivals = true;
     pass.open.set(own, writer);
     writer.watch();
     signal.addEventListener("abort", writer.stop);
     try {
       return await tool();
+    } catch (error) {
+      writer.stop();
+      // A resume must not start this tool again, because its changes would then be made twice.
+      if (writer.hasWritten && writer.hasRivals) modelErrors.delete(error as object);
+      throw error;
     } finally {
       writer.stop();
       pass.open.delete(own);

@@ -7,7 +7,8 @@ import { ToolLoopAgent } from "ai";
 import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer } from "../json.js";
-import { mentions } from "./mentions.js";
+import { mentions, ownWrites } from "./mentions.js";
+import { fieldsOf } from "./snapshots.js";
 
 const FUNCTIONS_MAX = 32;
 const BRIDGE = "caxton.closures";
@@ -26,6 +27,7 @@ export interface Captured {
 
 let session: Inspector.Session | undefined;
 let warned = false;
+const reported = new Set<string>();
 /** What exists outside the handlers belongs to no run. */
 const lasting = new WeakSet<object>();
 
@@ -64,6 +66,7 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
       const path = names.with(0, variable).join(".");
       for (const name of names) {
         const field = Object.getOwnPropertyDescriptor(Object(value), name);
+        if (withWrites && name !== names[0]) warnIfHidden(mention, value, name);
         // A method or getter stands for its whole object.
         if (field ? "get" in field : name in Object(value)) break;
         value = field?.value;
@@ -72,10 +75,36 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
       if (withWrites) for (const tool of toolsIn(value)) functions.add(tool);
       if (typeof value === "function") {
         if (functions.size < FUNCTIONS_MAX) functions.add(value);
+        // It may change the object that holds it through `this`.
+        if (withWrites && root !== value) found.set(path, { root, value: root, assigned: false });
       } else found.set(path, { root, value, assigned });
     }
   }
   return found;
+}
+
+/** Returns a field that a tool of a run changes through `this`, which V8 does not reveal. */
+export function hiddenWrite(execute?: { name: string }): string | undefined {
+  if (!execute || lasting.has(execute)) return undefined;
+  const isBound = execute.name.startsWith("bound ");
+  return ownWrites(
+    isBound ? attempt(() => internal(execute, "[[TargetFunction]]", "this")) : execute,
+  )[0];
+}
+
+/** This only warns, because a replay need not repeat what a client does to itself. */
+function warnIfHidden(mention: string, object: unknown, member: string): void {
+  if (object !== Object(object) || reported.has(mention)) return;
+  const [method] = [object, Object.getPrototypeOf(object)].flatMap(
+    (each): unknown => Object.getOwnPropertyDescriptor(Object(each), member)?.value ?? [],
+  );
+  const fields = mention.endsWith(`.${member}.push`) ? [member] : ownWrites(method);
+  const hidden = fields.find((field) => field.startsWith("#") || !fieldsOf(object));
+  if (!hidden) return;
+  reported.add(mention);
+  warn(
+    `a replay skips recorded tools, and loses what '${mention}' changes in '${hidden}'. Keep the run's data in a plain object`,
+  );
 }
 
 /** Skipping a tool also skips the tools of its sub-agents. */
@@ -99,8 +128,8 @@ function unavailable(): object[] {
   return [];
 }
 
-function scopesOf(target: unknown): V8Scope[] {
-  const bridge = { target, scopes: [] as V8Scope[] };
+function internal(target: unknown, property: string, expression: string): unknown {
+  const bridge = { target, found: undefined };
   const shared = `globalThis[Symbol.for("${BRIDGE}")]`;
   Reflect.set(globalThis, Symbol.for(BRIDGE), bridge);
   try {
@@ -116,14 +145,19 @@ function scopesOf(target: unknown): V8Scope[] {
       },
     );
     post("callFunctionOn", {
-      objectId: internalProperties?.find(({ name }) => name === "[[Scopes]]")?.value?.objectId,
-      functionDeclaration: `function () { ${shared}.scopes = Array.from(this); }`,
+      objectId: internalProperties?.find(({ name }) => name === property)?.value?.objectId,
+      functionDeclaration: `function () { ${shared}.found = ${expression}; }`,
     });
   } finally {
     Reflect.deleteProperty(globalThis, Symbol.for(BRIDGE));
     post("releaseObjectGroup", { objectGroup: BRIDGE });
   }
-  return bridge.scopes.filter(({ description }) => !/^(Global|Script)/.test(description));
+  return bridge.found;
+}
+
+function scopesOf(target: unknown): V8Scope[] {
+  const scopes = (internal(target, "[[Scopes]]", "Array.from(this)") ?? []) as V8Scope[];
+  return scopes.filter(({ description }) => !/^(Global|Script)/.test(description));
 }
 
 function localScopes(target: unknown): object[] {

@@ -18,18 +18,22 @@ export type Field = [key: unknown, value?: unknown, appended?: true];
 
 const dataInstances = new WeakMap<object, boolean>();
 
-/** Whether it is an instance of a class that, unlike a client, held only data when first seen. */
+/** Whether it is an instance of a class that, unlike a client, seems to exist for its data. */
 export function isDataInstance(value: unknown): value is object {
   if (Object.prototype.toString.call(value) !== "[object Object]" || isContainer(value))
     return false;
   const instance = value as object;
   if (!dataInstances.has(instance)) {
     dataInstances.set(instance, false);
-    const fields = Object.values(Object.getOwnPropertyDescriptors(instance));
-    const isPlain = fields.length > 0 && !(instance instanceof EventEmitter);
+    const fields = Object.entries(Object.getOwnPropertyDescriptors(instance));
+    const values = fields.map(([, { value }]): unknown => value);
+    const isClient = instance instanceof EventEmitter || "specificationVersion" in instance;
+    const collects =
+      !fields.some(([name]) => name.startsWith("_")) &&
+      values.some((each) => [Array, Map, Set].some((type) => each instanceof type) && isData(each));
     dataInstances.set(
       instance,
-      isPlain && fields.every((each) => "value" in each && isData(each.value)),
+      !isClient && fields.length > 0 && (collects || values.every(isData)),
     );
   }
   return dataInstances.get(instance)!;

@@ -7,7 +7,7 @@ import { approve } from "./approvals.js";
 import { enterTool } from "./callers.js";
 import { recordCall } from "./calls.js";
 import { Changes } from "./changes.js";
-import { captured } from "./closures.js";
+import { captured, hiddenWrite } from "./closures.js";
 import type { Conversation } from "./conversation.js";
 import { type CallOptions, checkCallOptions } from "./options.js";
 import { fieldsOf } from "./snapshots.js";
@@ -99,6 +99,13 @@ export class Tools {
     if (!tool?.execute && !tool?.needsApproval) return tool;
     const { conversation } = this;
     const { needsApproval: needs } = tool;
+    const field = hiddenWrite(tool.execute);
+    if (field)
+      throw conversation.run.live.fail(
+        new FinalFailure(
+          `tool '${toolName}' changes 'this.${field}', which a replay cannot repeat. Return the data from the tool, or use a variable, as in 'const { notes } = this' before the tool`,
+        ),
+      );
     const options = {
       ...conversation.options.toolOptions,
       ...checkCallOptions(tool.metadata?.caxton),

@@ -33,6 +33,8 @@ export function switchTo(next?: Writer): void {
 
 export class Writer {
   hasWritten = false;
+  /** A parallel tool may record its changes too. */
+  hasRivals = false;
   #millis = 0;
 
   constructor(

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as ai from "ai";
 import { App } from "caxton-sdk";
 import { durable } from "caxton-sdk/vercel-ai";
-import { action, loop, scripted } from "../scripted-ai.js";
+import { action, httpError, loop, scripted } from "../scripted-ai.js";
 import { cases, gate, replay } from "../serving.js";
 import { until } from "../until.js";
 import { generate, io, never, wrap } from "./fixtures.js";
@@ -17,9 +17,8 @@ const use = (tool: ai.Tool, calls = 1, more = {}) =>
 
 class Cart {
   items: number[] = [];
-  add(n: number) {
-    this.items.push(n);
-  }
+  model = scripted();
+  add = (n: number) => this.items.push(n);
 }
 
 cases(0, {
@@ -158,6 +157,34 @@ cases(0, {
       if (early) await assert.rejects(handle.result(), /interrupted after changing/);
       else assert.deepEqual(await handle.result(), [0, 1]);
     }
+  },
+
+  async "long: a tool that changes its own object is rejected"({ call }) {
+    for (const bind of [false, true]) {
+      const result = call(() => {
+        const { add } = new Cart();
+        return use(action(never, { execute: bind ? add.bind(null) : add }));
+      });
+      await assert.rejects(result, /changes 'this.items'/);
+    }
+  },
+
+  async "long: a resume does not repeat a change that a parallel tool has recorded"({ submit }) {
+    let broken = true;
+    const outage = () => broken && Promise.reject(httpError(401));
+    const handle = await submit(async () => {
+      const started: number[] = [];
+      const tool = action(async ({ n }) => {
+        started.push(n);
+        await generate({ ...loop, model: scripted([], () => n && outage()) });
+      });
+      await use(tool, 2, { model: scripted(["t", "t"], ({ prompt }) => prompt[1] && outage()) });
+      return started;
+    }, 1);
+    await assert.rejects(handle.result(), /scripted/);
+    broken = false;
+    await handle.resume();
+    assert.deepEqual(await handle.result(), [0, 1]);
   },
 
   async "long: a replay repeats what a tool changed before its timeout"({ call }) {

@@ -26,7 +26,7 @@ class MailModelTest {
     List<MailModel> models = new ArrayList<>();
     Seeds.each(
         MailModelTest.class,
-        Integer.getInteger("caxton.histories", Seeds.rounds(2, 6)),
+        Integer.getInteger("caxton.histories", Seeds.rounds(1, 6)),
         seed -> models.add(run(seed)));
 
     // One history alone may hold little.

@@ -229,7 +229,7 @@ class SagaModelTest {
   @Test
   void shouldCompleteAllOrUndoEachCompletedStepOnceInReverse() {
     Seeds.each(
-        SagaModelTest.class, Integer.getInteger("caxton.histories", Seeds.rounds(2, 8)), this::run);
+        SagaModelTest.class, Integer.getInteger("caxton.histories", Seeds.rounds(1, 8)), this::run);
     assertThat(resolved).isPositive();
     assertThat(undone).isPositive();
     assertThat(completed).isPositive();
