@@ -6,10 +6,11 @@ import type { Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
 import { isContainer } from "../json.js";
 import { modelErrors } from "./calls.js";
-import { captured } from "./closures.js";
+import { captured, isLasting } from "./closures.js";
 import type { Conversation } from "./conversation.js";
 import { type Patch, PatchError, Patches } from "./patches.js";
 import { locate, type Snapshot, snapshot } from "./snapshots.js";
+import { checkWatched } from "./unwatched.js";
 import { load, store } from "./values.js";
 import { switchTo, Writer } from "./writers.js";
 
@@ -55,15 +56,23 @@ export class Changes {
     this.#roots = new Map([["the context", [...conversation.contexts]]]);
     // Changes to the fields that the tool does not name are those of callbacks or other branches.
     const watched = new Map<unknown, Set<unknown> | undefined>();
-    for (const each of snapshot(this.#roots, this.#owns).keys()) watched.set(each, undefined);
+
     for (const [path, { root }] of captured(execute, true)) {
       const [variable, field] = path.split(".");
       this.#roots.set(variable!, root);
       if (!field || !isRecord(root)) watched.set(root, undefined);
       else watched.set(root, (watched.has(root) ? watched.get(root) : new Set())?.add(field));
     }
+    // The tool may also reach a variable's object through another one.
+    for (const [holder, { fields }] of snapshot(this.#roots, this.#owns))
+      if (holder !== this.#roots)
+        for (const field of fields) field.forEach((each) => watched.delete(each));
     this.#read = () => snapshot(this.#roots, this.#owns, watched);
     this.#before = this.#read();
+    for (const { fields, only } of this.#before.values())
+      for (const [key, value] of fields)
+        if (typeof value === "object" && (only?.has(key) ?? true) && !isLasting(value))
+          checkWatched(value);
   }
 
   readonly #owns = (value: object): boolean => {

@@ -8,7 +8,7 @@ import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer } from "../json.js";
 import { mentions, ownWrites } from "./mentions.js";
-import { fieldsOf } from "./snapshots.js";
+import { warnUnwatched } from "./unwatched.js";
 
 const FUNCTIONS_MAX = 32;
 const BRIDGE = "caxton.closures";
@@ -27,7 +27,7 @@ export interface Captured {
 
 let session: Inspector.Session | undefined;
 let warned = false;
-const reported = new Set<string>();
+
 /** What exists outside the handlers belongs to no run. */
 const lasting = new WeakSet<object>();
 
@@ -44,15 +44,18 @@ export function noteSurroundings(handler?: object): void {
 export function captured(reader: unknown, withWrites = false): Map<string, Captured> {
   const found = new Map<string, Captured>();
   const functions = new Set([reader]);
+  const methods = new Set<unknown>();
   const roots = new Map<string, unknown>();
   for (const each of functions) {
     if (typeof each !== "function" || lasting.has(each)) continue;
     // Node.js may be built or started without the inspector.
     const scopes = attempt(() => localScopes(each)) ?? unavailable();
-    const source = scopes.length ? Function.prototype.toString.call(each) : "";
+    const source = Function.prototype.toString.call(each);
+    if (withWrites && each.name.startsWith("bound ")) warnUnwatched(`the object of '${each.name}'`);
     for (const [mention, assigns, reads] of mentions(source)) {
       if (!reads && !withWrites) continue;
       const names = mention.split(".");
+      if (withWrites && names[0] === "this" && !methods.has(each)) warnUnwatched(`'${mention}'`);
       let value: unknown = scopes.find((scope) => Object.hasOwn(scope, names[0]!));
       if (!value) continue;
       const root: unknown = Reflect.get(value, names[0]!);
@@ -66,7 +69,7 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
       const path = names.with(0, variable).join(".");
       for (const name of names) {
         const field = Object.getOwnPropertyDescriptor(Object(value), name);
-        if (withWrites && name !== names[0]) warnIfHidden(mention, value, name);
+
         // A method or getter stands for its whole object.
         if (field ? "get" in field : name in Object(value)) break;
         value = field?.value;
@@ -75,6 +78,7 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
       if (withWrites) for (const tool of toolsIn(value)) functions.add(tool);
       if (typeof value === "function") {
         if (functions.size < FUNCTIONS_MAX) functions.add(value);
+        if (root !== value) methods.add(value);
         // It may change the object that holds it through `this`.
         if (withWrites && root !== value) found.set(path, { root, value: root, assigned: false });
       } else found.set(path, { root, value, assigned });
@@ -92,20 +96,7 @@ export function hiddenWrite(execute?: { name: string }): string | undefined {
   )[0];
 }
 
-/** This only warns, because a replay need not repeat what a client does to itself. */
-function warnIfHidden(mention: string, object: unknown, member: string): void {
-  if (object !== Object(object) || reported.has(mention)) return;
-  const [method] = [object, Object.getPrototypeOf(object)].flatMap(
-    (each): unknown => Object.getOwnPropertyDescriptor(Object(each), member)?.value ?? [],
-  );
-  const fields = mention.endsWith(`.${member}.push`) ? [member] : ownWrites(method);
-  const hidden = fields.find((field) => field.startsWith("#") || !fieldsOf(object));
-  if (!hidden) return;
-  reported.add(mention);
-  warn(
-    `a replay skips recorded tools, and loses what '${mention}' changes in '${hidden}'. Keep the run's data in a plain object`,
-  );
-}
+export const isLasting = (value: unknown): boolean => lasting.has(value as object);
 
 /** Skipping a tool also skips the tools of its sub-agents. */
 function toolsIn(value: unknown): unknown[] {

@@ -8,10 +8,10 @@ const INNER = /(\([^()]*\)|[\w$]+)\s*=>/g;
 const LOCALS = /\b(const|let|var)\b\s*(\{[^}]*\}|\[[^\]]*\]|[\w$]+)/g;
 const MENTION =
   /(\+\+|--)?(?<![\w$]|[^.]\.)([a-z_$][\w$]*(?:\.[\w$]+)*)(\+\+|--|\s*[-+|&?]*=(?![=>]))?/gi;
-const OWN_WRITE = /\bthis\.(#?[\w$]+)[\w$.]*(\.push\(|\+\+|--|\s*[-+]?=(?![=>]))/g;
+const OWN_WRITE = /\bthis\.(#?[\w$]+)[\w$.]*\.push\(/g;
 const APPEND = /\.(push|add|set)$/;
 
-/** Returns the fields of `this` that a function assigns or appends to. */
+/** Returns the fields of `this` that a function appends to. */
 export function ownWrites(method: unknown): string[] {
   const source = typeof method === "function" ? Function.prototype.toString.call(method) : "";
   return [...source.replace(TEXT, " ").matchAll(OWN_WRITE)].map(([, field]) => field!);

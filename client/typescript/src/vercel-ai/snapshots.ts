@@ -73,13 +73,17 @@ export function snapshot(
     if (fields) found.set(value, { path: [...parent, ...key], fields, only: watched?.get(value) });
   };
   visit(root, []);
-  for (const { path, fields, only } of found.values())
-    for (const [index, [key, value]] of [...fields].entries()) {
+  for (const { path, fields, only } of found.values()) {
+    let index = -1;
+    for (const [key, value] of fields) {
+      index++;
+      if (typeof value !== "object" && typeof key !== "object") continue;
       if (only && !only.has(key)) continue;
       // A key that is an object is identified by its position.
       visit(value, path, key === Object(key) ? [index, 1] : key);
       visit(key, path, [index, 0]);
     }
+  }
   return found;
 }
 

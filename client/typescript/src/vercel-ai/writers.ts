@@ -3,8 +3,8 @@ import { createHook, executionAsyncResource } from "node:async_hooks";
 import { current, type Scope } from "../engine/scope.js";
 import { differences, type Snapshot } from "./snapshots.js";
 
-/** A tool whose data takes longer than this to compare counts as having changed it. */
-const COMPARISON_MILLIS_MAX = 500;
+/** A tool whose data needs more comparisons than this counts as having changed it. */
+const COMPARISONS_MAX = 1_000_000;
 
 const watched = new Map<Scope, Writer>();
 const scopes = new WeakMap<object, Scope | undefined>();
@@ -35,7 +35,7 @@ export class Writer {
   hasWritten = false;
   /** A parallel tool may record its changes too. */
   hasRivals = false;
-  #millis = 0;
+  #comparisons = 0;
 
   constructor(
     private readonly scope: Scope,
@@ -44,10 +44,9 @@ export class Writer {
   ) {}
 
   read(): Snapshot {
-    const start = performance.now();
     const data = this.snapshot();
-    this.#millis += performance.now() - start;
-    this.hasWritten ||= this.#millis > COMPARISON_MILLIS_MAX;
+    for (const { fields } of data.values()) this.#comparisons += fields.size;
+    this.hasWritten ||= this.#comparisons > COMPARISONS_MAX;
     return data;
   }
 

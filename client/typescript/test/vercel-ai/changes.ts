@@ -187,6 +187,17 @@ cases(0, {
     assert.deepEqual(await handle.result(), [0, 1]);
   },
 
+  async "long: a tool may reach one object by two names"({ call }) {
+    const result = await call(async (run) => {
+      const user = { id: 7, notes: [] as number[] };
+      const session = { user };
+      await use(action(() => session.user.notes.push(user.id)));
+      replay(run);
+      return user.notes;
+    });
+    assert.deepEqual(result, [7]);
+  },
+
   async "long: a replay repeats what a tool changed before its timeout"({ call }) {
     const result = await call(async (run) => {
       const tried: number[] = [];

@@ -18,7 +18,7 @@ async def ask_until_valid(
     run: Run, key: str, text: str, read: Callable[[Answer], Any], options: dict[str, Any]
 ) -> Any:
     """`read` raises ValueError for an invalid answer."""
-    problem = preface.get()
+    problem, given = preface.get(), options.get("default")
     choices = [choice.lower() for choice in options.get("choices", ())]
     if choices and (default := options.get("default")) and default.lower() not in choices:
         # One default serves all interrupts of a graph, and matters only if a deadline passes.
@@ -31,7 +31,8 @@ async def ask_until_valid(
         except ValueError as error:
             if answer.expired:
                 raise FinalFailure(
-                    f"nobody answered in time, and the default does not fit the interrupt: {error}"
+                    "nobody answered in time, and the default does not fit the interrupt: "
+                    + (f"{given!r} is not a choice" if given and not answer else str(error))
                 ) from None
             problem = f"The last answer was invalid: {str(error)[:500]}\n\n"
 

@@ -92,9 +92,9 @@ def both_grew(name: str, channel: Any, sides: Sides, updates: list[list[Any]]) -
     if not isinstance(channel, LastValue | AnyValue) or name in _LIBRARY_COUNTERS:
         return False
     if {type(own), type(later)} <= {int, float}:
-        if type(base) in (int, float) and base:
+        if type(base) in (int, float):
             return bool(base < min(own, later))
-        # Any result exceeds zero, but only a counter begins with one.
+        # Without an earlier value, only its first step shows that it is a counter.
         return later > 0 and next((each for step in updates for each in step if each), 0) == 1
     return isinstance(base, list | str) and all(
         type(each) is type(base) and 0 < len(base) < len(each) and same(each[: len(base)], base)
