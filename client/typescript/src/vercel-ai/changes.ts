@@ -69,10 +69,10 @@ export class Changes {
         for (const field of fields) field.forEach((each) => watched.delete(each));
     this.#read = () => snapshot(this.#roots, this.#owns, watched);
     this.#before = this.#read();
-    for (const { fields, only } of this.#before.values())
+    for (const { path, fields, only } of this.#before.values())
       for (const [key, value] of fields)
-        if (typeof value === "object" && (only?.has(key) ?? true) && !isLasting(value))
-          checkWatched(value);
+        if (value && typeof value === "object" && (only?.has(key) ?? true) && !isLasting(value))
+          checkWatched(value, String(path[0] ?? key));
   }
 
   readonly #owns = (value: object): boolean => {

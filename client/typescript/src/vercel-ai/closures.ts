@@ -8,9 +8,10 @@ import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer } from "../json.js";
 import { mentions, ownWrites } from "./mentions.js";
+import { snapshot } from "./snapshots.js";
 import { warnUnwatched } from "./unwatched.js";
 
-const FUNCTIONS_MAX = 32;
+const FUNCTIONS_MAX = 256;
 const BRIDGE = "caxton.closures";
 
 interface V8Scope {
@@ -40,13 +41,24 @@ export function noteSurroundings(handler?: object): void {
         if (each === Object(each)) lasting.add(each as object);
 }
 
-/** Returns what the function and its local helpers read, and optionally write, by path. */
+/** Returns what the functions in `reader` and their local helpers read, and optionally write, by path. */
 export function captured(reader: unknown, withWrites = false): Map<string, Captured> {
   const found = new Map<string, Captured>();
-  const functions = new Set([reader]);
+  const functions = new Set([reader].flat());
   const methods = new Set<unknown>();
   const roots = new Map<string, unknown>();
+  const searched = new Set<object>();
+  const addHeldBy = (holder: unknown) => {
+    const admits = (each: object) => !lasting.has(each) && searched.size < searched.add(each).size;
+    for (const { fields } of snapshot(holder, admits).values())
+      for (const each of fields.values())
+        if (typeof each === "function" && functions.size < FUNCTIONS_MAX) {
+          functions.add(each);
+          methods.add(each);
+        }
+  };
   for (const each of functions) {
+    if (withWrites) addHeldBy(each);
     if (typeof each !== "function" || lasting.has(each)) continue;
     // Node.js may be built or started without the inspector.
     const scopes = attempt(() => localScopes(each)) ?? unavailable();
@@ -59,7 +71,7 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
       let value: unknown = scopes.find((scope) => Object.hasOwn(scope, names[0]!));
       if (!value) continue;
       const root: unknown = Reflect.get(value, names[0]!);
-      if (lasting.has(root as object)) continue;
+      if (lasting.has(root as object) || "~standard" in Object(root)) continue;
       // Two helpers may capture different objects under one name.
       let variable = names[0]!;
       if (root === Object(root)) {
@@ -76,6 +88,7 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
       }
       const assigned = assigns || Boolean(found.get(path)?.assigned);
       if (withWrites) for (const tool of toolsIn(value)) functions.add(tool);
+      if (withWrites) addHeldBy(value);
       if (typeof value === "function") {
         if (functions.size < FUNCTIONS_MAX) functions.add(value);
         if (root !== value) methods.add(value);

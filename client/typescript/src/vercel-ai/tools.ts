@@ -126,8 +126,9 @@ export class Tools {
           if (digest(asked) !== digest(input)) input = asked;
           await approve(conversation, name, toolName, asked, question.status.reason);
         }
-        const variables = conversation.variables.watch(name, toolName, tool.execute);
-        const changes = new Changes(conversation, name, tool.execute);
+        const code = [tool.execute, ...conversation.contexts];
+        const variables = conversation.variables.watch(name, toolName, code);
+        const changes = new Changes(conversation, name, code);
         return recordCall(
           conversation,
           "tool",

@@ -5,6 +5,7 @@ import { warn } from "../failures.js";
 import { Run } from "../run/run.js";
 import { fieldsOf, isDataInstance } from "./snapshots.js";
 
+const HARMLESS = [Run, ToolLoopAgent, Promise, RegExp, Error, AbortSignal];
 const reported = new Set<string>();
 
 export function warnUnwatched(what: string): void {
@@ -15,14 +16,12 @@ export function warnUnwatched(what: string): void {
   );
 }
 
-export function checkWatched(value: unknown): void {
-  if (Object.prototype.toString.call(value) !== "[object Object]") return;
-  const object = value as object;
-  if (object instanceof Run || object instanceof ToolLoopAgent) return;
+export function checkWatched(object: object, name: string): void {
+  if (HARMLESS.some((type) => object instanceof type)) return;
   if ("specificationVersion" in object || "~standard" in object) return;
   if (
     !fieldsOf(object) ||
     (isDataInstance(object) && String(object.constructor).includes("this.#"))
   )
-    warnUnwatched(`the internals of a ${object.constructor?.name}`);
+    warnUnwatched(`the internals of '${name}' (${object.constructor?.name || "an object"})`);
 }

@@ -198,6 +198,23 @@ cases(0, {
     assert.deepEqual(result, [7]);
   },
 
+  async "long: a tool may call the functions in a list or in its context"({ call }) {
+    const result = await call(async (run) => {
+      const [listed, passed]: [number[], number[]] = [[], []];
+      const hooks = [() => listed.push(1)];
+      const execute = (_: unknown, { context }: { context: { add(): void } }) => {
+        hooks.forEach((hook) => hook());
+        context.add();
+      };
+      await use(action(never, { execute }), 1, {
+        toolsContext: { t: { add: () => passed.push(2) } },
+      });
+      replay(run);
+      return [listed, passed];
+    });
+    assert.deepEqual(result, [[1], [2]]);
+  },
+
   async "long: a replay repeats what a tool changed before its timeout"({ call }) {
     const result = await call(async (run) => {
       const tried: number[] = [];
