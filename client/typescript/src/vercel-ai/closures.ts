@@ -50,16 +50,16 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
   const searched = new Set<object>();
   const addHeldBy = (holder: unknown) => {
     const admits = (each: object) => !lasting.has(each) && searched.size < searched.add(each).size;
-    for (const { fields } of snapshot(holder, admits).values())
+    for (const [object, { fields }] of snapshot(holder, admits))
       for (const each of fields.values())
         if (typeof each === "function" && functions.size < FUNCTIONS_MAX) {
           functions.add(each);
-          methods.add(each);
+          if (isMethodOf(object, each)) methods.add(each);
         }
   };
   for (const each of functions) {
     if (withWrites) addHeldBy(each);
-    if (typeof each !== "function" || lasting.has(each)) continue;
+    if (typeof each !== "function" || lasting.has(each) || isLimiter(each)) continue;
     // Node.js may be built or started without the inspector.
     const scopes = attempt(() => localScopes(each)) ?? unavailable();
     const source = Function.prototype.toString.call(each);
@@ -91,7 +91,7 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
       if (withWrites) addHeldBy(value);
       if (typeof value === "function") {
         if (functions.size < FUNCTIONS_MAX) functions.add(value);
-        if (root !== value) methods.add(value);
+        if (root !== value && isMethodOf(root, value)) methods.add(value);
         // It may change the object that holds it through `this`.
         if (withWrites && root !== value) found.set(path, { root, value: root, assigned: false });
       } else found.set(path, { root, value, assigned });
@@ -99,6 +99,13 @@ export function captured(reader: unknown, withWrites = false): Map<string, Captu
   }
   return found;
 }
+
+/** An arrow function in a plain object has the `this` of the code that made it. */
+const isMethodOf = (object: unknown, member: unknown) =>
+  !isContainer(object) || !/^(async\s*)?(\(|[\w$]+\s*=>)/.test(String(member));
+
+/** The queue of a `p-limit` function holds running work, which is not the run's data. */
+const isLimiter = (helper: object) => "pendingCount" in helper;
 
 /** Returns a field that a tool of a run changes through `this`, which V8 does not reveal. */
 export function hiddenWrite(execute?: { name: string }): string | undefined {
