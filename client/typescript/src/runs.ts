@@ -2,20 +2,10 @@ import type { Client } from "./client.js";
 import type { CaxtonError } from "./errors.js";
 import { checkOptions } from "./options.js";
 import { type Init, pb } from "./protocol/index.js";
+import { type RunFilter, type RunSummary, selection, summary } from "./run-search.js";
 import { refused } from "./transport/status.js";
 
-const CONDITIONS = ["id", "queue", "prefix", "labels", "version", "paused"];
 
-/** All given conditions must match. */
-export interface RunFilter {
-  id?: string;
-  queue?: string;
-  /** The beginning of the id. */
-  prefix?: string;
-  labels?: Readonly<Record<string, string>>;
-  version?: string;
-  paused?: true;
-}
 
 export interface ResumeOptions {
   /** The keys of failures to retry although later calls may depend on them. */
@@ -37,7 +27,7 @@ export interface RepairedEntry {
   reason: string;
 }
 
-/** Changes all runs that match a filter, in batches. Get one from `Client.runs`. */
+/** Finds or changes all runs that match a filter. Get one from `Client.runs`. */
 export class Runs {
   readonly #client: Client;
 
@@ -45,6 +35,13 @@ export class Runs {
   constructor(client: Client) {
     this.#client = client;
   }
+
+/** Lists the newest first by default, and reads further pages as the caller iterates. */
+async *find(filter: RunFilter = {}, options: { newestFirst?: boolean } = {}): AsyncGenerator<RunSummary> {
+checkOptions(options, ["newestFirst"]);
+const request = { filter: selection(filter, false), newestFirst: options.newestFirst ?? true };
+for await (const page of this.#client.transport.pages("ListTasks", request)) yield* page.tasks.map(summary);
+}
 
   /** Lets the calls in progress finish, and holds the runs until they are resumed. */
   async pause(filter: RunFilter): Promise<ChangedRuns> {
@@ -82,20 +79,7 @@ export class Runs {
   }
 }
 
-function selection(filter: RunFilter): Init<pb.TaskFilter> {
-  checkOptions(filter, CONDITIONS);
-  const { id, queue, prefix, version, paused } = filter;
-  const labels = Object.entries(filter.labels ?? {}).map(([key, value]) => ({ key, value }));
-  if (!Object.keys(filter).length)
-    throw new TypeError(`the filter must have one or more of ${CONDITIONS.join(", ")}`);
-  for (const [name, value] of Object.entries(filter)) {
-    if (!(name === "labels" ? labels.length : value))
-      throw new TypeError(
-        `${name} is ${JSON.stringify(value)}, which would select all runs; omit it instead`,
-      );
-  }
-  return { taskId: id, queue, idPrefix: prefix, labels, version, pausedOnly: paused };
-}
+
 
 function resumption(filter: RunFilter, options: ResumeOptions): Init<pb.ChangeTasksRequest> {
   checkOptions(options, ["retry"]);

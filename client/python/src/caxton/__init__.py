@@ -48,6 +48,7 @@ from caxton.run.pending import Pending, SyncPending
 from caxton.run.questions import Answer, Question
 from caxton.run.run import Run, current_run
 from caxton.run.sync import SyncRun
+from caxton.run_search import RunSummary
 from caxton.runs import ChangedRuns, RepairedEntry, Runs
 from caxton.schedules import Schedule
 from caxton.stateful.agent import StatefulAgent
@@ -100,6 +101,7 @@ __all__ = [
     "Run",
     "RunCancelled",
     "RunFailed",
+    "RunSummary",
     "Runs",
     "Schedule",
     "SignalTimeout",

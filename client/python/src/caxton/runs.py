@@ -1,31 +1,22 @@
-"""Pauses, resumes and moves runs."""
+"""Finds, pauses, resumes and moves runs."""
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import TYPE_CHECKING, Any
 
 from caxton._protocol import Message, pb
-from caxton._runtime import blocking
+from caxton._runtime import blocking, blocking_iter
 from caxton._transport.status import refused
 from caxton.errors import CaxtonError
+from caxton.run_search import RunFilter as RunFilter
+from caxton.run_search import RunSummary, selection, summary
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
 
     from caxton.client import Client
-
-
-class RunFilter(TypedDict, total=False):
-    """All given conditions must match."""
-
-    id: str
-    queue: str
-    prefix: str
-    labels: Mapping[str, str]
-    version: str
-    paused: bool
 
 
 @dataclass(frozen=True)
@@ -48,10 +39,19 @@ class RepairedEntry:
 
 
 class Runs:
-    """Changes all runs that match a filter, in batches. Get one from `Client.runs`."""
+    """Finds or changes all runs that match a filter. Get one from `Client.runs`."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
+
+    async def find(
+        self, *, newest_first: bool = True, **filter: Unpack[RunFilter]
+    ) -> AsyncGenerator[RunSummary, None]:
+        """Reads further pages as the caller iterates."""
+        request = pb.ListTasksRequest(filter=selection(filter, False), newest_first=newest_first)
+        async for page in self._pages(request, "ListTasks"):
+            for task in page.tasks:
+                yield summary(task)
 
     async def pause(self, **filter: Unpack[RunFilter]) -> ChangedRuns:
         """Lets the calls in progress finish, and holds the runs until they are resumed."""
@@ -86,6 +86,7 @@ class Runs:
         """Pins unfinished and dead runs to another version of their workers."""
         return await self._change(_request(filter, pb.TASK_CHANGE_MOVE, version=to))
 
+    find_sync = blocking_iter(find)
     pause_sync = blocking(pause)
     resume_sync = blocking(resume)
     preview_resume_sync = blocking(preview_resume)
@@ -96,24 +97,10 @@ class Runs:
         rejected = {each.task_id: refused(each.refusal) for page in pages for each in page.refused}
         return ChangedRuns(sum(page.changed for page in pages), rejected)
 
-    def _pages(self, request: Message) -> AsyncIterator[Message]:
-        return self._client._transport.pages("ChangeTasks", request)
+    def _pages(self, request: Message, call: str = "ChangeTasks") -> AsyncIterator[Message]:
+        return self._client._transport.pages(call, request)
 
 
 def _request(filter: RunFilter, change: int, retry: Sequence[str] = (), **fields: Any) -> Message:
-    known = ", ".join(RunFilter.__annotations__)
-    if not filter or filter.keys() - RunFilter.__annotations__.keys():
-        raise TypeError(f"the filter is {filter}, but must have one or more of {known}")
-    for name, value in filter.items():
-        if not value:
-            raise ValueError(f"{name} is {value!r}, which would select all runs; omit it instead")
-    selection = pb.TaskFilter(
-        task_id=filter.get("id"),
-        queue=filter.get("queue"),
-        id_prefix=filter.get("prefix"),
-        labels=[pb.Label(key=key, value=value) for key, value in filter.get("labels", {}).items()],
-        version=filter.get("version"),
-        paused_only=filter.get("paused"),
-    )
     keys = [retry] if isinstance(retry, str) else retry
-    return pb.ChangeTasksRequest(filter=selection, change=change, retry_keys=keys, **fields)
+    return pb.ChangeTasksRequest(filter=selection(filter), change=change, retry_keys=keys, **fields)

@@ -290,6 +290,13 @@ class PacksTest {
                 .map(Keyed::item)
                 .map(Task::getId)
                 .toList());
+        assertThat(
+                TaskReads.scan(replica.machine.freeze(), "", filter)
+                    .list(Keyed.START, true)
+                    .map(row -> row.item().getId())
+                    .toList()
+                    .reversed())
+            .isEqualTo(all.getLast());
         all.add(TaskReads.count(replica.machine.freeze(), "", filter));
       }
     }

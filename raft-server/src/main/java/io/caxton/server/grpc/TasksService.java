@@ -188,7 +188,7 @@ final class TasksService extends TasksGrpc.TasksImplBase {
   private static Stream<Keyed<Task>> listTasks(
       State state, ListTasksRequest request, ByteString after) {
     return TaskReads.scan(state, request.getFleet(), request.getFilter())
-        .list(after)
+        .list(after, request.getNewestFirst())
         .map(row -> row.map(Feed::strip));
   }
 

@@ -21,6 +21,20 @@ public final class PageChecks {
   public static final int AWAIT_MILLIS_MAX = 60_000;
   private static final long AGE_MILLIS_MAX = 31_536_000_000L;
 
+  private static final int WAIT_BYTES_MAX = 1_024;
+  private static final List<String> WAITS =
+      List.of(
+          "all",
+          "any",
+          "budget",
+          "child",
+          "group",
+          "operator",
+          "question",
+          "retry",
+          "signal",
+          "sleep");
+
   private PageChecks() {}
 
   public static void reading(Checks checks, String fleet, ReadOptions read) {
@@ -50,6 +64,27 @@ public final class PageChecks {
     prefix(checks, path, "task_id", filter.getTaskId());
     CommonChecks.workerVersion(checks, path, filter.getVersion());
     checks.range(path, "age_min_millis", filter.getAgeMinMillis(), 0, AGE_MILLIS_MAX);
+    position(checks, path, "since_wall_millis", filter.getSinceWallMillis());
+    position(checks, path, "ended_since_wall_millis", filter.getEndedSinceWallMillis());
+    if (filter.getUntilWallMillis() != 0) {
+      checks.range(
+          path,
+          "until_wall_millis",
+          filter.getUntilWallMillis(),
+          filter.getSinceWallMillis(),
+          Long.MAX_VALUE);
+    }
+    prefix(checks, path, "parent_task_id", filter.getParentTaskId());
+    prefix(checks, path, "root_task_id", filter.getRootTaskId());
+    CommonChecks.labels(checks, path, "root_labels", filter.getRootLabelsList());
+    checks.textMax(path, "waits_for", filter.getWaitsFor(), WAIT_BYTES_MAX);
+    if (!filter.getWaitsFor().isEmpty() && !WAITS.contains(filter.getWaitsFor().split(" ", 2)[0])) {
+      checks.fail(
+          path,
+          "waits_for",
+          Checks.shown(filter.getWaitsFor()),
+          "it must begin with one of " + WAITS);
+    }
   }
 
   public static void page(Checks checks, Page page) {

@@ -22,6 +22,8 @@ public final class TaskGlance {
   private long submittedPosition;
   private int submittedIndex;
   private long finishedTick;
+  private long finishedWallMillis;
+  private boolean hasTerms;
   private boolean plain;
   private boolean followed;
   private boolean redriven;
@@ -41,6 +43,8 @@ public final class TaskGlance {
     submittedPosition = 0;
     submittedIndex = 0;
     finishedTick = 0;
+    finishedWallMillis = 0;
+    hasTerms = false;
     plain = true;
     followed = false;
     redriven = false;
@@ -69,6 +73,15 @@ public final class TaskGlance {
       case Task.SUBMITTED_POSITION_FIELD_NUMBER -> submittedPosition = varint();
       case Task.SUBMITTED_INDEX_FIELD_NUMBER -> submittedIndex = (int) varint();
       case Task.FINISHED_TICK_FIELD_NUMBER -> finishedTick = varint();
+      case Task.FINISHED_WALL_MILLIS_FIELD_NUMBER -> finishedWallMillis = varint();
+      case Task.LABELS_FIELD_NUMBER,
+          Task.LINEAGE_FIELD_NUMBER,
+          Task.PARENT_RUN_ID_FIELD_NUMBER,
+          Task.GROUP_ID_FIELD_NUMBER,
+          Task.WAITS_FOR_FIELD_NUMBER -> {
+        hasTerms = true;
+        skip(tag);
+      }
       case Task.REDRIVEN_TO_FIELD_NUMBER -> {
         redriven = true;
         skip(tag);
@@ -164,6 +177,15 @@ public final class TaskGlance {
 
   public long finishedTick() {
     return finishedTick;
+  }
+
+  long finishedWallMillis() {
+    return finishedWallMillis;
+  }
+
+  /** False if {@link TaskTerms} has none for it. */
+  boolean hasTerms() {
+    return hasTerms;
   }
 
   public int stateNumber() {

@@ -3,6 +3,7 @@ package io.caxton.state.order;
 import io.caxton.state.pack.PackGroup;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.RowOrder;
+import io.caxton.v1.Task;
 
 /** How packed tasks are ordered in their files: as they are claimed, or forgotten. */
 public final class TaskOrder implements RowOrder {
@@ -10,9 +11,11 @@ public final class TaskOrder implements RowOrder {
   public static final int ENDED = TaskKeys.PRIORITIES;
 
   private final TaskGlance glance = new TaskGlance();
+  private RowBytes row;
 
   @Override
   public void look(RowBytes row) {
+    this.row = row;
     glance.at(row.array(), row.from(), row.length());
   }
 
@@ -65,5 +68,17 @@ public final class TaskOrder implements RowOrder {
   @Override
   public int stateNumber() {
     return glance.stateNumber();
+  }
+
+  @Override
+  public long finishedWallMillis() {
+    return glance.isFinished() && glance.finishedWallMillis() == 0
+        ? Long.MAX_VALUE
+        : glance.finishedWallMillis();
+  }
+
+  @Override
+  public long[] terms() {
+    return glance.hasTerms() ? TaskTerms.of(row.parse(Task.parser())) : new long[0];
   }
 }

@@ -3,12 +3,17 @@ package io.caxton.state.pack;
 import io.caxton.v1.PackedGroup;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** The rows of one group while a section is written. They come nearly by their order. */
 final class GroupRows {
   private long[] orders = new long[16];
   private long[] ticks = new long[16];
   private int[] rows = new int[16];
+
+  /** Absent in the older format, whose groups have no size limit. */
+  private final Optional<SearchWriter> search;
+
   private int size;
   private boolean sorted = true;
   private boolean bySubmission = true;
@@ -18,7 +23,12 @@ final class GroupRows {
   private long submittedPositionMax;
   private long submittedWallMillisMin = Long.MAX_VALUE;
 
+  GroupRows(boolean legacy) {
+    search = legacy ? Optional.empty() : Optional.of(new SearchWriter());
+  }
+
   void add(RowOrder at, int row) {
+    search.ifPresent(index -> index.add(at, row));
     long order = at.order();
     if (size == rows.length) {
       orders = Arrays.copyOf(orders, size * 2);
@@ -57,6 +67,9 @@ final class GroupRows {
       out.writeInt(rows[number]);
     }
     out.align();
+    if (search.isPresent()) {
+      search.get().writeTo(out, group);
+    }
   }
 
   private int[] byOrder() {

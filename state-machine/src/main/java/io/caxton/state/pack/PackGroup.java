@@ -58,9 +58,8 @@ public final class PackGroup {
     return group.getStates() == 0 || (group.getStates() & 1 << number) != 0;
   }
 
-  /** Whether its order is that of their submission, too. */
-  public boolean isBySubmission() {
-    return group.getBySubmission();
+  public GroupSearch search() {
+    return new GroupSearch(file, group, this);
   }
 
   public long order(int index) {

@@ -28,4 +28,10 @@ public interface RowOrder {
 
   /** Below 32. */
   int stateNumber();
+
+  /** 0 if it has not ended, and Long.MAX_VALUE if the time is unknown. */
+  long finishedWallMillis();
+
+  /** The hashes by which a search finds the row. */
+  long[] terms();
 }

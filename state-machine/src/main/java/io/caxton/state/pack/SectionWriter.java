@@ -108,7 +108,7 @@ public final class SectionWriter {
     order.look(row);
     groups
         .computeIfAbsent(order.queue(), queue -> new TreeMap<>())
-        .computeIfAbsent(order.kind(part.legacy()), kind -> new GroupRows())
+        .computeIfAbsent(order.kind(part.legacy()), kind -> new GroupRows(part.legacy()))
         .add(order, rows);
     groupedRows++;
     if (!part.legacy()

@@ -3,7 +3,10 @@ package io.caxton.state.pack;
 import io.caxton.v1.PackedSection;
 import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,8 +47,29 @@ public record SegmentView(
     return IntStream.range(0, section.rows()).filter(row -> !gone.has(row)).mapToObj(section::at);
   }
 
-  public void forEach(Predicate<PackGroup> groups, Visitor rows) {
-    forEach(groups, rows, group -> false);
+  /**
+   * Visits the live {@link GroupSearch#candidates} in or against the order of submission, until
+   * there are enough.
+   */
+  public void search(
+      PackGroup group,
+      List<long[]> terms,
+      boolean descending,
+      Visitor rows,
+      BooleanSupplier enough) {
+    GroupSearch search = group.search();
+    BitSet ranks = search.candidates(terms);
+    for (int rank = descending ? ranks.length() - 1 : ranks.nextSetBit(0);
+        rank >= 0;
+        rank = descending ? ranks.previousSetBit(rank - 1) : ranks.nextSetBit(rank + 1)) {
+      int row = search.row(rank);
+      if (!gone.has(row)) {
+        rows.row(row, section.at(row));
+        if (search.isOrdered() && enough.getAsBoolean()) {
+          return;
+        }
+      }
+    }
   }
 
   /** Visits the rows of matching groups, and leaves a group as soon as {@code enough} says so. */

@@ -69,10 +69,13 @@ public final class CompensationStore {
 
   private void submit(Fleet fleet, String id, Compensation compensation, Task ended) {
     QueueState queue = queue(fleet, compensation, ended.getQueue());
+    Task.Builder row = TaskMaker.of(replica.progress(), queue.name(), compensation, ended.getId());
+    if (replica.progress().hasSafeguards()) {
+      row.setLineage(Lineages.in(fleet).below(ended));
+    }
     insert(
         queue,
-        TaskMaker.of(replica.progress(), queue.name(), compensation, ended.getId())
-            .setId(id)
+        row.setId(id)
             .setFairnessKey(ended.getFairnessKey())
             .setOriginWallMillis(replica.progress().origin(TaskMaker.origin(ended)))
             .setTraceparent(ended.getTraceparent())

@@ -1,39 +1,59 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.pack.PackGroup;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Of the tasks of a scan the first ones by submission, after one that is known. */
+/** Of the tasks of a scan the first ones in a list's order, after one that is known. */
 final class FirstTasks {
-  private final PriorityQueue<ListedTask> first =
-      new PriorityQueue<>(ListedTask.BY_SUBMISSION.reversed());
+  final boolean newestFirst;
+  private final Comparator<ListedTask> order;
+  private final PriorityQueue<ListedTask> first;
   // Null: from the beginning on.
   private final ListedTask after;
   private final int max;
 
-  FirstTasks(ListedTask after, int max) {
+  FirstTasks(ListedTask after, int max, boolean newestFirst) {
     this.after = after;
     this.max = max;
+    this.newestFirst = newestFirst;
+    order = newestFirst ? ListedTask.BY_SUBMISSION.reversed() : ListedTask.BY_SUBMISSION;
+    first = new PriorityQueue<>(order.reversed());
   }
 
-  /** False if none that was submitted at this position or later is among them. */
+  /** False if none that is listed at this position or later is among them. */
   boolean mayTake(long submittedPosition) {
-    return first.size() < max || submittedPosition <= first.element().submittedPosition();
+    return first.size() < max
+        || place(submittedPosition) <= place(first.element().submittedPosition());
   }
 
   /** False if none of the group is among them. */
   boolean mayTake(PackGroup group) {
-    return mayTake(group.submittedPositionMin())
-        && (after == null || group.submittedPositionMax() >= after.submittedPosition());
+    long min = group.submittedPositionMin();
+    long top = group.submittedPositionMax();
+    return mayTake(newestFirst ? top : min) && !hasPassed(newestFirst ? min : top);
+  }
+
+  boolean hasPassed(long submittedPosition) {
+    return after != null && place(submittedPosition) < place(after.submittedPosition());
+  }
+
+  /** Groups that begin earlier in the list have lower values. */
+  long start(PackGroup group) {
+    return Math.min(place(group.submittedPositionMin()), place(group.submittedPositionMax()));
+  }
+
+  private long place(long position) {
+    return newestFirst ? -position : position;
   }
 
   void add(ListedTask task) {
-    if (after != null && ListedTask.BY_SUBMISSION.compare(task, after) <= 0) {
+    if (after != null && order.compare(task, after) <= 0) {
       return;
     }
     if (first.size() == max) {
-      if (ListedTask.BY_SUBMISSION.compare(task, first.element()) >= 0) {
+      if (order.compare(task, first.element()) >= 0) {
         return;
       }
       first.remove();
@@ -42,6 +62,6 @@ final class FirstTasks {
   }
 
   List<ListedTask> sorted() {
-    return first.stream().sorted(ListedTask.BY_SUBMISSION).toList();
+    return first.stream().sorted(order).toList();
   }
 }

@@ -31,6 +31,7 @@ final class SubmittedTasks extends Spliterators.AbstractSpliterator<Keyed<Task>>
 
   private final TaskScan scan;
   private final long positionMax;
+  private final boolean newestFirst;
   private final Set<Long> listedTies = new HashSet<>();
   private Iterator<ListedTask> batch = Collections.emptyIterator();
   // 0 after the last batch.
@@ -39,14 +40,21 @@ final class SubmittedTasks extends Spliterators.AbstractSpliterator<Keyed<Task>>
   private ListedTask last;
   private ByteString key;
 
-  SubmittedTasks(TaskScan scan, long position, ByteString after) {
+  SubmittedTasks(TaskScan scan, long position, ByteString after, boolean newestFirst) {
     super(Long.MAX_VALUE, ORDERED);
     this.scan = scan;
+    this.newestFirst = newestFirst;
     key = after;
     ByteBuffer numbers = after.asReadOnlyByteBuffer();
     positionMax = after.isEmpty() ? position : numbers.getLong();
     if (numbers.hasRemaining()) {
-      last = new ListedTask(numbers.getLong(), (int) numbers.getLong(), Long.MIN_VALUE, null, null);
+      last =
+          new ListedTask(
+              numbers.getLong(),
+              (int) numbers.getLong(),
+              newestFirst ? Long.MAX_VALUE : Long.MIN_VALUE,
+              null,
+              null);
     }
     while (numbers.hasRemaining()) {
       listedTies.add(numbers.getLong());
@@ -83,7 +91,7 @@ final class SubmittedTasks extends Spliterators.AbstractSpliterator<Keyed<Task>>
 
   private boolean readBatch() {
     if (nextBatchSize > 0) {
-      FirstTasks first = new FirstTasks(last, nextBatchSize);
+      FirstTasks first = new FirstTasks(last, nextBatchSize, newestFirst);
       scan.into(first);
       List<ListedTask> sorted = first.sorted();
       batch = sorted.iterator();

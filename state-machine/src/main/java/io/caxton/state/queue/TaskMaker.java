@@ -100,6 +100,9 @@ public final class TaskMaker {
             .addAllCharges(ended.getChargesList())
             .setTraceparent(ended.getTraceparent())
             .setTracestate(ended.getTracestate());
+    if (ended.hasLineage()) {
+      task.setLineage(ended.getLineage());
+    }
     if (ended.hasRetry()) {
       task.setRetry(ended.getRetry());
     }

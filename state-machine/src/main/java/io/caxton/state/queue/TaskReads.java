@@ -1,10 +1,12 @@
 package io.caxton.state.queue;
 
 import io.caxton.state.label.Labels;
+import io.caxton.state.order.TaskTerms;
 import io.caxton.state.view.State;
 import io.caxton.v1.CountTasksResponse.StateCount;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
+import io.caxton.v1.TaskLineage;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +42,7 @@ public final class TaskReads {
     return byState;
   }
 
-  /** True if the task meets all given conditions but that of its age. */
+  /** True if the task meets the conditions that need nothing but the task. */
   static boolean matches(Task task, TaskFilter filter) {
     return (filter.getQueue().isEmpty() || filter.getQueue().equals(task.getQueue()))
         && (filter.getStatesCount() == 0 || filter.getStatesList().contains(task.getState()))
@@ -48,6 +50,24 @@ public final class TaskReads {
         && (filter.getIdPrefix().isEmpty() || task.getId().startsWith(filter.getIdPrefix()))
         && (!filter.getPausedOnly() || task.hasPause())
         && (filter.getVersion().isEmpty() || filter.getVersion().equals(task.getVersion()))
+        && task.getSubmittedWallMillis() >= filter.getSinceWallMillis()
+        && (filter.getWaitsFor().isEmpty() || TaskTerms.waits(task).contains(filter.getWaitsFor()))
         && Labels.match(task.getLabelsList(), filter.getLabelsList());
+  }
+
+  static boolean hasAncestors(Task task, TaskFilter filter, Lineages lineages) {
+    String parent = filter.getParentTaskId();
+    String root = filter.getRootTaskId();
+    if (parent.isEmpty() && root.isEmpty() && filter.getRootLabelsCount() == 0) {
+      return true;
+    }
+    TaskLineage lineage =
+        lineages
+            .of(task)
+            .orElseGet(
+                () -> TaskLineage.newBuilder().addAllRootLabels(task.getLabelsList()).build());
+    return (parent.isEmpty() || parent.equals(lineage.getParentTaskId()))
+        && (root.isEmpty() || root.equals(lineage.getRootTaskId()))
+        && Labels.match(lineage.getRootLabelsList(), filter.getRootLabelsList());
   }
 }

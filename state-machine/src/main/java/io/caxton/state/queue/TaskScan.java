@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.caxton.state.order.TaskGlance;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.order.TaskTerms;
 import io.caxton.state.pack.PackGroup;
 import io.caxton.state.pack.RowBytes;
 import io.caxton.state.pack.SegmentView;
@@ -15,6 +16,7 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,9 @@ public final class TaskScan {
   private final TableView<Task> tasks;
   private final Map<String, Queue> queues;
   private final TaskFilter filter;
+  private final List<long[]> terms;
+  private final Lineages lineages;
+  private final long wallMillisAtTickZero;
   private final List<SegmentView> segments;
   private Optional<Predicate<Task>> condition = Optional.empty();
   // None that was submitted later matches.
@@ -47,7 +52,14 @@ public final class TaskScan {
     this.filter = filter;
     segments = filter.getTaskId().isEmpty() ? tasks.segments() : List.of();
     long age = filter.getAgeMinMillis();
-    submittedWallMillisMax = age == 0 ? Long.MAX_VALUE : state.wallMillis() - age;
+    long until = filter.getUntilWallMillis();
+    submittedWallMillisMax =
+        Math.min(
+            age == 0 ? Long.MAX_VALUE : state.wallMillis() - age,
+            until == 0 ? Long.MAX_VALUE : until - 1);
+    terms = TaskTerms.of(filter);
+    lineages = Lineages.in(state.fleet(fleet));
+    wallMillisAtTickZero = state.wallMillis() - state.tick();
   }
 
   /**
@@ -75,29 +87,57 @@ public final class TaskScan {
     return task.getSubmittedWallMillis() <= submittedWallMillisMax
         && (!filter.getDeadLettersOnly() || TaskPhase.isDeadLetter(task))
         && TaskReads.matches(task, filter)
+        && TaskReads.hasAncestors(task, filter, lineages)
+        && finishedWallMillis(task) >= filter.getEndedSinceWallMillis()
         && condition.map(test -> test.test(task)).orElse(true);
+  }
+
+  /** A task that ended below feature level 12 has only a tick, from which its time is estimated. */
+  private long finishedWallMillis(Task task) {
+    return TaskPhase.isFinished(task) && task.getFinishedWallMillis() == 0
+        ? Math.max(0, wallMillisAtTickZero + task.getFinishedTick())
+        : task.getFinishedWallMillis();
   }
 
   /** Gives all that match, in no order, but for those that cannot be among the first. */
   void into(FirstTasks first) {
     inMemory(task -> first.add(ListedTask.of(task)), row -> first.add(listed(() -> row)));
-    segments.forEach(rows -> into(first, rows));
+    segments.stream()
+        .flatMap(
+            rows ->
+                rows.section().groups().stream()
+                    .filter(this::mayMatch)
+                    .map(group -> Map.entry(group, rows)))
+        .sorted(Comparator.comparingLong(each -> first.start(each.getKey())))
+        .forEachOrdered(each -> into(first, each.getValue(), each.getKey()));
   }
 
-  private void into(FirstTasks first, SegmentView rows) {
-    rows.forEach(
-        group -> mayMatch(group) && first.mayTake(group),
+  private void into(FirstTasks first, SegmentView rows, PackGroup group) {
+    if (!first.mayTake(group)) {
+      return;
+    }
+    rows.search(
+        group,
+        terms,
+        first.newestFirst,
         (number, row) -> {
-          if (mayMatch(row) && first.mayTake(glance.submittedPosition()) && restMatches(row)) {
+          if (mayMatch(row)
+              && first.mayTake(glance.submittedPosition())
+              && !first.hasPassed(glance.submittedPosition())
+              && restMatches(row)) {
             first.add(listed(() -> rows.section().at(number)));
           }
         },
-        group -> group.isBySubmission() && !first.mayTake(glance.submittedPosition()));
+        () -> !first.mayTake(glance.submittedPosition()));
   }
 
   /** The matching tasks as they are stored, in the order of submission. */
   public Stream<Keyed<Task>> list(ByteString after) {
-    return StreamSupport.stream(new SubmittedTasks(this, position, after), false);
+    return list(after, false);
+  }
+
+  public Stream<Keyed<Task>> list(ByteString after, boolean newestFirst) {
+    return StreamSupport.stream(new SubmittedTasks(this, position, after, newestFirst), false);
   }
 
   /** Adds a condition that no filter can express. */
@@ -124,7 +164,8 @@ public final class TaskScan {
   private boolean glanceTells() {
     return filter.getAgentId().isEmpty()
         && filter.getIdPrefix().isEmpty()
-        && filter.getLabelsCount() == 0
+        && terms.isEmpty()
+        && filter.getEndedSinceWallMillis() == 0
         && filter.getTaskId().isEmpty()
         && !filter.getPausedOnly()
         && filter.getVersion().isEmpty()
@@ -145,7 +186,8 @@ public final class TaskScan {
   private boolean queuesCountPending() {
     return glanceTells()
         && !filter.getDeadLettersOnly()
-        && filter.getAgeMinMillis() == 0
+        && submittedWallMillisMax == Long.MAX_VALUE
+        && filter.getSinceWallMillis() == 0
         && (filter.getStatesCount() == 0
             || filter.getStatesList().contains(TaskState.TASK_STATE_PENDING));
   }
@@ -163,13 +205,20 @@ public final class TaskScan {
   }
 
   private void count(SegmentView rows, long[] counts) {
-    rows.forEach(
-        group -> mayMatch(group) && !isCounted(rows, group, counts),
-        (number, row) -> {
-          if (mayMatch(row) && restMatches(row)) {
-            counts[glance.stateNumber()]++;
-          }
-        });
+    for (PackGroup group : rows.section().groups()) {
+      if (mayMatch(group) && !isCounted(rows, group, counts)) {
+        rows.search(
+            group,
+            terms,
+            false,
+            (number, row) -> {
+              if (mayMatch(row) && restMatches(row)) {
+                counts[glance.stateNumber()]++;
+              }
+            },
+            () -> false);
+      }
+    }
   }
 
   /** A group of one state is counted without a look at its rows, if all of them match. */
@@ -177,6 +226,7 @@ public final class TaskScan {
     if (group.onlyState().isEmpty()
         || filter.getDeadLettersOnly()
         || !glanceTells()
+        || group.submittedWallMillisMin() < filter.getSinceWallMillis()
         || group.submittedWallMillisMax() > submittedWallMillisMax) {
       return false;
     }
@@ -208,6 +258,10 @@ public final class TaskScan {
 
   private boolean mayMatch(PackGroup group) {
     return group.submittedWallMillisMin() <= submittedWallMillisMax
+        // The oldest files have no maximum.
+        && (group.submittedWallMillisMax() == 0
+            || group.submittedWallMillisMax() >= filter.getSinceWallMillis())
+        && group.search().finishedWallMillisMax() >= filter.getEndedSinceWallMillis()
         && (!filter.getDeadLettersOnly() || group.mayHaveState(TaskState.TASK_STATE_DEAD_VALUE))
         && (filter.getQueue().isEmpty() || filter.getQueue().equals(group.queue()))
         && (filter.getStatesCount() == 0
@@ -217,6 +271,7 @@ public final class TaskScan {
   private boolean mayMatch(RowBytes row) {
     glance.at(row.array(), row.from(), row.length());
     return glance.submittedWallMillis() <= submittedWallMillisMax
+        && glance.submittedWallMillis() >= filter.getSinceWallMillis()
         && (!filter.getDeadLettersOnly() || glance.isDeadLetter())
         && (filter.getQueue().isEmpty() || filter.getQueue().equals(glance.queue()))
         && (filter.getStatesCount() == 0

@@ -355,6 +355,7 @@ public final class TaskStore {
             .setOrder(now.nextOrder())
             .setRevision(now.position())
             .setFinishedTick(now.tick())
+            .setFinishedWallMillis(now.finishedWallMillis())
             .build();
     replace(queue, task, cancelled);
     if (TaskPhase.isGranted(task)) {

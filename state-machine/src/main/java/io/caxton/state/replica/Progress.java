@@ -250,6 +250,11 @@ public final class Progress {
     return hasSafeguards() ? Math.max(1, originWallMillis) : 0;
   }
 
+  /** The time to store in a task that ends now. */
+  public long finishedWallMillis() {
+    return hasSafeguards() ? wallMillis() : 0;
+  }
+
   /** When the state was last restored or rescued; 0 if never. */
   public long generation() {
     return generation;

@@ -62,6 +62,7 @@ record ForkRun(
     Task.Builder fork =
         TaskMaker.again(replica.progress(), fleet, original)
             .setId(freeId(fleet, request))
+            .clearLineage()
             .setContentHash(hash)
             .setPayload(request.hasPayload() ? request.getPayload() : original.getPayload());
     StoredRun.Builder run =

@@ -78,7 +78,8 @@ public final class Compensations {
             .setState(TaskState.TASK_STATE_COMPLETED)
             .clearPayload()
             .setHeldTick(0)
-            .setFinishedTick(replica.progress().tick()));
+            .setFinishedTick(replica.progress().tick())
+            .setFinishedWallMillis(replica.progress().finishedWallMillis()));
   }
 
   private boolean isOverdue(Task task) {

@@ -20,6 +20,7 @@ final class CompletedTask {
         .setOrder(now.nextOrder())
         .setRevision(now.position())
         .setFinishedTick(now.tick())
+        .setFinishedWallMillis(now.finishedWallMillis())
         .build();
   }
 }

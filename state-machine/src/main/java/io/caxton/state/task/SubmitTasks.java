@@ -6,6 +6,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.order.QueueDefaults;
 import io.caxton.state.queue.BareTask;
 import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.Lineages;
 import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskMaker;
@@ -174,7 +175,11 @@ public final class SubmitTasks {
     String name = QueueDefaults.nameOf(task.getQueue());
     QueueState known = FleetQueues.of(fleet).get(name);
     QueueState queue = known == null ? queues.begin(fleet, name) : known;
-    tasks.insert(queue, link.apply(toTask(queue, task, task.getId(), 0, index)).build());
+    Task.Builder row = link.apply(toTask(queue, task, task.getId(), 0, index));
+    if (replica.progress().hasSafeguards()) {
+      Lineages.in(fleet).of(row).ifPresent(row::setLineage);
+    }
+    tasks.insert(queue, row.build());
     if (isWithoutUndoQueue(fleet, task)) {
       queues.begin(fleet, task.getCompensation().getQueue());
     }

@@ -280,7 +280,8 @@ public final class TaskReturns {
             .setLeaseUntilTick(0)
             .setNotBeforeTick(0)
             .setAttemptsCharged(charged)
-            .setFinishedTick(replica.progress().tick()));
+            .setFinishedTick(replica.progress().tick())
+            .setFinishedWallMillis(replica.progress().finishedWallMillis()));
   }
 
   private static Task.Builder back(Task task) {

@@ -67,16 +67,25 @@ public final class TaskCommand {
   @Command(
       name = "list",
       description = "Lists tasks in submission order.",
-      footer = {"", "Example:", "  caxton task list --queue reviews --state pending,running"})
+      footer = {
+        "",
+        "Example:",
+        "  caxton task list --queue reviews --state pending,running",
+        "  caxton task list --since 1h --newest-first"
+      })
   static final class ListAll extends ClientCommand {
     @Mixin private ListOptions list;
     @Mixin private TaskFilterOptions filter;
+
+    @Option(names = "--newest-first", description = "List the most recently submitted tasks first.")
+    private boolean newestFirst;
 
     @Override
     public int run(CaxtonClient client) {
       ListTasksRequest.Builder request =
           ListTasksRequest.newBuilder()
               .setFilter(filter.filter(list.labels()))
+              .setNewestFirst(newestFirst)
               .setRead(list.read());
       Pages.Items<Task> tasks =
           Pages.all(
@@ -221,6 +230,55 @@ public final class TaskCommand {
         description = "Include only runs that are pinned to this version of their workers.")
     private String version = "";
 
+    @Option(
+        names = "--since",
+        paramLabel = "TIME",
+        converter = PastConverter.class,
+        description =
+            "Include only tasks submitted since this time, such as 1h (ago) or"
+                + " 2026-12-24T18:00:00Z.")
+    private long since;
+
+    @Option(
+        names = "--until",
+        paramLabel = "TIME",
+        converter = PastConverter.class,
+        description = "Include only tasks submitted before this time.")
+    private long until;
+
+    @Option(
+        names = "--ended-since",
+        paramLabel = "TIME",
+        converter = PastConverter.class,
+        description = "Include only tasks that have ended since this time.")
+    private long endedSince;
+
+    @Option(
+        names = "--parent",
+        paramLabel = "ID",
+        description = "Include only the children of this run.")
+    private String parent = "";
+
+    @Option(
+        names = "--root",
+        paramLabel = "ID",
+        description = "Include only the descendants of this top-level run.")
+    private String root = "";
+
+    @Option(
+        names = "--root-label",
+        paramLabel = "KEY=VALUE",
+        description = "Include only the top-level runs with this label, and their descendants.")
+    private Map<String, String> rootLabels = Map.of();
+
+    @Option(
+        names = "--waits-for",
+        paramLabel = "REASON",
+        description =
+            "Include only runs that wait for this, such as question, child, sleep, budget or"
+                + " 'signal paid'.")
+    private String waitsFor = "";
+
     io.caxton.v1.TaskFilter filter(List<io.caxton.v1.Label> labels) {
       return io.caxton.v1.TaskFilter.newBuilder()
           .setQueue(queue)
@@ -229,6 +287,13 @@ public final class TaskCommand {
           .setAgentId(agent)
           .setPausedOnly(paused)
           .setVersion(version)
+          .setSinceWallMillis(since)
+          .setUntilWallMillis(until)
+          .setEndedSinceWallMillis(endedSince)
+          .setParentTaskId(parent)
+          .setRootTaskId(root)
+          .addAllRootLabels(Names.labels(rootLabels))
+          .setWaitsFor(waitsFor)
           .setAgeMinMillis(olderThan.toMillis())
           .addAllLabels(labels)
           .build();

@@ -1,0 +1,81 @@
+package io.caxton.state.queue;
+
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
+import io.caxton.v1.TaskGroup;
+import io.caxton.v1.TaskLineage;
+import io.caxton.v1.TaskOrBuilder;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds the ancestors of tasks. Each function returns null for an unknown id. */
+public record Lineages(
+    Function<String, Task> tasks,
+    Function<String, StoredRun> runs,
+    Function<String, TaskGroup> groups) {
+  /**
+   * Limits the look-ups for tasks from below feature level 12, which name only their parent's run.
+   */
+  private static final int DEPTH_MAX = 64;
+
+  static Lineages in(FleetView fleet) {
+    return new Lineages(
+        fleet.table(FleetTable.TASKS)::get,
+        fleet.table(FleetTable.RUNS)::get,
+        fleet.table(FleetTable.GROUPS)::get);
+  }
+
+  public static Lineages in(Fleet fleet) {
+    return new Lineages(
+        fleet.tasks()::get, fleet.table(FleetTable.RUNS)::get, fleet.table(FleetTable.GROUPS)::get);
+  }
+
+  /** Empty for a task without a known parent. */
+  public Optional<TaskLineage> of(TaskOrBuilder task) {
+    return of(task, DEPTH_MAX);
+  }
+
+  private Optional<TaskLineage> of(TaskOrBuilder task, int depth) {
+    if (task.hasLineage()) {
+      return Optional.of(task.getLineage());
+    }
+    return parentRunId(task)
+        .filter(id -> depth > 0 && !id.isEmpty())
+        .map(runs)
+        // Another task may have taken the id of a parent that has expired.
+        .flatMap(
+            run ->
+                Optional.ofNullable(tasks.apply(run.getSubject()))
+                    .filter(
+                        parent ->
+                            run.getEndedOrder() == 0
+                                || parent.getSubmittedWallMillis()
+                                    <= task.getSubmittedWallMillis()))
+        .map(parent -> below(parent, depth - 1));
+  }
+
+  TaskLineage below(Task parent) {
+    return below(parent, DEPTH_MAX);
+  }
+
+  private TaskLineage below(Task parent, int depth) {
+    return of(parent, depth)
+        .map(TaskLineage::toBuilder)
+        .orElseGet(
+            () ->
+                TaskLineage.newBuilder()
+                    .setRootTaskId(parent.getId())
+                    .addAllRootLabels(parent.getLabelsList()))
+        .setParentTaskId(parent.getId())
+        .build();
+  }
+
+  private Optional<String> parentRunId(TaskOrBuilder task) {
+    return task.getGroupId().isEmpty()
+        ? Optional.of(task.getParentRunId())
+        : Optional.ofNullable(groups.apply(task.getGroupId())).map(TaskGroup::getRunId);
+  }
+}
