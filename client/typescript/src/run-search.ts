@@ -3,7 +3,22 @@ import { checkOptions } from "./options.js";
 import { enumName, type Init, pb } from "./protocol/index.js";
 import { type Duration, millis } from "./time.js";
 
-const CONDITIONS = ["id", "queue", "prefix", "labels", "version", "paused", "state", "since", "until", "endedSince", "parent", "root", "rootLabels", "waitsFor"];
+const CONDITIONS = [
+  "id",
+  "queue",
+  "prefix",
+  "labels",
+  "version",
+  "paused",
+  "state",
+  "since",
+  "until",
+  "endedSince",
+  "parent",
+  "root",
+  "rootLabels",
+  "waitsFor",
+];
 const STATES = ["pending", "running", "completed", "compensating", "dead", "cancelled"] as const;
 
 type State = (typeof STATES)[number];
@@ -30,19 +45,29 @@ export interface RunFilter {
 
 /** Absent texts are empty. */
 export interface RunSummary {
-  id: string; queue: string; state: State; labels: Labels; submitted: Date; ended?: Date; parent: string; root: string; waitsFor: string;
+  id: string;
+  queue: string;
+  state: State;
+  labels: Labels;
+  submitted: Date;
+  ended?: Date;
+  parent: string;
+  root: string;
+  waitsFor: string;
   /** The message of the last failed attempt. */
   failure: string;
 }
 
 export function summary(task: pb.Task): RunSummary {
   return {
-    id: task.id, queue: task.queue,
+    id: task.id,
+    queue: task.queue,
     state: enumName(pb.TaskState, task.state).toLowerCase() as State,
     labels: Object.fromEntries(task.labels.map(({ key, value }) => [key, value])),
     submitted: new Date(task.submittedWallMillis),
     ended: task.finishedWallMillis ? new Date(task.finishedWallMillis) : undefined,
-    parent: task.lineage.parentTaskId, root: task.lineage.rootTaskId,
+    parent: task.lineage.parentTaskId,
+    root: task.lineage.rootTaskId,
     waitsFor: task.finishedTick ? "" : task.waitsFor,
     failure: task.failures.at(-1)?.message ?? "",
   };
@@ -53,21 +78,38 @@ export function selection(filter: RunFilter, required = true): Init<pb.TaskFilte
   if (required && !Object.keys(filter).length)
     throw new TypeError(`the filter must have one or more of ${CONDITIONS.join(", ")}`);
   for (const [name, value] of Object.entries(filter) as [string, unknown][]) {
-    if (!value || (typeof value === "object" && !(value instanceof Date) && !Object.keys(value).length))
-      throw new TypeError(`${name} is ${JSON.stringify(value)}, which would select all runs; omit it instead`);
+    if (
+      !value ||
+      (typeof value === "object" && !(value instanceof Date) && !Object.keys(value).length)
+    )
+      throw new TypeError(
+        `${name} is ${JSON.stringify(value)}, which would select all runs; omit it instead`,
+      );
   }
   return {
-    taskId: filter.id, queue: filter.queue, idPrefix: filter.prefix, labels: pairs(filter.labels), version: filter.version, pausedOnly: filter.paused,
+    taskId: filter.id,
+    queue: filter.queue,
+    idPrefix: filter.prefix,
+    labels: pairs(filter.labels),
+    version: filter.version,
+    pausedOnly: filter.paused,
     states: [filter.state ?? []].flat().map(stateNumber),
-    sinceWallMillis: past("since", filter.since), untilWallMillis: past("until", filter.until), endedSinceWallMillis: past("endedSince", filter.endedSince),
-    parentTaskId: filter.parent, rootTaskId: filter.root, rootLabels: pairs(filter.rootLabels), waitsFor: filter.waitsFor,
+    sinceWallMillis: past("since", filter.since),
+    untilWallMillis: past("until", filter.until),
+    endedSinceWallMillis: past("endedSince", filter.endedSince),
+    parentTaskId: filter.parent,
+    rootTaskId: filter.root,
+    rootLabels: pairs(filter.rootLabels),
+    waitsFor: filter.waitsFor,
   };
 }
 
-const pairs = (labels: Labels = {}) => Object.entries(labels).map(([key, value]) => ({ key, value }));
+const pairs = (labels: Labels = {}) =>
+  Object.entries(labels).map(([key, value]) => ({ key, value }));
 
 function stateNumber(state: State) {
-  if (!STATES.includes(state)) throw new TypeError(`state is '${state}', but must be among ${STATES.join(", ")}`);
+  if (!STATES.includes(state))
+    throw new TypeError(`state is '${state}', but must be among ${STATES.join(", ")}`);
   return pb.TaskState[state.toUpperCase() as Uppercase<State>];
 }
 

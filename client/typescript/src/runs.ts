@@ -5,8 +5,6 @@ import { type Init, pb } from "./protocol/index.js";
 import { type RunFilter, type RunSummary, selection, summary } from "./run-search.js";
 import { refused } from "./transport/status.js";
 
-
-
 export interface ResumeOptions {
   /** The keys of failures to retry although later calls may depend on them. */
   retry?: readonly string[];
@@ -36,12 +34,16 @@ export class Runs {
     this.#client = client;
   }
 
-/** Lists the newest first by default, and reads further pages as the caller iterates. */
-async *find(filter: RunFilter = {}, options: { newestFirst?: boolean } = {}): AsyncGenerator<RunSummary> {
-checkOptions(options, ["newestFirst"]);
-const request = { filter: selection(filter, false), newestFirst: options.newestFirst ?? true };
-for await (const page of this.#client.transport.pages("ListTasks", request)) yield* page.tasks.map(summary);
-}
+  /** Lists the newest first by default, and reads further pages as the caller iterates. */
+  async *find(
+    filter: RunFilter = {},
+    options: { newestFirst?: boolean } = {},
+  ): AsyncGenerator<RunSummary> {
+    checkOptions(options, ["newestFirst"]);
+    const request = { filter: selection(filter, false), newestFirst: options.newestFirst ?? true };
+    for await (const page of this.#client.transport.pages("ListTasks", request))
+      yield* page.tasks.map(summary);
+  }
 
   /** Lets the calls in progress finish, and holds the runs until they are resumed. */
   async pause(filter: RunFilter): Promise<ChangedRuns> {
@@ -78,8 +80,6 @@ for await (const page of this.#client.transport.pages("ListTasks", request)) yie
     return { changed, rejected: Object.fromEntries(rejected) };
   }
 }
-
-
 
 function resumption(filter: RunFilter, options: ResumeOptions): Init<pb.ChangeTasksRequest> {
   checkOptions(options, ["retry"]);

@@ -57,7 +57,7 @@ class RunSearchTest extends RunFixture {
     SnapshotStore store = SnapshotStore.open(directory);
     for (int round = 1; round <= 8; round++) {
       for (int i = 0; i < 20; i++) {
-        act(random);
+        act(random, round > 2);
       }
       if (round == 2) {
         replica.raiseLevel();
@@ -75,7 +75,7 @@ class RunSearchTest extends RunFixture {
     }
   }
 
-  private void act(Random random) {
+  private void act(Random random, boolean mayFail) {
     replica.wallMillis += 10;
     String id = "r" + nodes.size();
     Label customer =
@@ -99,7 +99,7 @@ class RunSearchTest extends RunFixture {
     if (random.nextBoolean()) {
       send(ask("ok"));
       asking.add(parent.id());
-    } else if (replica.machine.freeze().featureLevel() >= FeatureLevel.SAFEGUARDS) {
+    } else if (mayFail) {
       kill(grant);
       ended.put(parent.id(), replica.wallMillis);
     }
