@@ -292,7 +292,7 @@ class PacksTest {
                 .toList());
         assertThat(
                 TaskReads.scan(replica.machine.freeze(), "", filter)
-                    .list(Keyed.START, true)
+                    .list(Keyed.START, true, 50)
                     .map(row -> row.item().getId())
                     .toList()
                     .reversed())

@@ -64,6 +64,8 @@ import java.util.stream.Stream;
 
 /** Tasks and queues over gRPC. */
 final class TasksService extends TasksGrpc.TasksImplBase {
+  private static final int DEFAULT_PAGE_SIZE = 100;
+
   private static final int RESULTS_BYTES_MAX = 1 << 20;
 
   private final Writes writes;
@@ -188,7 +190,10 @@ final class TasksService extends TasksGrpc.TasksImplBase {
   private static Stream<Keyed<Task>> listTasks(
       State state, ListTasksRequest request, ByteString after) {
     return TaskReads.scan(state, request.getFleet(), request.getFilter())
-        .list(after, request.getNewestFirst())
+        .list(
+            after,
+            request.getNewestFirst(),
+            Math.max(request.getPage().getSize(), DEFAULT_PAGE_SIZE))
         .map(row -> row.map(Feed::strip));
   }
 

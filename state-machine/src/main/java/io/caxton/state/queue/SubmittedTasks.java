@@ -23,8 +23,6 @@ import java.util.function.Consumer;
  * order later, so the hashes of those already listed follow.
  */
 final class SubmittedTasks extends Spliterators.AbstractSpliterator<Keyed<Task>> {
-  /** The largest page, and the task that shows whether another page follows. */
-  private static final int FIRST_BATCH = 1_001;
 
   private static final int BATCH_MAX = 64_000;
   private static final int GROWTH = 8;
@@ -35,14 +33,18 @@ final class SubmittedTasks extends Spliterators.AbstractSpliterator<Keyed<Task>>
   private final Set<Long> listedTies = new HashSet<>();
   private Iterator<ListedTask> batch = Collections.emptyIterator();
   // 0 after the last batch.
-  private int nextBatchSize = FIRST_BATCH;
+  private int nextBatchSize;
   // Null at the start of the list.
   private ListedTask last;
   private ByteString key;
 
-  SubmittedTasks(TaskScan scan, long position, ByteString after, boolean newestFirst) {
+  SubmittedTasks(
+      TaskScan scan, long position, ByteString after, boolean newestFirst, int pageSize) {
     super(Long.MAX_VALUE, ORDERED);
     this.scan = scan;
+    // The extra tasks are the last one of the previous page, and the one that shows whether another
+    // follows.
+    nextBatchSize = pageSize + 2;
     this.newestFirst = newestFirst;
     key = after;
     ByteBuffer numbers = after.asReadOnlyByteBuffer();

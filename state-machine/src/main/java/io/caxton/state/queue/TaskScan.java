@@ -31,6 +31,8 @@ import java.util.stream.StreamSupport;
  * only where the filter asks for more than queue and state.
  */
 public final class TaskScan {
+  private static final int PAGE_SIZE_MAX = 1_000;
+
   private final long position;
   private final TableView<Task> tasks;
   private final Map<String, Queue> queues;
@@ -133,11 +135,13 @@ public final class TaskScan {
 
   /** The matching tasks as they are stored, in the order of submission. */
   public Stream<Keyed<Task>> list(ByteString after) {
-    return list(after, false);
+    return list(after, false, PAGE_SIZE_MAX);
   }
 
-  public Stream<Keyed<Task>> list(ByteString after, boolean newestFirst) {
-    return StreamSupport.stream(new SubmittedTasks(this, position, after, newestFirst), false);
+  /** Reading more than {@code pageSize} tasks takes another scan. */
+  public Stream<Keyed<Task>> list(ByteString after, boolean newestFirst, int pageSize) {
+    return StreamSupport.stream(
+        new SubmittedTasks(this, position, after, newestFirst, pageSize), false);
   }
 
   /** Adds a condition that no filter can express. */

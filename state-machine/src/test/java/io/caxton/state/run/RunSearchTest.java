@@ -138,14 +138,14 @@ class RunSearchTest extends RunFixture {
     TaskScan scan = TaskReads.scan(replica.machine.freeze(), "", filter.build());
     assertThat(scan.total()).as("%s", filter).isEqualTo(oldestFirst.size());
     for (boolean newestFirst : List.of(false, true)) {
-      List<Keyed<Task>> all = scan.list(Keyed.START, newestFirst).toList();
+      List<Keyed<Task>> all = scan.list(Keyed.START, newestFirst, 3).toList();
       assertThat(all)
           .as("%s", filter)
           .extracting(row -> row.item().getId())
           .isEqualTo(newestFirst ? oldestFirst.reversed() : oldestFirst);
       if (!all.isEmpty()) {
         int middle = all.size() / 2;
-        assertThat(scan.list(all.get(middle).key(), newestFirst).toList())
+        assertThat(scan.list(all.get(middle).key(), newestFirst, 1).toList())
             .isEqualTo(all.subList(middle + 1, all.size()));
       }
     }
