@@ -140,6 +140,7 @@ final class TaskChanges {
             .setVersion(request.getVersion())
             .addAllRetryKeys(request.getRetryKeysList())
             .addAllStates(ChangeableTasks.states(request))
+            .setWaitsFor(request.getFilter().getWaitsFor())
             .setAgentId(request.getFilter().getAgentId());
     tasks.forEach(task -> found.addTaskIds(task.getId()));
     Command.Builder command = Command.newBuilder().setIdentity(identity);

@@ -13,6 +13,7 @@ import io.caxton.server.grpc.stream.StreamLimit;
 import io.caxton.server.grpc.wait.AwaitedTasks;
 import io.caxton.server.grpc.wait.TaskExecution;
 import io.caxton.server.grpc.wait.WaitingClaims;
+import io.caxton.server.read.PinnedLists;
 import io.caxton.server.read.RecentQueues;
 import io.caxton.state.feed.Feed;
 import io.caxton.state.fleet.Fleets;
@@ -64,7 +65,6 @@ import java.util.stream.Stream;
 
 /** Tasks and queues over gRPC. */
 final class TasksService extends TasksGrpc.TasksImplBase {
-  private static final int DEFAULT_PAGE_SIZE = 100;
 
   private static final int RESULTS_BYTES_MAX = 1 << 20;
 
@@ -193,7 +193,7 @@ final class TasksService extends TasksGrpc.TasksImplBase {
         .list(
             after,
             request.getNewestFirst(),
-            Math.max(request.getPage().getSize(), DEFAULT_PAGE_SIZE))
+            Math.max(request.getPage().getSize(), PinnedLists.PAGE_SIZE_DEFAULT))
         .map(row -> row.map(Feed::strip));
   }
 

@@ -27,7 +27,7 @@ public final class PinnedLists {
   /** The limit for the listings themselves, and again for the old rows that their states retain. */
   private static final double HEAP_SHARE = 0.1;
 
-  static final int PAGE_SIZE_DEFAULT = 100;
+  public static final int PAGE_SIZE_DEFAULT = 100;
 
   /**
    * One page: as many items as were asked for, fewer if one answer does not take them. The token is

@@ -2,6 +2,7 @@ package io.caxton.state.deadletter;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.order.TaskTerms;
 import io.caxton.state.queue.FleetQueues;
 import io.caxton.state.queue.PurgeQueue;
 import io.caxton.state.queue.QueueState;
@@ -71,6 +72,8 @@ final class ChangeFound {
   private static boolean isStillMeant(ChangeFoundTasks request, Task task) {
     return request.getStatesList().contains(task.getState())
         && (request.getAgentId().isEmpty() || request.getAgentId().equals(task.getAgentId()))
+        && (request.getWaitsFor().isEmpty()
+            || TaskTerms.waits(task).contains(request.getWaitsFor()))
         && switch (request.getChange()) {
           case TASK_CHANGE_REDRIVE -> TaskPhase.isDeadLetter(task);
           case TASK_CHANGE_PRIORITY -> task.getPriority() != request.getPriority();

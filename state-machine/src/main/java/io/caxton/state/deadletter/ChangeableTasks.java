@@ -25,6 +25,10 @@ public final class ChangeableTasks {
     List<TaskState> given = request.getFilter().getStatesList();
     return statesOf(request.getChange()).stream()
         .filter(state -> given.isEmpty() || given.contains(state))
+        .filter(
+            state ->
+                request.getFilter().getEndedSinceWallMillis() == 0
+                    || TaskPhase.isFinished(Task.newBuilder().setState(state).build()))
         .toList();
   }
 

@@ -51,7 +51,7 @@ public record Lineages(
                 Optional.ofNullable(tasks.apply(run.getSubject()))
                     .filter(
                         parent ->
-                            run.getEndedOrder() == 0
+                            parent.getRunId().equals(run.getId())
                                 || parent.getSubmittedWallMillis()
                                     <= task.getSubmittedWallMillis()))
         .map(parent -> below(parent, depth - 1));

@@ -100,8 +100,8 @@ public final class TaskMaker {
             .addAllCharges(ended.getChargesList())
             .setTraceparent(ended.getTraceparent())
             .setTracestate(ended.getTracestate());
-    if (ended.hasLineage()) {
-      task.setLineage(ended.getLineage());
+    if (now.hasSafeguards()) {
+      Lineages.in(fleet).of(ended).ifPresent(task::setLineage);
     }
     if (ended.hasRetry()) {
       task.setRetry(ended.getRetry());

@@ -11,6 +11,7 @@ import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.Lineages;
 import io.caxton.state.queue.TaskFollower;
 import io.caxton.state.queue.TaskMaker;
 import io.caxton.state.queue.TaskStore;
@@ -165,6 +166,11 @@ public final class RunStore implements TaskFollower {
                       .setFairnessKey(task.getFairnessKey())
                       .setTraceparent(task.getTraceparent())
                       .setTracestate(task.getTracestate()));
+              if (replica.progress().hasSafeguards()) {
+                Task.Builder kept =
+                    run.getCancelledTaskBuilder().addAllLabels(task.getLabelsList());
+                Lineages.in(fleet).of(task).ifPresent(kept::setLineage);
+              }
               continueCancellation(fleet, run);
               return;
             }

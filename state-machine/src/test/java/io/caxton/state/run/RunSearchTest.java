@@ -11,10 +11,16 @@ import io.caxton.state.snapshot.run.Pacer;
 import io.caxton.state.table.Keyed;
 import io.caxton.state.testing.Seeds;
 import io.caxton.state.view.SnapshotView;
+import io.caxton.v1.CancelTasksRequest;
+import io.caxton.v1.ChangeFoundTasks;
+import io.caxton.v1.Command;
+import io.caxton.v1.Compensation;
 import io.caxton.v1.Label;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskFilter;
+import io.caxton.v1.TaskState;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,6 +80,36 @@ class RunSearchTest extends RunFixture {
           store.newSections(store.write(view.source(), 1, round, Pacer.UNLIMITED), view.packs()));
       checkFilters(random);
     }
+  }
+
+  @Test
+  void shouldFindTheCleanupOfACancelledChildByItsRoot() {
+    replica.raiseLevel();
+    Label customer = Label.newBuilder().setKey("customer").setValue("17").build();
+    replica.submit(NewTask.newBuilder().setId("root").setQueue("children").addLabels(customer));
+    grant = grantChild();
+    String child = send(child("c", false)).getChildId();
+    grant = grantChild();
+    send(item("undo").setCleanup(Compensation.getDefaultInstance()));
+    replica.apply(
+        Command.newBuilder().setCancelTasks(CancelTasksRequest.newBuilder().addTaskIds(child)));
+    TaskFilter cleanups = filter().addRootLabels(customer).setParentTaskId(child).build();
+    assertThat(TaskReads.scan(replica.machine.freeze(), "", cleanups).total()).isOne();
+  }
+
+  @Test
+  void shouldNotCancelAFoundRunThatDoesNotWaitAnyMore() {
+    replica.raiseLevel();
+    replica.submit("t");
+    replica.apply(
+        Command.newBuilder()
+            .setChangeFoundTasks(
+                ChangeFoundTasks.newBuilder()
+                    .addTaskIds("t")
+                    .setChange(TaskChange.TASK_CHANGE_CANCEL)
+                    .addStates(TaskState.TASK_STATE_PENDING)
+                    .setWaitsFor("question")));
+    assertThat(replica.task("t").getState()).isEqualTo(TaskState.TASK_STATE_PENDING);
   }
 
   private void act(Random random, boolean mayFail) {

@@ -273,7 +273,7 @@ public final class TaskCommand {
 
     @Option(
         names = "--waits-for",
-        paramLabel = "REASON",
+        paramLabel = "NAME",
         description =
             "Include only runs that wait for this, such as question, child, sleep, budget or"
                 + " 'signal paid'.")

@@ -48,7 +48,6 @@ public final class TaskText {
             .line("payload", Names.bytes(task.getPayload()))
             .line("result", Names.bytes(task.getResult()))
             .line("submitted", Names.wall(task.getSubmittedWallMillis()))
-            .line("ended", Names.wall(task.getFinishedWallMillis()))
             .line("parent", task.getLineage().getParentTaskId())
             .line("root", task.getLineage().getRootTaskId())
             .line("due", Names.wall(task.getDueWallMillis()))
