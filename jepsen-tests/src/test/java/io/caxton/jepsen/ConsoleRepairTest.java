@@ -176,6 +176,7 @@ class ConsoleRepairTest extends ConsoleTestBase {
           .doesNotContainIgnoringCase("pause", "resume", "version");
     }
     act("Cancel all", "1 task cancelled");
+    go("tasks?since=1h", "not available below feature level 12");
   }
 
   private void startShop() {

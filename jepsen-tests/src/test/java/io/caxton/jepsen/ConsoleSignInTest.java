@@ -83,18 +83,18 @@ class ConsoleSignInTest extends ConsoleTestBase {
     }
     signIn(tokenFor("owner", "*", FleetRole.FLEET_ROLE_ADMIN), "billing. Other fleets: support.");
     picture("fleets");
-    assertThat(enabledButtons("task?fleet=billing&id=invoice")).isEqualTo("Pause,Cancel");
+    assertThat(visibleButtons("task?fleet=billing&id=invoice")).isEqualTo("Pause,Cancel");
     press("#identity", "Sign out");
 
     signIn(tokenFor("worker", "billing", FleetRole.FLEET_ROLE_WORKER), "Needs attention");
-    assertThat(enabledButtons("task?fleet=billing&id=invoice")).isEqualTo("Cancel");
-    assertThat(enabledButtons("documents?fleet=billing")).isEqualTo("Create document");
+    assertThat(visibleButtons("task?fleet=billing&id=invoice")).isEqualTo("Cancel");
+    assertThat(visibleButtons("documents?fleet=billing")).isEqualTo("Create document");
     press("#identity", "Sign out");
 
     String viewer = tokenFor("auditor", "billing", FleetRole.FLEET_ROLE_VIEWER);
     signIn(viewer, "Needs attention");
     for (String page : List.of("task", "queues", "dead", "budgets", "documents", "tasks")) {
-      assertThat(enabledButtons(page + "?fleet=billing&id=invoice")).as(page).isEmpty();
+      assertThat(visibleButtons(page + "?fleet=billing&id=invoice")).as(page).isEmpty();
     }
     picture("viewer");
     var auditor = clusters.closing(cluster.client(builder -> builder.token(viewer)));
@@ -102,11 +102,11 @@ class ConsoleSignInTest extends ConsoleTestBase {
     assertThat(browser.faults()).isEmpty();
   }
 
-  private String enabledButtons(String page) {
+  private String visibleButtons(String page) {
     go(page);
     return browser.eval(
-        "[...document.querySelectorAll('main [type=button]:enabled')].map(b =>"
-            + " b.innerText).join()");
+        "[...document.querySelectorAll('main [type=button]')]"
+            + ".filter(b => b.checkVisibility()).map(b => b.innerText).join()");
   }
 
   private void checkUnbufferedEvents(Fleet billing) {

@@ -173,7 +173,7 @@ class ConsoleTest extends ConsoleTestBase {
                         told(
                             "queue",
                             "name pending_tasks running_tasks completed_total dead_tasks")));
-    go("tasks", "stuck");
+    go("tasks?order=oldest", "stuck");
     Awaitility.await()
         .untilAsserted(() -> assertThat(browser.eval(rows("0"))).isEqualTo(told("task", "id")));
   }

@@ -35,7 +35,7 @@ let again = () => {};
 let loadMillis = Infinity;
 
 function place() {
-  const [path, query] = location.hash.slice(2).split('?');
+  const [path, query] = location.hash.slice(2).split(/\?(.*)/);
   return {name: /^[a-z]+$/.test(path) ? path : 'overview', query: Object.fromEntries(new URLSearchParams(query))};
 }
 

@@ -21,11 +21,11 @@ const NOTICE_MILLIS = 8000;
  *
  * @param {string} name labels this button and the one that confirms the change
  * @param {() => Dialog | Promise<Dialog>} load
- * @param {Role} [role] the button is disabled for a user without it
+ * @param {Role} [role] the button is hidden from a user without it
  */
 export function dialogButton(name, load, role = 'admin') {
   const disabled = !mayActAs(role);
-  return h('button', {type: 'button', disabled, title: disabled && `This needs the ${role} role.`, click: () => openDialog(name, load)}, name);
+  return h('button', {type: 'button', disabled, hidden: disabled, click: () => openDialog(name, load)}, name);
 }
 
 /** Creates a link that opens a dialog for any user. @param {string} name @param {() => Dialog | Promise<Dialog>} load */

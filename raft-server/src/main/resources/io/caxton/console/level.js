@@ -2,6 +2,7 @@
 import {call} from './api.js';
 
 const REPAIR_LEVEL = 12;
+const SEARCH_LEVEL = 12;
 
 let level = 0;
 
@@ -12,3 +13,6 @@ export async function loadLevel() {
 
 /** True if runs can be paused, resumed and moved. */
 export const canRepair = () => level >= REPAIR_LEVEL;
+
+/** True if tasks can be listed newest first, and by time, ancestor and wait reason. */
+export const canSearch = () => level >= SEARCH_LEVEL;

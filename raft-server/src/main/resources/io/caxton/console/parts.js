@@ -23,7 +23,7 @@ export function pages(page, query, next) {
  * @param {string} page
  * @param {Record<string, string>} query
  * @param {Array<[string, string, Array<string>?, string?]>} fields name, what is shown, choices if there are some, and
- *   what no choice means
+ *   what no choice means or an example of a text
  */
 export function filter(page, query, fields) {
   const go = event => {
@@ -32,10 +32,10 @@ export function filter(page, query, fields) {
     location.hash = address(page, /** @type {any} */ ({fleet: query.fleet, id: query.id, ...given}));
   };
   return h('form.filter', {submit: go, change: event => event.currentTarget.requestSubmit()},
-    fields.map(([name, shown, choices, none = 'all']) => h('label', {}, h('span', {}, shown), choices
+    fields.map(([name, shown, choices, hint]) => h('label', {}, h('span', {}, shown), choices
       ? h('select', {name, id: 'filter-' + name}, choices.map(choice =>
-        h('option', {value: choice, selected: (query[name] ?? '') === choice}, choice === '' ? none : choice.toLowerCase())))
-      : h('input', {name, id: 'filter-' + name, value: query[name] ?? '', autocomplete: 'off', spellcheck: 'false'}))),
+        h('option', {value: choice, selected: (query[name] ?? '') === choice}, choice === '' ? hint ?? 'all' : choice.toLowerCase())))
+      : h('input', {name, id: 'filter-' + name, value: query[name] ?? '', placeholder: hint, autocomplete: 'off', spellcheck: 'false'}))),
     h('button', {hidden: true}, 'filter'));
 }
 

@@ -50,6 +50,8 @@
  * @property {string} id
  * @property {string} state
  * @property {string} run_id
+ * @property {string} queue
+ * @property {{parent_task_id: string, root_task_id: string}} [lineage]
  * @property {string} parent_run_id
  * @property {string} redriven_to
  * @property {{after_failure: boolean}} [pause]
@@ -67,6 +69,7 @@
  * @property {string} rejection
  */
 
+/** @typedef {{tasks: Task[], next_page_token: string}} TaskPage */
 /** @typedef {{fleet: string, filter: object, change: string, version?: string, retry_keys?: string[]}} TaskChange */
 
 /**

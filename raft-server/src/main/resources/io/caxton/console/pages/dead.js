@@ -4,14 +4,17 @@ import {bulkButton} from '../bulk.js';
 import {h, link, table} from '../dom.js';
 import {ago, count, duration, labels} from '../format.js';
 import {filter, heading, pages} from '../parts.js';
+import {failureCauses, readFailures} from '../run/causes.js';
 import {redriveExplanation, retryButton} from '../run/repair.js';
 
 async function load({fleet, queue, prefix, token}) {
-  const [{info, tasks, next_page_token}, mail] = await Promise.all([
-    call('tasks/list', {fleet, read: HERE, page: {size: 50, token}, filter: {queue, dead_letters_only: true, id_prefix: prefix}}),
+  const selection = {queue, dead_letters_only: true, id_prefix: prefix};
+  const [{info, tasks, next_page_token}, mail, failures] = await Promise.all([
+    call('tasks/list', {fleet, read: HERE, page: {size: 50, token}, filter: selection}),
     call('dead-messages/list', {fleet, read: HERE, page: {size: 50}}),
+    token ? null : readFailures(fleet, selection),
   ]);
-  return {info, tasks, next_page_token, messages: mail.messages};
+  return {info, tasks, next_page_token, failures, messages: mail.messages};
 }
 
 function bulkActions({fleet, queue, prefix}) {
@@ -39,11 +42,12 @@ function messageActions({conversation_id, seq}, fleet) {
   ];
 }
 
-function view({info, tasks, next_page_token, messages}, query) {
+function view({info, tasks, next_page_token, failures, messages}, query) {
   const {fleet} = query;
   return [
     heading('Dead letters', bulkActions(query)),
     filter('dead', query, [['queue', 'Queue'], ['prefix', 'ID prefix']]),
+    failureCauses(fleet, failures),
     table(['task', 'queue', 'last failure', '#attempts', 'labels', '#age', ''], tasks.map(task => {
       const last = task.failures.at(-1);
       return [link('task', {fleet, id: task.id}, task.id), link('queue', {fleet, id: task.queue}, task.queue),

@@ -4,6 +4,7 @@ import {address, facts, h, link, table} from '../dom.js';
 import {area} from '../draw.js';
 import {ago, count, duration, plural, state} from '../format.js';
 import {identity, mayAnswer, readableFleets} from '../identity.js';
+import {canSearch} from '../level.js';
 import {heading} from '../parts.js';
 import {look, rate} from '../past.js';
 import {addressee, answerButton, askerLink} from '../question.js';
@@ -108,6 +109,15 @@ function otherFleets(shown) {
     others.length > FLEETS_SHOWN ? ', and more in the Fleet field.' : '.');
 }
 
+function failureSearch(fleet) {
+  const label = h('input', {id: 'failed-label', placeholder: 'customer=17', autocomplete: 'off', spellcheck: 'false'});
+  const submit = event => {
+    event.preventDefault();
+    location.hash = address('tasks', {fleet, state: 'DEAD', root_label: label.value});
+  };
+  return h('form.filter.find', {submit}, h('label', {}, h('span', {}, 'Find failed runs by label'), label), h('button', {}, 'Find'));
+}
+
 function view(data, {fleet}) {
   const {node, waiting, running, dead, held, completed, perSecond, past, more} = data;
   const card = (shown, value, note, page, query) =>
@@ -124,6 +134,7 @@ function view(data, {fleet}) {
       card('Dead letters', count(dead), dead > 0 ? 'failed permanently' : 'none', 'dead', {}),
       card('Held', count(held), held > 0 ? 'failed compensations' : 'none', 'sagas', {held: 'yes'})),
     more ? h('p.soft', {}, 'These totals cover only the first 1000 queues.') : null,
+    canSearch() ? failureSearch(fleet) : null,
     h('h2', {}, 'Needs attention'),
     table(['item', 'problem', '#age'], needs(data, fleet), 'No unhealthy nodes, stuck tasks or lost agents found.'),
     h('div.columns', {},

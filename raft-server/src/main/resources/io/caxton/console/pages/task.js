@@ -10,6 +10,7 @@ import {readRun} from '../run/history.js';
 import {pauseButton, resumeButton, retryButton} from '../run/repair.js';
 import {runSummary} from '../run/summary.js';
 import {timeline} from '../run/timeline.js';
+import {readTree, runTree} from '../run/tree.js';
 import {moveButton} from '../run/versions.js';
 import {isDeadLetter, strongest, told} from '../why.js';
 
@@ -19,7 +20,8 @@ async function load({fleet, id}) {
   // During a rolling upgrade, the cluster may not serve histories yet.
   const run = explanation.task.run_id || explanation.task.parent_run_id
     ? await readRun(fleet, {task_id: id}, explanation.task.finished_tick).catch(e => e.reason === 'UNSUPPORTED' ? null : Promise.reject(e)) : null;
-  return run ? {...explanation, run} : {...explanation, task: (await call('tasks/get', request)).task};
+  const tree = await readTree(fleet, explanation.task);
+  return run ? {...explanation, tree, run} : {...explanation, tree, task: (await call('tasks/get', request)).task};
 }
 
 const one = ({results}, done) => results[0].refusal?.message ?? done;
@@ -85,7 +87,7 @@ function life(info, task, run, fleet) {
   ]);
 }
 
-function view({info, remarks, able_agents, attempts_left, task, run}, query) {
+function view({info, remarks, able_agents, attempts_left, task, run, tree}, query) {
   const {fleet} = query;
   const bytes = (name, value) => value ? [h('h2', {}, name), h('pre', {}, text(value))] : [];
   const other = id => id !== task.id && id && link('task', {fleet, id}, id);
@@ -96,6 +98,7 @@ function view({info, remarks, able_agents, attempts_left, task, run}, query) {
       : why([...remarks].sort((a, b) => Number(b === first) - Number(a === first)).map(remark => told(fleet, remark))),
     tracebackBlock(task.failures.at(-1)?.traceback),
     ...(run ? [runSummary(run), timeline(run, query)] : []),
+    tree && runTree(fleet, task.id, tree),
     h('div.columns', {},
       h('section', {}, h('h2', {}, 'History'), life(info, task, run, fleet)),
       h('section', {}, h('h2', {}, 'Task'), facts([
