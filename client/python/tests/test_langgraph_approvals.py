@@ -213,7 +213,7 @@ def test_a_rejected_review_is_false(app):
     assert paid == []
 
 
-@pytest.mark.parametrize("shrinks", [True, False, "in place", "fetched"])
+@pytest.mark.parametrize("shrinks", [True, False, "in place", "fetched", "by slot"])
 @pytest.mark.long
 def test_equal_interrupts_do_not_share_an_answer(app, shrinks):
     due, paid = list("abc"), set()
@@ -222,6 +222,11 @@ def test_equal_interrupts_do_not_share_an_answer(app, shrinks):
         while shrinks == "in place" and interrupt("Pay the next one?"):
             paid.add(due.pop(0))
         while shrinks == "fetched" and (item := due[0]):
+            if interrupt("Pay the next one?"):
+                paid.add(item)
+                due[0] = "b"
+        for _slot in ["morning", "noon"] if shrinks == "by slot" else []:
+            item = due[0]
             if interrupt("Pay the next one?"):
                 paid.add(item)
                 due[0] = "b"

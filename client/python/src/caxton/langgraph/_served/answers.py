@@ -126,7 +126,8 @@ class Answers:
             raise self._reject(
                 node,
                 "passes the same value to interrupt() for several items, and the items have "
-                "changed, so one would get another's answer. Name the item in the value",
+                "changed, so one would get another's answer. Name the item in the value. "
+                "If the change is harmless, serve the graph with bind_answers=False",
             )
         if form in seen and (last := f"{key}/{number - 1}") not in calls.notes:
             calls.note(last, loops.changes(seen[form], now))

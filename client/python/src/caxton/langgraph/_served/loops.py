@@ -25,7 +25,6 @@ class _Variable(NamedTuple):
     value: Any
     mark: str
     size: int
-    is_target: bool
 
 
 Variables = dict[str, _Variable]
@@ -38,33 +37,26 @@ def variables() -> Variables:
     stack = dropwhile(_is_library, (frame for frame, _ in walk_stack(inspect.currentframe())))
     for depth, frame in enumerate(takewhile(lambda each: not _is_library(each), stack)):
         code, own = frame.f_code, frame.f_locals
-        targets, used = _names(code, frame.f_lineno)
+        items = _item_names(code, frame.f_lineno)
         for name, value in ({n: frame.f_globals.get(n, 0) for n in code.co_names} | own).items():
-            is_item = name in own and name not in code.co_freevars and name in targets | used
+            is_item = name in own and name not in code.co_freevars and name in items
             with suppress(Exception):  # A variable can hold any object.
                 if (is_list := isinstance(value, list | set | dict | deque)) or is_item:
                     found[f"{depth}/{name}"] = _Variable(
-                        value if is_item else None,
-                        _mark(value),
-                        len(value) if is_list else 0,
-                        name in targets,
+                        value if is_item else None, _mark(value), len(value) if is_list else 0
                     )
     return found
 
 
 def changes(first: Variables, second: Variables) -> dict[str, list[str]]:
     """Returns both marks of the variables that tell two items apart."""
-    changed = {
-        name: new
+    return {
+        name: [old.mark, new.mark]
         for name, new in second.items()
         if (old := first.get(name))
         and old.mark != new.mark
         and (old.value is not new.value or new.size < old.size)
     }
-    # The target of a `for` is the item, unless it may be just an index.
-    if any(each.is_target and not isinstance(each.value, int) for each in changed.values()):
-        changed = {name: each for name, each in changed.items() if each.is_target}
-    return {name: [first[name].mark, each.mark] for name, each in changed.items()}
 
 
 def has_shifted(now: Variables, earlier: dict[str, list[str]]) -> bool:
@@ -73,7 +65,7 @@ def has_shifted(now: Variables, earlier: dict[str, list[str]]) -> bool:
 
 
 @lru_cache(256)
-def _names(code: CodeType, line: int) -> tuple[set[str], set[str]]:
+def _item_names(code: CodeType, line: int) -> set[str]:
     """Returns the targets of `for` loops, and the variables that are read from this line on."""
     targets, used, in_target = set[str](), set[str](), False
     for each in dis.get_instructions(code):
@@ -88,7 +80,7 @@ def _names(code: CodeType, line: int) -> tuple[set[str], set[str]]:
                     used.add(name)
         elif not each.opname.startswith(("UNPACK", "EXTENDED")):
             in_target = each.opname == "FOR_ITER"
-    return targets, used
+    return targets | used
 
 
 def _mark(value: Any) -> str:
