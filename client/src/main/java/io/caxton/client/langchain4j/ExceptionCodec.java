@@ -7,6 +7,7 @@ import io.caxton.client.agent.failure.Classifier;
 import io.caxton.client.agent.failure.Failure;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,12 +51,15 @@ final class ExceptionCodec {
     }
   }
 
-  private record Stored(Summary summary, String serialized) {}
+  private record Stored(Summary summary, String serialized, List<ParameterChanges.Change> changes) {}
 
   private ExceptionCodec() {}
 
-  static String encode(Exception thrown) {
-    String json = Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown)));
+  static String encode(Exception thrown, List<ParameterChanges.Change> changes) {
+    Map<Object, Object> fields = parse(Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown), changes)));
+    // Older clients reject a field that they do not know.
+    fields.remove("changes", List.of());
+    String json = Json.toJson(fields);
     if (Classifier.classify(thrown).retryAfter().isEmpty()) {
       return json;
     }
@@ -72,8 +76,17 @@ final class ExceptionCodec {
     return new LinkedHashMap<>(fields);
   }
 
+  private static Stored stored(String json) {
+    return Json.fromJson((String) parse(json).getOrDefault(NESTED, json), Stored.class);
+  }
+
+  /** What a tool did to its invocation parameters before it threw. */
+  static List<ParameterChanges.Change> changes(String json) {
+    return Objects.requireNonNullElse(stored(json).changes(), List.of());
+  }
+
   static RuntimeException decode(String json) {
-    Stored stored = Json.fromJson((String) parse(json).getOrDefault(NESTED, json), Stored.class);
+    Stored stored = stored(json);
     return PlainValues.decode(stored.serialized())
         .filter(RuntimeException.class::isInstance)
         .map(RuntimeException.class::cast)

@@ -12,8 +12,9 @@ import java.io.Serializable;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,11 +28,11 @@ final class PlainValues {
   private static final Pattern ALLOWED =
       Pattern.compile(
           "java\\.lang\\.(Object|String|Boolean|Character|Number|Byte|Short|Integer|Long|Float|Double|StackTraceElement)"
-              + "|java\\.(math|time)\\.\\w+"
-              + "|java\\.util\\.(UUID|ArrayList|(Linked)?Hash(Map|Set)|CollSer|(Map|Arrays|Collections|ImmutableCollections)\\$\\w+)");
+              + "|java\\.(math|time)\\.\\w+|java\\.net\\.URI"
+              + "|java\\.util\\.(UUID|Date|Locale|Currency|ArrayList|(Linked)?Hash(Map|Set)|CollSer|(Map|Arrays|Collections|ImmutableCollections)\\$\\w+)");
   private static final ObjectInputFilter FILTER =
       ObjectInputFilter.merge(
-          ObjectInputFilter.Config.createFilter("maxdepth=20;maxrefs=100000;maxarray=1000000"),
+          ObjectInputFilter.Config.createFilter("maxdepth=64;maxrefs=1000000;maxarray=1000000"),
           ObjectInputFilter.allowFilter(
               type -> type.isRecord() || isAllowed(type), ObjectInputFilter.Status.REJECTED));
 
@@ -119,12 +120,17 @@ final class PlainValues {
     return Base64.getEncoder().encodeToString(bytes.toByteArray());
   }
 
-  /** Returns nothing if the decoded value would differ. Exceptions have no equality to check. */
-  static Optional<String> encodeWhole(Object value) {
-    String text = encode(value, !(value instanceof Throwable));
-    return decode(text)
-        .filter(copy -> copy instanceof Throwable || Objects.deepEquals(copy, value))
-        .map(copy -> text);
+  /** Includes records. Returns nothing if the value exceeds the limits for reading. */
+  static Optional<String> encodeReadable(Object value) {
+    return Optional.of(encode(value, true)).filter(text -> decode(text).isPresent());
+  }
+
+  /** Whether the value is stored as it is, and has no parts that need a look of their own. */
+  static boolean isSingle(Object value) {
+    return value == null
+        || (value instanceof Serializable
+            && isAllowed(value.getClass())
+            && !(value instanceof Collection || value instanceof Map || value.getClass().isArray()));
   }
 
   /** Returns nothing if the value was not written or its class has changed incompatibly. */

@@ -44,6 +44,14 @@ abstract class RecordedCall<T> implements AdapterCall {
 
   abstract T decode(String stored);
 
+  String encodeException(Exception thrown) {
+    return ExceptionCodec.encode(thrown, List.of());
+  }
+
+  RuntimeException decodeException(String stored) {
+    return ExceptionCodec.decode(stored);
+  }
+
   final T perform(Run run, String key, EffectPolicy policy) {
     ByteString stored = run.effect(key, policy, this);
     T original = returned.remove(stored);
@@ -70,7 +78,7 @@ abstract class RecordedCall<T> implements AdapterCall {
 
   @Override
   public final ByteString encodeFailure(Exception thrown) {
-    ByteString stored = ByteString.copyFromUtf8(ExceptionCodec.encode(thrown));
+    ByteString stored = ByteString.copyFromUtf8(encodeException(thrown));
     if (thrown instanceof RuntimeException original) {
       threw.put(stored, original);
     }
@@ -82,7 +90,7 @@ abstract class RecordedCall<T> implements AdapterCall {
     return stored.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            threw.computeIfAbsent(stored, bytes -> ExceptionCodec.decode(bytes.toStringUtf8())));
+            threw.computeIfAbsent(stored, bytes -> decodeException(bytes.toStringUtf8())));
   }
 
   @Override

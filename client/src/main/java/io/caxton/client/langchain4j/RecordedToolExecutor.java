@@ -2,14 +2,18 @@ package io.caxton.client.langchain4j;
 
 import dev.langchain4j.agent.tool.ToolExecutionRequest;
 import dev.langchain4j.invocation.InvocationContext;
+import dev.langchain4j.invocation.InvocationParameters;
+import dev.langchain4j.service.tool.DefaultToolExecutor;
 import dev.langchain4j.service.tool.ToolExecutionResult;
 import dev.langchain4j.service.tool.ToolExecutor;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs one tool as an effect, and passes its results and exceptions on unchanged. */
 record RecordedToolExecutor(
@@ -38,6 +42,15 @@ record RecordedToolExecutor(
                 request, context, () -> RecordedCall.await(tool.executeAsync(request, context))));
   }
 
+  private ParameterChanges changes(ToolExecutionRequest request, InvocationContext context) {
+    Class<?> owner = tool instanceof DefaultToolExecutor method ? method.originalMethod().getDeclaringClass() : tool.getClass();
+    InvocationParameters parameters = Optional.ofNullable(context).map(InvocationContext::invocationParameters).orElseGet(InvocationParameters::new);
+    boolean receives = !(tool instanceof DefaultToolExecutor method)
+        || Stream.of(method.originalMethod().getParameterTypes()).anyMatch(type -> InvocationParameters.class.isAssignableFrom(type) || InvocationContext.class.isAssignableFrom(type))
+        || parameters.asMap().values().stream().anyMatch(owner::isInstance);
+    return new ParameterChanges(run, request.name(), owner.getName(), parameters, receives);
+  }
+
   private ToolExecutionResult perform(
       ToolExecutionRequest request, InvocationContext context, Supplier<ToolExecutionResult> work) {
     String name =
@@ -45,7 +58,8 @@ record RecordedToolExecutor(
             .matcher(request.name())
             .replaceAll(match -> ":" + Integer.toHexString(match.group().hashCode()));
     boolean byAiService = context != null && context.interfaceName() != null;
-    RecordedToolCall call = new RecordedToolCall(run, tool, context, work);
+    ParameterChanges changes = changes(request, context);
+    RecordedToolCall call = new RecordedToolCall(tool, changes, work);
     String prefix = key + '/' + name + '/';
     try {
       return numbers.inScopeOf(
@@ -54,6 +68,8 @@ record RecordedToolExecutor(
           () -> call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy));
     } catch (EffectFailed failed) {
       throw RecordedCall.original(failed);
+    } finally {
+      changes.release();
     }
   }
 }

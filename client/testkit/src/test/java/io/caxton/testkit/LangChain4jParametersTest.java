@@ -9,9 +9,16 @@ import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedTools;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** What a new tool call finds in the invocation parameters after a replay. */
@@ -20,6 +27,28 @@ class LangChain4jParametersTest extends RunTestBase {
   private record Hold(String id, List<LangChain4jProgram.Order> orders) {}
 
   private record Session(Object connection) {}
+
+  private static final class Cart {
+    private final String owner;
+    private final List<Integer> items = new ArrayList<>();
+    private int count;
+
+    Cart(String owner) {
+      this.owner = owner;
+    }
+
+    @Tool
+    void add() {
+      items.add(count++);
+    }
+
+    @Override
+    public String toString() {
+      return owner + count + items;
+    }
+  }
+
+  private Executor threads = Runnable::run;
 
   record Tools(Object value, Consumer<InvocationParameters> reader) {
     @Tool
@@ -78,19 +107,89 @@ class LangChain4jParametersTest extends RunTestBase {
   }
 
   @Test
-  void shouldRestoreThePlainPartOfACollection() {
-    var mixed = new ArrayList<>(List.of("plain", new AtomicInteger()));
+  void shouldRejectACollectionThatLostAnElement() {
+    var mixed = new ArrayList<>(List.of("plain", new Object()));
 
-    result(replay(mixed, parameters -> called(parameters.<List<String>>get("value").getFirst())));
-
-    assertThat(calls).containsExactly("plain");
+    assertRejected(replay(mixed, parameters -> called(parameters.get("value").toString())));
+    assertThat(calls).isEmpty();
   }
 
   @Test
-  void shouldFailTheTaskIfAToolDereferencesALostValue() {
-    String id =
-        replay(new AtomicInteger(), parameters -> parameters.<AtomicInteger>get("value").set(1));
+  void shouldRestoreObjectsAndChangesInPlaceButLeaveASharedObjectAlone() {
+    List<String> ledger = new ArrayList<>();
+    String id = twice("read read", () -> Map.of("cart", new Cart("ann"), "ledger", ledger, "stock", new HashMap<>(Map.of("tea", 1))),
+        parameters -> {
+          parameters.<Cart>get("cart").add();
+          ((Cart) parameters.asMap().computeIfAbsent("value", name -> new Cart("bob"))).add();
+          parameters.put("both", List.of(parameters.<Cart>get("cart"), parameters.<Cart>get("value")));
+          parameters.<Map<String, Integer>>get("stock").remove("tea");
+          ledger.add("paid");
+          if (ledger.size() == 2) {
+            throw new IllegalStateException("after the changes");
+          }
+        },
+        parameters -> {
+          parameters.<Cart>get("cart").add();
+          return parameters.get("both") + " " + parameters.get("stock");
+        });
 
-    assertThat(ended(id).getFailuresList().toString()).contains("[value] cannot be restored");
+    assertThat(result(id)).isEqualTo("[ann3[0, 1, 2], bob2[0, 1]] {}");
+    assertThat(ledger).hasSize(2);
+  }
+
+  @Test
+  void shouldRestoreAToolsObjectThatIsAParameter() {
+    String id = twice("add add", () -> Map.of("tools", new Cart("ann")), parameters -> {}, parameters -> parameters.get("tools").toString());
+
+    assertThat(result(id)).isEqualTo("ann2[0, 1]");
+  }
+
+  @Test
+  void shouldRejectAHandlerThatReadsALostValue() {
+    assertRejected(twice("write", Map::of, parameters -> {}, parameters -> "" + parameters.containsKey("value")));
+  }
+
+  @Test
+  void shouldRejectChangesInPlaceByOverlappingTools() {
+    var both = new Phaser(2);
+    threads = closing(Executors.newVirtualThreadPerTaskExecutor());
+    String id = twice("read read", () -> Map.of("value", new AtomicInteger()),
+        parameters -> {
+          both.arriveAndAwaitAdvance();
+          called("paid " + parameters.<AtomicInteger>get("value").incrementAndGet());
+        },
+        parameters -> "done");
+
+    assertThat(ended(id).getFailuresList().toString()).contains("one at a time");
+    assertThat(calls).hasSize(2);
+  }
+
+  /** The first attempt fails after the conversation, and the second returns the report. */
+  private String twice(String script, Supplier<Map<String, Object>> initial, Consumer<InvocationParameters> tool, Function<InvocationParameters, String> report) {
+    var model = new LangChain4jProgram(script);
+    var passes = new AtomicInteger();
+    agent("q", task -> {
+      var parameters = new InvocationParameters(initial.get());
+      AiServices.builder(LangChain4jProgram.Assistant.class)
+          .chatModel(new RecordedModel(task.recorded(), "model", model, EffectPolicy.REPEAT))
+          .tools(RecordedTools.list(task.recorded(), EffectPolicy.REPEAT, parameters.<Object>getOrDefault("tools", new Tools(new Object(), tool))))
+          .executeToolsConcurrently(threads)
+          .build()
+          .chat("hello", parameters);
+      if (passes.incrementAndGet() == 1) {
+        throw new IllegalStateException("replay");
+      }
+      return bytes(report.apply(parameters));
+    });
+    return submit(retried("q", 2));
+  }
+
+  private void assertRejected(String id) {
+    assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("tool 'write'", "parameter 'value'", "Keep only data");
+  }
+
+  @Test
+  void shouldRejectAToolThatGoesOnWithoutALostValue() {
+    assertRejected(replay(new Object(), parameters -> called("" + parameters.containsKey("value"))));
   }
 }
