@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Converts objects that consist of data to {@link PlainValues}, and keeps references to objects that
- * already exist. It builds no library's classes, because any client can write to a history.
+ * Converts objects that consist of data to {@link PlainValues}, and keeps references to objects
+ * that already exist. It builds no library's classes, because any client can write to a history.
  */
 final class DataCodec {
   private static final Pattern CONTAINER =
@@ -50,8 +50,10 @@ final class DataCodec {
   private boolean isOwn(Class<?> type) {
     return (type.isRecord() || domain(type.getName()).equals(application))
         && !type.isHidden()
-        && Stream.of("io.caxton.client.", "io.caxton.v1.", "dev.langchain4j.").noneMatch(library -> !type.isRecord() && type.getName().startsWith(library))
-        && Stream.of(AutoCloseable.class, Enum.class, Throwable.class).noneMatch(base -> base.isAssignableFrom(type));
+        && Stream.of("io.caxton.client.", "io.caxton.v1.", "dev.langchain4j.")
+            .noneMatch(library -> !type.isRecord() && type.getName().startsWith(library))
+        && Stream.of(AutoCloseable.class, Enum.class, Throwable.class)
+            .noneMatch(base -> base.isAssignableFrom(type));
   }
 
   /** Returns whether the object had no id yet. */
@@ -67,7 +69,9 @@ final class DataCodec {
   /** Returns nothing for a single value, and for an object whose contents are not ours to read. */
   Optional<Map<Object, Object>> slots(Object value) {
     try {
-      return isOwn(value.getClass()) && !value.getClass().isArray() && !(value instanceof Map || value instanceof Collection)
+      return isOwn(value.getClass())
+              && !value.getClass().isArray()
+              && !(value instanceof Map || value instanceof Collection)
           ? Optional.of(Slots.ofFields(value))
           : Slots.ofContainer(value);
     } catch (IllegalAccessException | RuntimeException unreadable) {
@@ -110,7 +114,14 @@ final class DataCodec {
     Class<?> type = value.getClass();
     Map<Object, Object> slots = slots(value).orElseThrow();
     // A copy of a service would be cut off from the state that it shares with other threads.
-    boolean service = isOwn(type) && slots.values().stream().anyMatch(field -> !PlainValues.isSingle(field) && !ids.containsKey(field) && THREAD_SAFE.matcher(field.getClass().getName()).lookingAt());
+    boolean service =
+        isOwn(type)
+            && slots.values().stream()
+                .anyMatch(
+                    field ->
+                        !PlainValues.isSingle(field)
+                            && !ids.containsKey(field)
+                            && THREAD_SAFE.matcher(field.getClass().getName()).lookingAt());
     if (service
         || (value instanceof SortedMap<?, ?> map && map.comparator() != null)
         || (value instanceof SortedSet<?> set && set.comparator() != null)) {
@@ -139,10 +150,13 @@ final class DataCodec {
     if (node.type().isEmpty()) {
       return named(node.id());
     }
-    Class<?> type = Class.forName(node.type(), false, Thread.currentThread().getContextClassLoader());
+    Class<?> type =
+        Class.forName(node.type(), false, Thread.currentThread().getContextClassLoader());
     if (type.isRecord()) {
       List<RecordComponent> parts = List.of(type.getRecordComponents());
-      var constructor = type.getDeclaredConstructor(parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
+      var constructor =
+          type.getDeclaredConstructor(
+              parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
       constructor.setAccessible(true);
       objects.put(node.id(), constructor.newInstance(build(node.slots()).values().toArray()));
     } else if (type.equals(Optional.class)) {
@@ -158,13 +172,18 @@ final class DataCodec {
     if (type.isArray()) {
       return Array.newInstance(type.componentType(), length);
     }
-    if (isOwn(type) && !Map.class.isAssignableFrom(type) && !Collection.class.isAssignableFrom(type)) {
+    if (isOwn(type)
+        && !Map.class.isAssignableFrom(type)
+        && !Collection.class.isAssignableFrom(type)) {
       // The class's own constructors may need arguments or have side effects.
       Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
       Object constructor =
           factory
               .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-              .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, Object.class.getConstructor());
+              .invoke(
+                  factory.getMethod("getReflectionFactory").invoke(null),
+                  type,
+                  Object.class.getConstructor());
       return ((Constructor<?>) constructor).newInstance();
     }
     if (CONTAINER.matcher(type.getName()).matches()) {

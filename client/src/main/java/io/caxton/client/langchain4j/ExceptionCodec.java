@@ -51,12 +51,14 @@ final class ExceptionCodec {
     }
   }
 
-  private record Stored(Summary summary, String serialized, List<ParameterChanges.Change> changes) {}
+  private record Stored(
+      Summary summary, String serialized, List<ParameterChanges.Change> changes) {}
 
   private ExceptionCodec() {}
 
   static String encode(Exception thrown, List<ParameterChanges.Change> changes) {
-    Map<Object, Object> fields = parse(Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown), changes)));
+    Map<Object, Object> fields =
+        parse(Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown), changes)));
     // Older clients reject a field that they do not know.
     fields.remove("changes", List.of());
     String json = Json.toJson(fields);

@@ -63,14 +63,16 @@ final class LostParameters extends ConcurrentHashMap<String, Object> {
       requireRebuilt(parameters, missed, false);
       return result;
     } catch (RuntimeException thrown) {
-      requireRebuilt(parameters, missed, Throwables.getRootCause(thrown) instanceof NullPointerException);
+      requireRebuilt(
+          parameters, missed, Throwables.getRootCause(thrown) instanceof NullPointerException);
       throw thrown;
     } finally {
       MISSED.set(enclosing);
     }
   }
 
-  private static void requireRebuilt(InvocationParameters parameters, Set<Object> missed, boolean dereferenced) {
+  private static void requireRebuilt(
+      InvocationParameters parameters, Set<Object> missed, boolean dereferenced) {
     if (parameters.asMap() instanceof LostParameters map) {
       for (Object name : missed) {
         Loss loss = map.loss(name);
@@ -87,7 +89,8 @@ final class LostParameters extends ConcurrentHashMap<String, Object> {
 
   private void lookFor(Object name, boolean mayRebuild) {
     Loss loss = loss(name);
-    if (loss != null && (loss.kind() == Kind.PARTLY_DATA || (loss.kind() == Kind.REBUILDABLE && !mayRebuild))) {
+    if (loss != null
+        && (loss.kind() == Kind.PARTLY_DATA || (loss.kind() == Kind.REBUILDABLE && !mayRebuild))) {
       throw loss.reject();
     }
   }

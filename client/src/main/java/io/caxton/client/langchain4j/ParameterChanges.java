@@ -24,18 +24,23 @@ import java.util.function.Supplier;
 final class ParameterChanges {
   private static final int DEPTH_MAX = 50;
   private static final String USE_DATA =
-      "Keep only data in it (values, collections, records and your own classes of these), or return the value from the tool. Give a client its own parameter, and read it with asMap().computeIfAbsent";
+      "Keep only data in it (values, collections, records and your own classes of these), or return"
+          + " the value from the tool. Give a client its own parameter, and read it with"
+          + " asMap().computeIfAbsent";
   private static final String USE_TURNS =
-      "Run the tools that change it one at a time and start it with the same contents in every attempt, or let each tool put its own parameter";
+      "Run the tools that change it one at a time and start it with the same contents in every"
+          + " attempt, or let each tool put its own parameter";
 
   /** The pass of a handler that first had each object. One that a second pass has is shared. */
   private static final Map<Object, WeakReference<Run>> OWNERS = new MapMaker().weakKeys().makeMap();
 
   /** The calls in progress in each pass. */
-  private static final Map<Run, Set<ParameterChanges>> RUNNING = new MapMaker().weakKeys().makeMap();
+  private static final Map<Run, Set<ParameterChanges>> RUNNING =
+      new MapMaker().weakKeys().makeMap();
 
   /** Orders the values of each parameter, because concurrent tools are replayed in any order. */
-  private static final Map<InvocationParameters, Map<String, Integer>> VERSIONS = new MapMaker().weakKeys().makeMap();
+  private static final Map<InvocationParameters, Map<String, Integer>> VERSIONS =
+      new MapMaker().weakKeys().makeMap();
 
   /**
    * @param path names the object that was changed in place; empty if the parameter itself was set
@@ -45,7 +50,14 @@ final class ParameterChanges {
    * @param loss null unless the parameter was set to something that is not data
    * @param raced whether a concurrent tool may have made the change
    */
-  record Change(String parameter, String path, int check, String slots, String removed, Kind loss, boolean raced) {}
+  record Change(
+      String parameter,
+      String path,
+      int check,
+      String slots,
+      String removed,
+      Kind loss,
+      boolean raced) {}
 
   private record Seen(String parameter, String path, Object object, Map<Object, Object> slots) {}
 
@@ -62,15 +74,16 @@ final class ParameterChanges {
 
   private final Set<ParameterChanges> overlapping = ConcurrentHashMap.newKeySet();
 
-
-  ParameterChanges(Run run, String tool, String toolClass, InvocationParameters parameters, boolean receives) {
+  ParameterChanges(
+      Run run, String tool, String toolClass, InvocationParameters parameters, boolean receives) {
     this.receives = receives;
     this.run = run;
     this.tool = tool;
     this.toolClass = toolClass;
     this.parameters = parameters;
     versions = VERSIONS.computeIfAbsent(parameters, unseen -> new ConcurrentHashMap<>());
-    Set<ParameterChanges> running = RUNNING.computeIfAbsent(run, unseen -> ConcurrentHashMap.newKeySet());
+    Set<ParameterChanges> running =
+        RUNNING.computeIfAbsent(run, unseen -> ConcurrentHashMap.newKeySet());
     running.add(this);
     for (ParameterChanges other : running) {
       if (!other.caller.equals(caller)) {
@@ -89,11 +102,24 @@ final class ParameterChanges {
     }
     existing.put(path, value);
     if (codec.name(value, path)) {
-      OWNERS.merge(value, new WeakReference<>(run), (first, own) -> first.refersTo(run) ? first : new WeakReference<>(null));
-      codec.slots(value).ifPresent(slots -> {
-        seen.add(new Seen(parameter, path, value, slots));
-        slots.forEach((key, part) -> visit(codec, parameter, path + '/' + (value instanceof Set ? part : key), part, depth + 1));
-      });
+      OWNERS.merge(
+          value,
+          new WeakReference<>(run),
+          (first, own) -> first.refersTo(run) ? first : new WeakReference<>(null));
+      codec
+          .slots(value)
+          .ifPresent(
+              slots -> {
+                seen.add(new Seen(parameter, path, value, slots));
+                slots.forEach(
+                    (key, part) ->
+                        visit(
+                            codec,
+                            parameter,
+                            path + '/' + (value instanceof Set ? part : key),
+                            part,
+                            depth + 1));
+              });
     }
   }
 
@@ -135,11 +161,33 @@ final class ParameterChanges {
       }
     }
     Map<Object, Object> now = new TreeMap<>(parameters.asMap());
-    differing(before, now).forEach((name, value) -> {
-      String slots = codec.encode(Map.of(name, value)).orElse("");
-      changes.add(new Change((String) name, "", versions.merge((String) name, 1, Integer::sum), slots, "", slots.isEmpty() ? loss(value) : null, false));
-    });
-    absent(before, now).keySet().forEach(name -> changes.add(new Change((String) name, "", versions.merge((String) name, 1, Integer::sum), "", "", null, false)));
+    differing(before, now)
+        .forEach(
+            (name, value) -> {
+              String slots = codec.encode(Map.of(name, value)).orElse("");
+              changes.add(
+                  new Change(
+                      (String) name,
+                      "",
+                      versions.merge((String) name, 1, Integer::sum),
+                      slots,
+                      "",
+                      slots.isEmpty() ? loss(value) : null,
+                      false));
+            });
+    absent(before, now)
+        .keySet()
+        .forEach(
+            name ->
+                changes.add(
+                    new Change(
+                        (String) name,
+                        "",
+                        versions.merge((String) name, 1, Integer::sum),
+                        "",
+                        "",
+                        null,
+                        false)));
     return changes;
   }
 
@@ -149,25 +197,50 @@ final class ParameterChanges {
     Map<Object, Object> removed = absent(old.slots(), now);
     boolean whole = old.object() instanceof Collection;
     // A resource that was opened on demand will be opened again.
-    slots.entrySet().removeIf(slot -> !whole && slot.getValue() instanceof AutoCloseable && old.slots().get(slot.getKey()) == null);
+    slots
+        .entrySet()
+        .removeIf(
+            slot ->
+                !whole
+                    && slot.getValue() instanceof AutoCloseable
+                    && old.slots().get(slot.getKey()) == null);
     if (slots.isEmpty() && removed.isEmpty()) {
       return Optional.empty();
     }
     // A change is attributed to the tools that receive the parameters, if there are any.
-    List<ParameterChanges> rivals = overlapping.stream().filter(other -> List.copyOf(other.existing.values()).stream().anyMatch(part -> same(part, old.object()))).toList();
+    List<ParameterChanges> rivals =
+        overlapping.stream()
+            .filter(
+                other ->
+                    List.copyOf(other.existing.values()).stream()
+                        .anyMatch(part -> same(part, old.object())))
+            .toList();
     boolean contested = rivals.stream().anyMatch(other -> other.receives);
     if (contested && !receives) {
       return Optional.empty();
     }
     boolean raced = receives ? contested : !rivals.isEmpty();
-    return Optional.of(new Change(old.parameter(), old.path(), checksum(old.slots(), (whole ? old.slots() : slots).keySet()), codec.encode(whole ? now : slots).orElse(""), codec.encode(removed).orElse(""), null, raced));
+    return Optional.of(
+        new Change(
+            old.parameter(),
+            old.path(),
+            checksum(old.slots(), (whole ? old.slots() : slots).keySet()),
+            codec.encode(whole ? now : slots).orElse(""),
+            codec.encode(removed).orElse(""),
+            null,
+            raced));
   }
 
   private Kind loss(Object value) {
     if (value instanceof AutoCloseable) {
       return Kind.RESOURCE;
     }
-    boolean data = value instanceof Collection || (value instanceof Map<?, ?> map && map.values().stream().anyMatch(part -> codec().encode(Collections.singletonMap(0, part)).isPresent()));
+    boolean data =
+        value instanceof Collection
+            || (value instanceof Map<?, ?> map
+                && map.values().stream()
+                    .anyMatch(
+                        part -> codec().encode(Collections.singletonMap(0, part)).isPresent()));
     return data ? Kind.PARTLY_DATA : Kind.REBUILDABLE;
   }
 
@@ -191,7 +264,22 @@ final class ParameterChanges {
   /** Older clients stored whole values, and did not say what kind of object they left out. */
   void repeat(Map<String, String> values, List<String> removed) {
     removed.forEach(parameters.asMap()::remove);
-    values.forEach((name, text) -> PlainValues.decode(text).ifPresentOrElse(value -> parameters.put(name, value), () -> repeat(List.of(new Change(name, "", versions.getOrDefault(name, 0), "", "", Kind.RESOURCE, false)))));
+    values.forEach(
+        (name, text) ->
+            PlainValues.decode(text)
+                .ifPresentOrElse(
+                    value -> parameters.put(name, value),
+                    () ->
+                        repeat(
+                            List.of(
+                                new Change(
+                                    name,
+                                    "",
+                                    versions.getOrDefault(name, 0),
+                                    "",
+                                    "",
+                                    Kind.RESOURCE,
+                                    false)))));
   }
 
   private boolean apply(DataCodec codec, Change change) throws ReflectiveOperationException {
@@ -214,7 +302,8 @@ final class ParameterChanges {
       return true;
     }
     // A lost parameter is checked when it is read.
-    if (!before.containsKey(name) || isShared(existing.getOrDefault(change.path(), before.get(name)))) {
+    if (!before.containsKey(name)
+        || isShared(existing.getOrDefault(change.path(), before.get(name)))) {
       return true;
     }
     if (change.raced() || change.slots().isEmpty()) {
@@ -234,17 +323,29 @@ final class ParameterChanges {
   }
 
   private String problem(String name, String remedy) {
-    return "tool '%s' changed the invocation parameter '%s', which cannot be restored in a replay. %s. The tool's result is kept".formatted(tool, name, remedy);
+    return "tool '%s' changed the invocation parameter '%s', which cannot be restored in a replay. %s. The tool's result is kept"
+        .formatted(tool, name, remedy);
   }
 
   /** Ignores the order, which a set need not keep between processes. */
   private static int checksum(Map<Object, Object> slots, Set<Object> keys) {
-    return keys.stream().map(slots::get).mapToInt(value -> value instanceof String || (value instanceof Number && PlainValues.isSingle(value)) ? 31 * value.hashCode() + 1 : 1).sum();
+    return keys.stream()
+        .map(slots::get)
+        .mapToInt(
+            value ->
+                value instanceof String || (value instanceof Number && PlainValues.isSingle(value))
+                    ? 31 * value.hashCode() + 1
+                    : 1)
+        .sum();
   }
 
   private static Map<Object, Object> differing(Map<Object, Object> old, Map<Object, Object> now) {
     Map<Object, Object> slots = new LinkedHashMap<>(now);
-    slots.entrySet().removeIf(slot -> old.containsKey(slot.getKey()) && same(slot.getValue(), old.get(slot.getKey())));
+    slots
+        .entrySet()
+        .removeIf(
+            slot ->
+                old.containsKey(slot.getKey()) && same(slot.getValue(), old.get(slot.getKey())));
     return slots;
   }
 

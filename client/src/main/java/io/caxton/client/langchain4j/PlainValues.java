@@ -130,7 +130,9 @@ final class PlainValues {
     return value == null
         || (value instanceof Serializable
             && isAllowed(value.getClass())
-            && !(value instanceof Collection || value instanceof Map || value.getClass().isArray()));
+            && !(value instanceof Collection
+                || value instanceof Map
+                || value.getClass().isArray()));
   }
 
   /** Returns nothing if the value was not written or its class has changed incompatibly. */

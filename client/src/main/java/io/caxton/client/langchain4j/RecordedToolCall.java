@@ -29,12 +29,17 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   private static final String MARKER = "caxton-tool-result-1:";
 
   /** Older clients wrote {@code parameters} and {@code removed} instead of {@code changes}. */
-  private record Stored(String message, Map<String, String> parameters, List<String> removed, List<ParameterChanges.Change> changes) {}
+  private record Stored(
+      String message,
+      Map<String, String> parameters,
+      List<String> removed,
+      List<ParameterChanges.Change> changes) {}
 
   private final Optional<Type> returnType;
   private final ParameterChanges parameters;
 
-  RecordedToolCall(ToolExecutor tool, ParameterChanges parameters, Supplier<ToolExecutionResult> work) {
+  RecordedToolCall(
+      ToolExecutor tool, ParameterChanges parameters, Supplier<ToolExecutionResult> work) {
     super(() -> parameters.watching(work));
     returnType =
         tool instanceof DefaultToolExecutor method
@@ -65,10 +70,7 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
   String encode(ToolExecutionResult result, EffectCall.Try effect) {
     List<ParameterChanges.Change> changed = parameters.find();
     List<Content> contents = result.resultContents();
-    boolean onlyContents =
-        changed.isEmpty()
-            && !result.isError()
-            && result.attributes().isEmpty();
+    boolean onlyContents = changed.isEmpty() && !result.isError() && result.attributes().isEmpty();
     if (onlyContents
         && contents.size() == 1
         && contents.getFirst() instanceof TextContent text
@@ -82,7 +84,12 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
             .attributes(result.attributes())
             .build();
     return MARKER
-        + Json.toJson(new Stored(ChatMessageSerializer.messageToJson(message), Map.of(), List.of(), changed.isEmpty() ? null : changed));
+        + Json.toJson(
+            new Stored(
+                ChatMessageSerializer.messageToJson(message),
+                Map.of(),
+                List.of(),
+                changed.isEmpty() ? null : changed));
   }
 
   @Override

@@ -43,11 +43,22 @@ record RecordedToolExecutor(
   }
 
   private ParameterChanges changes(ToolExecutionRequest request, InvocationContext context) {
-    Class<?> owner = tool instanceof DefaultToolExecutor method ? method.originalMethod().getDeclaringClass() : tool.getClass();
-    InvocationParameters parameters = Optional.ofNullable(context).map(InvocationContext::invocationParameters).orElseGet(InvocationParameters::new);
-    boolean receives = !(tool instanceof DefaultToolExecutor method)
-        || Stream.of(method.originalMethod().getParameterTypes()).anyMatch(type -> InvocationParameters.class.isAssignableFrom(type) || InvocationContext.class.isAssignableFrom(type))
-        || parameters.asMap().values().stream().anyMatch(owner::isInstance);
+    Class<?> owner =
+        tool instanceof DefaultToolExecutor method
+            ? method.originalMethod().getDeclaringClass()
+            : tool.getClass();
+    InvocationParameters parameters =
+        Optional.ofNullable(context)
+            .map(InvocationContext::invocationParameters)
+            .orElseGet(InvocationParameters::new);
+    boolean receives =
+        !(tool instanceof DefaultToolExecutor method)
+            || Stream.of(method.originalMethod().getParameterTypes())
+                .anyMatch(
+                    type ->
+                        InvocationParameters.class.isAssignableFrom(type)
+                            || InvocationContext.class.isAssignableFrom(type))
+            || parameters.asMap().values().stream().anyMatch(owner::isInstance);
     return new ParameterChanges(run, request.name(), owner.getName(), parameters, receives);
   }
 

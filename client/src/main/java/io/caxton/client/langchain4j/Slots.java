@@ -87,7 +87,8 @@ final class Slots {
       for (Field field : own.getDeclaredFields()) {
         if (!Modifier.isStatic(field.getModifiers())) {
           field.setAccessible(true);
-          fields.put(fields.containsKey(field.getName()) ? field.toString() : field.getName(), field);
+          fields.put(
+              fields.containsKey(field.getName()) ? field.toString() : field.getName(), field);
         }
       }
     }

@@ -117,21 +117,32 @@ class LangChain4jParametersTest extends RunTestBase {
   @Test
   void shouldRestoreObjectsAndChangesInPlaceButLeaveASharedObjectAlone() {
     List<String> ledger = new ArrayList<>();
-    String id = twice("read read", () -> Map.of("cart", new Cart("ann"), "ledger", ledger, "stock", new HashMap<>(Map.of("tea", 1))),
-        parameters -> {
-          parameters.<Cart>get("cart").add();
-          ((Cart) parameters.asMap().computeIfAbsent("value", name -> new Cart("bob"))).add();
-          parameters.put("both", List.of(parameters.<Cart>get("cart"), parameters.<Cart>get("value")));
-          parameters.<Map<String, Integer>>get("stock").remove("tea");
-          ledger.add("paid");
-          if (ledger.size() == 2) {
-            throw new IllegalStateException("after the changes");
-          }
-        },
-        parameters -> {
-          parameters.<Cart>get("cart").add();
-          return parameters.get("both") + " " + parameters.get("stock");
-        });
+    String id =
+        twice(
+            "read read",
+            () ->
+                Map.of(
+                    "cart",
+                    new Cart("ann"),
+                    "ledger",
+                    ledger,
+                    "stock",
+                    new HashMap<>(Map.of("tea", 1))),
+            parameters -> {
+              parameters.<Cart>get("cart").add();
+              ((Cart) parameters.asMap().computeIfAbsent("value", name -> new Cart("bob"))).add();
+              parameters.put(
+                  "both", List.of(parameters.<Cart>get("cart"), parameters.<Cart>get("value")));
+              parameters.<Map<String, Integer>>get("stock").remove("tea");
+              ledger.add("paid");
+              if (ledger.size() == 2) {
+                throw new IllegalStateException("after the changes");
+              }
+            },
+            parameters -> {
+              parameters.<Cart>get("cart").add();
+              return parameters.get("both") + " " + parameters.get("stock");
+            });
 
     assertThat(result(id)).isEqualTo("[ann3[0, 1, 2], bob2[0, 1]] {}");
     assertThat(ledger).hasSize(2);
@@ -139,57 +150,82 @@ class LangChain4jParametersTest extends RunTestBase {
 
   @Test
   void shouldRestoreAToolsObjectThatIsAParameter() {
-    String id = twice("add add", () -> Map.of("tools", new Cart("ann")), parameters -> {}, parameters -> parameters.get("tools").toString());
+    String id =
+        twice(
+            "add add",
+            () -> Map.of("tools", new Cart("ann")),
+            parameters -> {},
+            parameters -> parameters.get("tools").toString());
 
     assertThat(result(id)).isEqualTo("ann2[0, 1]");
   }
 
   @Test
   void shouldRejectAHandlerThatReadsALostValue() {
-    assertRejected(twice("write", Map::of, parameters -> {}, parameters -> "" + parameters.containsKey("value")));
+    assertRejected(
+        twice(
+            "write",
+            Map::of,
+            parameters -> {},
+            parameters -> "" + parameters.containsKey("value")));
   }
 
   @Test
   void shouldRejectChangesInPlaceByOverlappingTools() {
     var both = new Phaser(2);
     threads = closing(Executors.newVirtualThreadPerTaskExecutor());
-    String id = twice("read read", () -> Map.of("value", new AtomicInteger()),
-        parameters -> {
-          both.arriveAndAwaitAdvance();
-          called("paid " + parameters.<AtomicInteger>get("value").incrementAndGet());
-        },
-        parameters -> "done");
+    String id =
+        twice(
+            "read read",
+            () -> Map.of("value", new AtomicInteger()),
+            parameters -> {
+              both.arriveAndAwaitAdvance();
+              called("paid " + parameters.<AtomicInteger>get("value").incrementAndGet());
+            },
+            parameters -> "done");
 
     assertThat(ended(id).getFailuresList().toString()).contains("one at a time");
     assertThat(calls).hasSize(2);
   }
 
   /** The first attempt fails after the conversation, and the second returns the report. */
-  private String twice(String script, Supplier<Map<String, Object>> initial, Consumer<InvocationParameters> tool, Function<InvocationParameters, String> report) {
+  private String twice(
+      String script,
+      Supplier<Map<String, Object>> initial,
+      Consumer<InvocationParameters> tool,
+      Function<InvocationParameters, String> report) {
     var model = new LangChain4jProgram(script);
     var passes = new AtomicInteger();
-    agent("q", task -> {
-      var parameters = new InvocationParameters(initial.get());
-      AiServices.builder(LangChain4jProgram.Assistant.class)
-          .chatModel(new RecordedModel(task.recorded(), "model", model, EffectPolicy.REPEAT))
-          .tools(RecordedTools.list(task.recorded(), EffectPolicy.REPEAT, parameters.<Object>getOrDefault("tools", new Tools(new Object(), tool))))
-          .executeToolsConcurrently(threads)
-          .build()
-          .chat("hello", parameters);
-      if (passes.incrementAndGet() == 1) {
-        throw new IllegalStateException("replay");
-      }
-      return bytes(report.apply(parameters));
-    });
+    agent(
+        "q",
+        task -> {
+          var parameters = new InvocationParameters(initial.get());
+          AiServices.builder(LangChain4jProgram.Assistant.class)
+              .chatModel(new RecordedModel(task.recorded(), "model", model, EffectPolicy.REPEAT))
+              .tools(
+                  RecordedTools.list(
+                      task.recorded(),
+                      EffectPolicy.REPEAT,
+                      parameters.<Object>getOrDefault("tools", new Tools(new Object(), tool))))
+              .executeToolsConcurrently(threads)
+              .build()
+              .chat("hello", parameters);
+          if (passes.incrementAndGet() == 1) {
+            throw new IllegalStateException("replay");
+          }
+          return bytes(report.apply(parameters));
+        });
     return submit(retried("q", 2));
   }
 
   private void assertRejected(String id) {
-    assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("tool 'write'", "parameter 'value'", "Keep only data");
+    assertThat(ended(id).getFailuresList().getLast().getMessage())
+        .contains("tool 'write'", "parameter 'value'", "Keep only data");
   }
 
   @Test
   void shouldRejectAToolThatGoesOnWithoutALostValue() {
-    assertRejected(replay(new Object(), parameters -> called("" + parameters.containsKey("value"))));
+    assertRejected(
+        replay(new Object(), parameters -> called("" + parameters.containsKey("value"))));
   }
 }

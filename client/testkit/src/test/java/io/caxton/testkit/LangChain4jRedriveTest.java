@@ -87,7 +87,7 @@ class LangChain4jRedriveTest extends LangChain4jTestBase {
     "other thread,true",
     "effect,true"
   })
-  void shouldNotRedriveAModelFailureThatAFallbackHandled(String place, boolean nested) {
+  void shouldRepeatAModelFailureThatAFallbackHandledOnlyOnRequest(String place, boolean nested) {
     var primary = new LangChain4jProgram("!", "pay:1");
     var fallback = new LangChain4jProgram("pay:1");
     ExecutorService threads = closing(Executors.newVirtualThreadPerTaskExecutor());
@@ -124,11 +124,17 @@ class LangChain4jRedriveTest extends LangChain4jTestBase {
               });
         });
 
-    ended(redrive(submit(task("q", ""))));
+    String id = redrive(submit(task("q", "")));
+    ended(id);
 
     assertThat(primary.responses).hasValue(1);
     assertThat(fallback.log).containsOnlyOnce("paid 1");
     assertThat(calls).containsExactly("7", "7");
+
+    retry(id, (nested ? "outer/" : "") + "primary/1");
+
+    ended(id);
+    assertThat(primary.responses).hasValueGreaterThan(1);
   }
 
   @ParameterizedTest

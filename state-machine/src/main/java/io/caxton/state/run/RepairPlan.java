@@ -89,6 +89,10 @@ final class RepairPlan {
                     : key.equals(pattern));
   }
 
+  boolean isForced(String key) {
+    return matches(forced, key);
+  }
+
   boolean retries(String key) {
     return decisions.containsKey(key) && decisions.get(key).verdict() == Verdict.RETRY;
   }

@@ -262,6 +262,14 @@ public final class RunRepairs implements TaskFollower {
                             ? 0
                             : now + row.getDueWallMillis() - row.getBegunWallMillis())
                     .setBegunWallMillis(now));
+      } else if (plan.retries(entry.getKey())
+          && plan.isForced(entry.getKey())
+          && entry.getKind() == EntryKind.ENTRY_KIND_EFFECT) {
+        // Adapters read this note, and otherwise keep a failure that a model may have handled.
+        rewrite(
+            fleet,
+            entry,
+            row -> row.clearFailures().setSettled("retry requested after try " + row.getTries()));
       } else if (decision.verdict() == RepairPlan.Verdict.RETRY) {
         rewrite(
             fleet,

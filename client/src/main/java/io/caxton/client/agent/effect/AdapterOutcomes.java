@@ -48,6 +48,10 @@ final class AdapterOutcomes {
 
   /** A model that was told of the failure may have repeated the operation under another key. */
   static boolean hasReacted(Invocation live, RecordedEffect failed, AdapterCall adapter) {
+    // The cluster notes an operator's --retry, which applies to that one failure.
+    if (failed.getSettled().equals("retry requested after try " + failed.getTries())) {
+      return false;
+    }
     List<RecordedEffect> entries =
         live.journal.log.entries(live.history.runId, List.of()).getEntriesList();
     List<String> unordered =
