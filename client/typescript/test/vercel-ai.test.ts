@@ -5,6 +5,7 @@ import "./vercel-ai/decisions.js";
 import "./vercel-ai/failures.js";
 import "./vercel-ai/identity.js";
 import "./vercel-ai/limiters.js";
+import "./vercel-ai/opaque.js";
 import "./vercel-ai/reordering.js";
 import "./vercel-ai/results.js";
 import "./vercel-ai/streams.js";

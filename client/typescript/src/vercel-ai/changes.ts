@@ -6,11 +6,13 @@ import type { Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
 import { isContainer } from "../json.js";
 import { modelErrors } from "./calls.js";
-import { captured, isLasting } from "./closures.js";
+import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
+import { isUiWriter } from "./fingerprints.js";
+import { Opaque } from "./opaque.js";
 import { type Patch, PatchError, Patches } from "./patches.js";
 import { locate, type Snapshot, snapshot } from "./snapshots.js";
-import { checkWatched } from "./unwatched.js";
+import { isUnrecorded } from "./unrecorded.js";
 import { load, store } from "./values.js";
 import { switchTo, Writer } from "./writers.js";
 
@@ -42,6 +44,7 @@ export class Changes {
   readonly #roots: Map<string, unknown>;
   readonly #before: Snapshot;
   readonly #read: () => Snapshot;
+  readonly #opaque: Opaque;
   #ran = false;
 
   constructor(
@@ -56,32 +59,51 @@ export class Changes {
     this.#roots = new Map([["the context", [...conversation.contexts]]]);
     // Changes to the fields that the tool does not name are those of callbacks or other branches.
     const watched = new Map<unknown, Set<unknown> | undefined>();
-
-    for (const [path, { root }] of captured(execute, true)) {
+    const arrows = new Set<unknown>();
+    const direct = [...conversation.contexts];
+    for (const [path, { root, indirect }] of captured(execute, true, arrows)) {
+      if (!indirect) direct.push(root);
       const [variable, field] = path.split(".");
       this.#roots.set(variable!, root);
       if (!field || !isRecord(root)) watched.set(root, undefined);
       else watched.set(root, (watched.has(root) ? watched.get(root) : new Set())?.add(field));
     }
+    snapshot(direct, this.#claim);
     // The tool may also reach a variable's object through another one.
     for (const [holder, { fields }] of snapshot(this.#roots, this.#owns))
       if (holder !== this.#roots)
         for (const field of fields) field.forEach((each) => watched.delete(each));
-    this.#read = () => snapshot(this.#roots, this.#owns, watched);
+    this.#read = () =>
+      snapshot(this.#roots, (each) => this.#owns(each) && !isUiWriter(each), watched);
     this.#before = this.#read();
-    for (const { path, fields, only } of this.#before.values())
-      for (const [key, value] of fields)
-        if (value && typeof value === "object" && (only?.has(key) ?? true) && !isLasting(value))
-          checkWatched(value, String(path[0] ?? key));
+    this.#opaque = new Opaque(conversation, name, {
+      roots: this.#roots,
+      arrows,
+      restored: this.#before,
+      owns: this.#owns,
+      tick: this.#tick,
+    });
   }
 
-  readonly #owns = (value: object): boolean => {
-    const owns = !owners.has(value) || owners.get(value) === this.#pass.id;
+  readonly #tick = (): number => {
+    const { entries } = this.conversation.run.live.history;
+    return (this.#pass.clock = Math.max(this.#pass.clock + 1, entries.size * 10_000));
+  };
+
+  readonly #owns = (value: object): boolean =>
+    !isUnrecorded(value) && (!owners.has(value) || owners.get(value) === this.#pass.id);
+
+  readonly #claim = (value: object): boolean => {
+    const owns = this.#owns(value);
     owners.set(value, owns ? this.#pass.id : undefined);
     return owns;
   };
 
-  async record<T>({ number, signal }: EffectCall, tool: () => Promise<T>): Promise<T> {
+  record<T>(call: EffectCall, tool: () => Promise<T>): Promise<T> {
+    return this.#opaque.record(call.number, () => this.#patch(call, tool));
+  }
+
+  async #patch<T>({ number, signal }: EffectCall, tool: () => Promise<T>): Promise<T> {
     const { run } = this.conversation;
     const { history } = run.live;
     const pass = this.#pass;
@@ -106,7 +128,7 @@ export class Changes {
       writer.stop();
       pass.open.delete(own);
       const others = [...pass.open.values()].map(({ before }) => before);
-      const time = (pass.clock = Math.max(pass.clock + 1, history.entries.size * 10_000));
+      const time = this.#tick();
       const patches = pass.patches.since(this.#before, time, this.#owns, others);
       if (patches.size) {
         const targets = [...patches.keys()];
@@ -128,6 +150,7 @@ export class Changes {
     const { conversation, name } = this;
     const { run } = conversation;
     const { history } = run.live;
+    if (!this.#ran) this.#opaque.restore(tool);
     const entry = conversation.entry(name, `changes-${conversation.entry(name)?.tries}`);
     if (this.#ran || !entry || !history.settled(conversation.entry(name)!.key)) return;
     const [time, patches, rivals] = load(run, parse(entry.result, entry.key)) as [
@@ -155,7 +178,7 @@ export class Changes {
         throw run.live.fail(
           new FinalFailure(
             `a replay cannot repeat what tool '${tool}' changed in '${variable}', because ${error.message}. ` +
-              "Return the data from the tool, and keep clients and caches outside the handler",
+              "Return the data from the tool, or wrap a client, cache or logger in unrecorded()",
           ),
         );
       }

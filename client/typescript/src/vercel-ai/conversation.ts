@@ -1,10 +1,10 @@
-import { generateId } from "ai";
 import type { Entry } from "../engine/history.js";
 import { escape } from "../engine/keys.js";
 import { current, type Scope } from "../engine/scope.js";
 import { HandlerExit } from "../errors.js";
 import { handled } from "../latch.js";
 import type { Run } from "../run/run.js";
+import { ApprovalIds } from "./approval-ids.js";
 import { type Branch, currentBranch } from "./branches.js";
 import { identify, type Request } from "./identity.js";
 import type { DurableOptions } from "./options.js";
@@ -28,8 +28,7 @@ export class Conversation {
   /** The current `runtimeContext` and `toolsContext`. */
   contexts: unknown[] = [];
   readonly variables = new Variables(this);
-  /** The tool call that the AI SDK is deciding about, and the ids generated since. */
-  ids = { call: "", count: 0 };
+  readonly approvalIds = new ApprovalIds(() => this.#seed);
   readonly #scope: Scope;
   #branch?: Branch;
   #started?: Promise<[id: string, seed: string]>;
@@ -53,10 +52,6 @@ export class Conversation {
     if (this.lostContext) branch.unordered = branch.lostContext = true;
     this.#started = handled(identify(this.run, this.options.name ?? "agent", request, branch));
   }
-
-  /** Gives an approval request the same id in each pass. */
-  readonly generateId = (): string =>
-    this.#seed ? digest([this.#seed, this.ids.call, this.ids.count++]) : generateId();
 
   key(name: string): string {
     // The engine suspects a lost async context if a nested effect is named like one of the handler.

@@ -14,6 +14,7 @@ import { checkSupported, muted, recorded, type Settings } from "./settings.js";
 export { ToolDenied } from "./approvals.js";
 export { callOf, runOf, type ToolContext } from "./callers.js";
 export type { CallOptions, DurableOptions, MeteredResponse } from "./options.js";
+export { unrecorded } from "./unrecorded.js";
 
 type Invoke = (settings: Settings) => unknown;
 
@@ -95,6 +96,7 @@ function intercept(
       ...muted(conversation, call),
       abortSignal: conversation.controller.signal,
       experimental_transform: [
+        conversation.approvalIds.transform,
         conversation.outlet.transform,
         call.experimental_transform ?? [],
       ].flat(),

@@ -7,15 +7,8 @@ const PARAMETERS = /^[\w\s*$]*\([^()]*\)|^(async\s+)?[\w$]+\s*=>/g;
 const INNER = /(\([^()]*\)|[\w$]+)\s*=>/g;
 const LOCALS = /\b(const|let|var)\b\s*(\{[^}]*\}|\[[^\]]*\]|[\w$]+)/g;
 const MENTION =
-  /(\+\+|--)?(?<![\w$]|[^.]\.)([a-z_$][\w$]*(?:\.[\w$]+)*)(\+\+|--|\s*[-+|&?]*=(?![=>]))?/gi;
-const OWN_WRITE = /\bthis\.(#?[\w$]+)[\w$.]*\.push\(/g;
+  /(\+\+|--)?(?<![\w$]|[^.]\.)([a-z_$][\w$]*(?:\.[\w$]+)*)(\+\+|--|\s*(?:[-+*/%^|&?]*|<<|>>>?)=(?![=>]))?/gi;
 const APPEND = /\.(push|add|set)$/;
-
-/** Returns the fields of `this` that a function appends to. */
-export function ownWrites(method: unknown): string[] {
-  const source = typeof method === "function" ? Function.prototype.toString.call(method) : "";
-  return [...source.replace(TEXT, " ").matchAll(OWN_WRITE)].map(([, field]) => field!);
-}
 
 /** Finds where the expression that begins here ends. */
 function endOf(code: string, at: number): number {

@@ -40,9 +40,10 @@ export function checkSupported({ run }: Conversation, settings: Settings): void 
       );
 }
 
-/** Keeps callbacks from seeing the errors with which a waiting handler is unwound. */
+/** Keeps callbacks from seeing random approval ids, and the errors that unwind a waiting handler. */
 export function muted(conversation: Conversation, settings: Settings): Settings {
-  return mapValues(settings, (value, name) =>
+  const all: Settings = { ...settings, ...conversation.approvalIds.callbacks(settings) };
+  return mapValues(all, (value, name) =>
     typeof value === "function" && /^(experimental_)?on[A-Z]/.test(name)
       ? (...args: unknown[]): unknown =>
           conversation.exit ? undefined : Reflect.apply(value, undefined, args)
@@ -76,6 +77,13 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
       (settings.toolApproval ?? tool?.needsApproval) &&
       (conversation.options.approvalOptions === false || !tool?.execute),
   );
+  // The signature covers a random id, which no public option sets.
+  if (returnsApprovals && settings.experimental_toolApprovalSecret !== undefined)
+    throw conversation.run.live.fail(
+      new FinalFailure(
+        "signed approval requests cannot be replayed. Remove experimental_toolApprovalSecret, and let the run ask for approvals or keep the messages on the server",
+      ),
+    );
   const wrap = (step: Step) =>
     durableModel(conversation, tools, resolve(step.model ?? model), {
       maxRetries,
@@ -86,10 +94,6 @@ export function recorded(conversation: Conversation, settings: Settings): Settin
   return {
     ...settings,
     ...toolSettings,
-    // No public option sets the ids of approval requests, which a replay must return unchanged.
-    ...(returnsApprovals && {
-      _internal: { generateId: conversation.generateId, ...(settings._internal as object) },
-    }),
     model: wrap(settings),
     // The effect has the tries, so that its pauses are durable.
     maxRetries: 0,

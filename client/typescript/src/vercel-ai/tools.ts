@@ -7,10 +7,12 @@ import { approve } from "./approvals.js";
 import { enterTool } from "./callers.js";
 import { recordCall } from "./calls.js";
 import { Changes } from "./changes.js";
-import { captured, hiddenWrite } from "./closures.js";
+import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
+import { hasInspector } from "./inspector.js";
 import { type CallOptions, checkCallOptions } from "./options.js";
 import { fieldsOf } from "./snapshots.js";
+import { isUnrecorded } from "./unrecorded.js";
 import { digest, mapValues, pack, unpack } from "./values.js";
 
 interface Call {
@@ -99,11 +101,11 @@ export class Tools {
     if (!tool?.execute && !tool?.needsApproval) return tool;
     const { conversation } = this;
     const { needsApproval: needs } = tool;
-    const field = hiddenWrite(tool.execute);
-    if (field)
+    const isWatched = tool.execute && !isUnrecorded(tool) && !isUnrecorded(tool.execute);
+    if (isWatched && !hasInspector())
       throw conversation.run.live.fail(
         new FinalFailure(
-          `tool '${toolName}' changes 'this.${field}', which a replay cannot repeat. Return the data from the tool, or use a variable, as in 'const { notes } = this' before the tool`,
+          `node:inspector is unavailable, so a replay could lose what tool '${toolName}' changes. If it changes none of the handler's data, wrap the tool in unrecorded()`,
         ),
       );
     const options = {
@@ -126,7 +128,11 @@ export class Tools {
           if (digest(asked) !== digest(input)) input = asked;
           await approve(conversation, name, toolName, asked, question.status.reason);
         }
-        const code = [tool.execute, ...conversation.contexts];
+        // Binding shows the object of a method.
+        const own = /^(?!async\s*\()[\w\s*]+\([^]*\bthis\b/.test(String(tool.execute))
+          ? tool.execute!.bind(tool)
+          : tool.execute;
+        const code = [isWatched && own, ...conversation.contexts];
         const variables = conversation.variables.watch(name, toolName, code);
         const changes = new Changes(conversation, name, code);
         return recordCall(
@@ -190,7 +196,6 @@ export class Tools {
         options.approvalOptions !== false &&
         this.given.tools?.[call.toolName]?.execute;
       this.#pending.push({ ...call, name, turn, question: asks ? decision : undefined });
-      conversation.ids = { call: name, count: 0 };
       return asks ? none : decision.status;
     });
   }

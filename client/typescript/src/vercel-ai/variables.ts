@@ -6,7 +6,8 @@ import { warn } from "../failures.js";
 import { isContainer } from "../json.js";
 import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
-import { flatten, isData } from "./snapshots.js";
+import { fingerprints } from "./fingerprints.js";
+import { isUnrecorded } from "./unrecorded.js";
 import { digest } from "./values.js";
 
 const CHANGED = "variables-changed";
@@ -60,9 +61,10 @@ export class Variables {
       ][])
         if (now.get(path) === after) this.#lost.delete(path);
         else if (earlier.includes(now.get(path))) this.#lost.set(path, tool);
-      // If no callback reads it, the handler or a tool does, at a time that cannot be observed.
+      // The handler may read it at a time that cannot be observed.
+      const own = captured(execute, true);
       for (const path of this.#lost.keys())
-        if (![...this.readers].some((reader) => reads(reader, path)))
+        if (own.get(path)?.assigned)
           throw conversation.run.live.fail(
             new FinalFailure(
               `tool '${tool}' assigned '${path}', but a replay skips recorded tools. ${ADVICE}`,
@@ -85,14 +87,20 @@ export class Variables {
   #read(execute: unknown): Map<string, string> {
     const state = (value: unknown) =>
       digest(
-        flatten(value).filter((each) => each !== Object(each)),
+        [
+          value,
+          ...[...fingerprints([["", value]], (each) => !isUnrecorded(each)).values()].flatMap(
+            ({ parts }) => parts.flat(),
+          ),
+        ].filter((each) => each !== Object(each)),
         8,
       );
     const own = [...captured(execute, true)];
     const restored = new Set(own.map(([, { root }]) => root).filter(isContainer) as unknown[]);
     const all = [
       ...own.filter(
-        ([path, { assigned, value }]) => assigned && !path.includes(".") && isData(value),
+        ([path, { assigned, value }]) =>
+          assigned && !path.includes(".") && !(value instanceof Promise || isUnrecorded(value)),
       ),
       // The tool may also reach these through code that cannot be inspected.
       ...[...this.readers]

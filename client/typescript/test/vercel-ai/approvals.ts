@@ -112,24 +112,31 @@ cases(0, {
     assert.deepEqual([json.model.doGenerateCalls.length, json.model.doStreamCalls.length], [1, 1]);
   },
 
-  async "a returned request keeps its id and signature in a replay"({ call }) {
+  async "a returned request keeps its id in a replay"({ call }) {
     const pay = action(() => 1, { needsApproval: true });
     const settings = {
       model: scripted(["pay", "remote"]),
       tools: { pay, remote: { inputSchema: pay.inputSchema, needsApproval: true } },
-      experimental_toolApprovalSecret: "test",
     };
     const agent = wrap(new ai.ToolLoopAgent(settings), { approvalOptions: false });
     const seen: string[] = [];
     await call(async (run) => {
-      for (const method of ["generate", "stream"] as const)
-        for (const part of await (
-          await agent[method]({ prompt: "go" })
-        ).content)
-          if (part.type === "tool-approval-request") seen.push(part.approvalId + part.signature);
+      for (const method of ["generate", "stream"] as const) {
+        const result = await agent[method]({ prompt: "go" });
+        for (const part of await result.content)
+          if (part.type === "tool-approval-request") {
+            seen.push(part.approvalId);
+            assert(JSON.stringify(await result.responseMessages).includes(part.approvalId));
+          }
+      }
       replay(run);
     });
     // Without streaming, the AI SDK keeps one request for calls that share an id.
     assert.deepEqual([seen.slice(3), new Set(seen).size], [seen.slice(0, 3), 3]);
+    const signed = { ...settings, ...loop, experimental_toolApprovalSecret: "test" };
+    await assert.rejects(
+      call(() => generate(signed)),
+      /signed approval requests/,
+    );
   },
 });

@@ -159,16 +159,6 @@ cases(0, {
     }
   },
 
-  async "long: a tool that changes its own object is rejected"({ call }) {
-    for (const bind of [false, true]) {
-      const result = call(() => {
-        const { add } = new Cart();
-        return use(action(never, { execute: bind ? add.bind(null) : add }));
-      });
-      await assert.rejects(result, /changes 'this.items'/);
-    }
-  },
-
   async "long: a resume does not repeat a change that a parallel tool has recorded"({ submit }) {
     let broken = true;
     const outage = () => broken && Promise.reject(httpError(401));

@@ -19,10 +19,10 @@ cases(0, {
     for (const ask of [generate, stream]) {
       const model = scripted(["end"]);
       await call(async (run) => {
-        let done = false;
-        const tools = { end: action(() => (done = true)) };
+        const state = { done: false };
+        const tools = { end: action(() => (state.done = true)) };
         await (
-          await ask({ ...loop, model, tools, stopWhen: [() => done] })
+          await ask({ ...loop, model, tools, stopWhen: [() => state.done] })
         ).text;
         replay(run);
       });
@@ -94,6 +94,7 @@ cases(0, {
         ...loop,
         model: scripted(["find"]),
         tools: { find: action(() => (found = 7)) },
+        stopWhen: () => found > 0,
       });
       replay(run);
       return found;
@@ -134,7 +135,7 @@ cases(0, {
           [option]: callbacks[option],
         });
       });
-      await assert.rejects(result, /reads 'total', which tool 'pay' changed/, option);
+      await assert.rejects(result, /tool 'pay' assigned 'total'/, option);
       assert.equal(paid, 1);
     }
   },

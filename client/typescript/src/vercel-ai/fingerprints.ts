@@ -1,0 +1,105 @@
+// Reads all of the state that an object leads to, including the parts that cannot be restored.
+import { createHash } from "node:crypto";
+import { inspect, types } from "node:util";
+import type { UIMessageStreamWriter } from "ai";
+import { attempt } from "../failure/responses.js";
+import { isContainer } from "../json.js";
+import { internals, scopesOf } from "./inspector.js";
+import { fieldsOf, type Snapshot } from "./snapshots.js";
+
+type Part = [name: unknown, value: unknown];
+
+export interface Fingerprint {
+  path: string;
+  parts: Part[];
+}
+
+/** Their use may leave no trace, so they always count as changed. */
+const UNOBSERVABLE = /Generator|Iterator|StreamDefault/;
+
+const classes = new WeakMap<object, { hasPrivate: boolean; tables: WeakMap<object, unknown>[] }>();
+
+export const isUiWriter = (value: unknown): value is UIMessageStreamWriter =>
+  isContainer(value) && ["write", "merge", "onError"].every((name) => name in value);
+
+export function prototypesOf(object: object): object[] {
+  const parent = Object.getPrototypeOf(object) as object | null;
+  return parent && !isContainer(object) ? [parent, ...prototypesOf(parent)] : [];
+}
+
+function privateParts(object: object): Part[] {
+  const chain = prototypesOf(object).map((prototype) => {
+    if (!classes.has(prototype))
+      classes.set(prototype, {
+        hasPrivate: String(prototype.constructor).includes(".#"),
+        // Compilers turn private fields into weak maps for older targets.
+        tables: (attempt(() => scopesOf(prototype.constructor)) ?? [])
+          .flatMap((scope): unknown[] => Object.values(scope.object))
+          .filter(types.isWeakMap),
+      });
+    return classes.get(prototype)!;
+  });
+  return [
+    ...(chain.some(({ hasPrivate }) => hasPrivate) ? internals(object, /^#/) : []),
+    ...chain.flatMap(({ tables }) => tables).map((table, n): Part => [`#${n}`, table.get(object)]),
+  ];
+}
+
+/** Describes built-in objects whose fields either hide their state or change when it is read. */
+function summaryOf(object: object): unknown {
+  const tag = Object.prototype.toString.call(object).slice(8, -1);
+  if (UNOBSERVABLE.test(tag)) return Symbol();
+  if (isUiWriter(object) || /^(Promise|RegExp|AbortController|AbortSignal)$/.test(tag)) return tag;
+  if (object instanceof URL) return object.href;
+  if (/^(URLSearchParams|Headers|FormData)$/.test(tag)) return JSON.stringify([...(object as [])]);
+  if (/^Weak(Map|Set)$/.test(tag))
+    return inspect(object, { showHidden: true, depth: 8, maxArrayLength: null, sorted: true });
+  const view = types.isAnyArrayBuffer(object) ? new Uint8Array(object) : object;
+  return types.isArrayBufferView(view)
+    ? createHash("sha256").update(view).digest("hex")
+    : undefined;
+}
+
+/** Calls no getters. With `restored`, it omits the fields that a patch covers. */
+export function partsOf(object: object, restored = false): Part[] {
+  // What cannot be read counts as changed.
+  return attempt(() => readParts(object, restored)) ?? [["", Symbol()]];
+}
+
+function readParts(object: object, restored: boolean): Part[] {
+  const summary = summaryOf(object);
+  if (summary !== undefined) return [["", summary]];
+  const fields = fieldsOf(object);
+  const own = (Array.isArray(object) ? [] : Reflect.ownKeys(object))
+    .filter((key) => !(restored && fields?.has(key)))
+    .flatMap((key) => {
+      const field = Object.getOwnPropertyDescriptor(object, key) as Record<string, unknown>;
+      const values = field?.get || field?.set ? [field.get, field.set] : [field?.value];
+      return values.map((value): Part => [key, value]);
+    });
+  const items = restored ? [] : [...(fields ?? [])];
+  return [...items, ...own, ...privateParts(object)];
+}
+
+export function fingerprints(
+  roots: Iterable<[string, unknown]>,
+  admits: (value: object) => boolean,
+  restored?: Snapshot,
+): Map<object, Fingerprint> {
+  const found = new Map<object, Fingerprint>();
+  const visit = (value: unknown, path: string) => {
+    if (typeof value === "object" && value && !found.has(value) && admits(value))
+      found.set(value, { path, parts: partsOf(value, restored?.has(value)) });
+  };
+  for (const [name, root] of roots) visit(root, name);
+  for (const [object, { path, parts }] of found) {
+    const { fields = [], only } = restored?.get(object) ?? {};
+    [...fields, ...parts].forEach(([key, value], index) => {
+      if (typeof key !== "object" && typeof value !== "object") return;
+      if (only && !only.has(key)) return;
+      visit(value, `${path}.${key === Object(key) ? index : String(key)}`);
+      visit(key, `${path}.keys.${index}`);
+    });
+  }
+  return found;
+}

@@ -1,0 +1,50 @@
+// Decides which objects hold none of a run's data, so that a replay does not need their changes.
+import { Agent } from "node:http";
+import { Socket } from "node:net";
+import { ToolLoopAgent } from "ai";
+import { App } from "../app.js";
+import { Client } from "../client.js";
+import { Handle } from "../handle.js";
+import { Run } from "../run/run.js";
+
+const TYPES = [Run, App, Client, Handle, ToolLoopAgent, Agent, Socket];
+/** The members that identify the objects of libraries which this package cannot import. */
+const SHAPES = Object.values({
+  model: ["specificationVersion"],
+  schema: ["~standard"],
+  aiSchema: ["jsonSchema", "validate"],
+  openai: ["buildRequest", "makeRequest"],
+  stripe: ["getApiField"],
+  pg: ["query", "connect", "end", "emit"],
+  supabase: ["supabaseUrl", "rpc"],
+  axios: ["interceptors", "getUri"],
+  undici: ["dispatch", "request", "upgrade"],
+  mcp: ["callTool", "listTools"],
+  pino: ["isLevelEnabled", "child"],
+  pLimit: ["pendingCount", "clearQueue"],
+  pQueue: ["onIdle", "onEmpty"],
+  bottleneck: ["schedule", "currentReservoir"],
+  timer: ["hasRef", "unref"],
+});
+
+const marked = new WeakSet<object>();
+
+/**
+ * Declares that a replay does not need what tools change in this client, cache or logger, and
+ * returns it. For a function, this covers everything that the function captures.
+ */
+export function unrecorded<T extends object>(object: T): T {
+  if (object !== Object(object)) throw new TypeError("unrecorded() takes an object or a function");
+  marked.add(object);
+  return object;
+}
+
+export function isUnrecorded(value: unknown): boolean {
+  const object = value as object;
+  return (
+    value === Object(value) &&
+    (marked.has(object) ||
+      TYPES.some((type) => value instanceof type) ||
+      SHAPES.some((names) => names.every((name) => name in object)))
+  );
+}

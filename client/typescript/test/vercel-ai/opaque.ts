@@ -1,0 +1,125 @@
+import assert from "node:assert/strict";
+import { EventEmitter } from "node:events";
+import * as ai from "ai";
+import { unrecorded } from "caxton-sdk/vercel-ai";
+import { action, loop, scripted } from "../scripted-ai.js";
+import { cases, replay } from "../serving.js";
+import { generate, io } from "./fixtures.js";
+
+const use = (execute: (input: { n: number }) => unknown) =>
+  generate({ ...loop, model: scripted(["t", "t"]), tools: { t: action(execute) } });
+
+class Counter {
+  #count = 0;
+  add() {
+    return ++this.#count;
+  }
+  read() {
+    return this.#count;
+  }
+}
+
+class Bot {
+  notes: number[] = [];
+  constructor(readonly counter?: Counter) {}
+  note() {
+    this.notes.push(1);
+  }
+  ask(method: "add" | "read") {
+    return use(async () => (await io(), this.counter![method]()));
+  }
+}
+
+const subject =
+  <T>(make: () => T, read: (it: T) => unknown, write: (it: T) => unknown) =>
+  (writes: boolean) => {
+    const held = make();
+    return use(() => void (writes ? write : read)(held));
+  };
+
+cases(0, {
+  async "long: a replay fails only if a tool has changed hidden state"({ call }) {
+    for (const ask of [
+      subject(
+        () => new Counter(),
+        (it) => it.read(),
+        (it) => it.add(),
+      ),
+      subject(
+        () => new URL("http://localhost"),
+        (it) => it.searchParams,
+        (it) => it.searchParams.set("a", "b"),
+      ),
+      subject(
+        () => new Headers(),
+        (it) => [...it],
+        (it) => it.set("a", "b"),
+      ),
+      subject(
+        () => ({ bytes: new Float32Array(1) }),
+        (it) => it.bytes[0],
+        (it) => it.bytes.fill(1),
+      ),
+      (writes: boolean) => new Bot(new Counter()).ask(writes ? "add" : "read"),
+    ]) {
+      const outcome = (writes: boolean) =>
+        call(async (run) => {
+          await ask(writes);
+          replay(run);
+        });
+      await outcome(false);
+      await assert.rejects(
+        outcome(true),
+        /tool 't', and cannot repeat its change to '(held|this.counter)/,
+      );
+    }
+  },
+
+  async "long: a resume with unrecorded() repeats no call"({ submit }) {
+    let [fixed, paid] = [false, 0];
+    const pay = unrecorded(() => paid++);
+    const handle = await submit(async (run) => {
+      const services = { cache: fixed ? unrecorded(new Counter()) : new Counter() };
+      await use(() => pay() + services.cache.add());
+      if (!fixed) replay(run);
+    });
+    await assert.rejects(handle.result(), /'services.cache'.*unrecorded/);
+    fixed = true;
+    await handle.resume();
+    await handle.result();
+    assert.equal(paid, 2);
+  },
+
+  async "long: a replay restores bound objects, the data of listeners and aborts"({ call }) {
+    const result = await call(async (run) => {
+      const [bot, controller, heard] = [new Bot(), new AbortController(), [] as number[]];
+      const events = new EventEmitter().on("found", () => heard.push(2));
+      await use(bot.note.bind(bot));
+      await use(() => events.emit("found"));
+      await use(() => controller.abort("enough"));
+      replay(run);
+      return [bot.notes, heard, String(controller.signal.reason)];
+    });
+    assert.deepEqual(result, [[1, 1], [2, 2], "enough"]);
+  },
+
+  async "long: a replay writes to a UI message stream in the same order"({ call }) {
+    const seen: unknown[][] = [];
+    await call(async (run) => {
+      const parts = [];
+      for await (const part of ai.createUIMessageStream({
+        async execute({ writer }) {
+          await use(async ({ n }) => {
+            writer.write({ type: "data-begun", data: n });
+            await io();
+            writer.write({ type: "data-ended", data: n });
+          });
+        },
+      }))
+        parts.push(part);
+      seen.push(parts);
+      replay(run);
+    });
+    assert.deepEqual([seen[1], seen[1]!.length], [seen[0], 4]);
+  },
+});
