@@ -8,7 +8,7 @@ import { isContainer } from "../json.js";
 import { modelErrors } from "./calls.js";
 import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
-import { isUiWriter } from "./fingerprints.js";
+import { isResolver, isUiWriter } from "./fingerprints.js";
 import { Opaque } from "./opaque.js";
 import { type Patch, PatchError, Patches } from "./patches.js";
 import { locate, type Snapshot, snapshot } from "./snapshots.js";
@@ -69,6 +69,7 @@ export class Changes {
       else watched.set(root, (watched.has(root) ? watched.get(root) : new Set())?.add(field));
     }
     snapshot(direct, this.#claim);
+    direct.filter(isResolver).forEach((each) => this.#claim(each as object));
     // The tool may also reach a variable's object through another one.
     for (const [holder, { fields }] of snapshot(this.#roots, this.#owns))
       if (holder !== this.#roots)

@@ -3,7 +3,7 @@ import { isModuleNamespaceObject } from "node:util/types";
 import { ToolLoopAgent } from "ai";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
-import { fingerprints, isUiWriter, prototypesOf } from "./fingerprints.js";
+import { fingerprints, isResolver, isUiWriter, prototypesOf } from "./fingerprints.js";
 import { internals, scopesOf, scriptOf, type V8Scope } from "./inspector.js";
 import { mentions } from "./mentions.js";
 import { snapshot } from "./snapshots.js";
@@ -103,7 +103,9 @@ export function captured(
       const assigned = assigns || Boolean(found.get(path)?.assigned);
       if (withWrites) for (const tool of toolsIn(value)) functions.add(tool);
       if (withWrites) addHeldBy(value);
-      if (typeof value === "function") {
+      if (withWrites && isResolver(value))
+        found.set(nameOf(names.at(-1)!, value), { root: value, value, assigned, indirect });
+      else if (typeof value === "function") {
         functions.add(value);
         if (withWrites && /\bthis\b/.test(Function.prototype.toString.call(value))) addHeldBy(root);
         // It may change the object that holds it through `this`.

@@ -22,6 +22,14 @@ const classes = new WeakMap<object, { hasPrivate: boolean; tables: WeakMap<objec
 export const isUiWriter = (value: unknown): value is UIMessageStreamWriter =>
   isContainer(value) && ["write", "merge", "onError"].every((name) => name in value);
 
+/** Whether it settles a promise, for which a replay would wait forever. */
+export const isResolver = (value: unknown): boolean =>
+  typeof value === "function" &&
+  !types.isProxy(value) &&
+  !value.name &&
+  value.length === 1 &&
+  String(value).endsWith("{ [native code] }");
+
 export function prototypesOf(object: object): object[] {
   const parent = Object.getPrototypeOf(object) as object | null;
   return parent && !isContainer(object) ? [parent, ...prototypesOf(parent)] : [];
@@ -48,7 +56,7 @@ function privateParts(object: object): Part[] {
 /** Describes built-in objects whose fields either hide their state or change when it is read. */
 function summaryOf(object: object): unknown {
   const tag = Object.prototype.toString.call(object).slice(8, -1);
-  if (UNOBSERVABLE.test(tag)) return Symbol();
+  if (UNOBSERVABLE.test(tag) || isResolver(object)) return Symbol();
   if (isUiWriter(object) || /^(Promise|RegExp|AbortController|AbortSignal)$/.test(tag)) return tag;
   if (object instanceof URL) return object.href;
   if (/^(URLSearchParams|Headers|FormData)$/.test(tag)) return JSON.stringify([...(object as [])]);
@@ -88,7 +96,12 @@ export function fingerprints(
 ): Map<object, Fingerprint> {
   const found = new Map<object, Fingerprint>();
   const visit = (value: unknown, path: string) => {
-    if (typeof value === "object" && value && !found.has(value) && admits(value))
+    if (
+      (typeof value === "object" || isResolver(value)) &&
+      value &&
+      !found.has(value) &&
+      admits(value)
+    )
       found.set(value, { path, parts: partsOf(value, restored?.has(value)) });
   };
   for (const [name, root] of roots) visit(root, name);

@@ -8,6 +8,7 @@ const INNER = /(\([^()]*\)|[\w$]+)\s*=>/g;
 const LOCALS = /\b(const|let|var)\b\s*(\{[^}]*\}|\[[^\]]*\]|[\w$]+)/g;
 const MENTION =
   /(\+\+|--)?(?<![\w$]|[^.]\.)([a-z_$][\w$]*(?:\.[\w$]+)*)(\+\+|--|\s*(?:[-+*/%^|&?]*|<<|>>>?)=(?![=>]))?/gi;
+const PATTERN = /(?<![\w$\])])[[{][\w$,.\s]*[\]}](?=\s*=(?![=>]))/g;
 const APPEND = /\.(push|add|set)$/;
 
 /** Finds where the expression that begins here ends. */
@@ -36,6 +37,9 @@ export function* mentions(
   const isOwn = (name: string, at: number) =>
     own.has(name) ||
     inner.some(({ names, start, end }) => names.has(name) && start <= at && at < end);
+  for (const { 0: pattern, index } of code.matchAll(PATTERN))
+    for (const path of pattern.match(/[\w$][\w$.]*/g) ?? [])
+      if (!isOwn(path.split(".")[0]!, index)) yield [path, true, false];
   for (const { 1: prefix, 2: path = "", 3: suffix, index } of code.matchAll(MENTION))
     if (!isOwn(path.split(".")[0]!, index))
       yield [path, Boolean(prefix ?? suffix), !APPEND.test(path) && suffix?.trim() !== "="];

@@ -1,13 +1,15 @@
 // Decides which objects hold none of a run's data, so that a replay does not need their changes.
+import { AsyncResource } from "node:async_hooks";
 import { Agent } from "node:http";
 import { Socket } from "node:net";
 import { ToolLoopAgent } from "ai";
 import { App } from "../app.js";
 import { Client } from "../client.js";
+import { Scope } from "../engine/scope.js";
 import { Handle } from "../handle.js";
 import { Run } from "../run/run.js";
 
-const TYPES = [Run, App, Client, Handle, ToolLoopAgent, Agent, Socket];
+const TYPES = [Run, App, Client, Handle, ToolLoopAgent, Agent, Socket, Scope, AsyncResource];
 /** The members that identify the objects of libraries which this package cannot import. */
 const SHAPES = Object.values({
   model: ["specificationVersion"],

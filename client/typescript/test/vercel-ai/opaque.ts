@@ -75,6 +75,24 @@ cases(0, {
     }
   },
 
+  async "long: a replay loses neither a settled promise nor a destructured value"({ call }) {
+    const settled = call(async (run) => {
+      let finish: (value: unknown) => void;
+      const finished = new Promise((resolve) => (finish = resolve));
+      await use(() => finish(1));
+      replay(run);
+      return finished;
+    });
+    await assert.rejects(settled, /change to 'finish'/);
+    const assigned = call(async (run) => {
+      let first = 0;
+      await use(() => ([first] = [7]));
+      replay(run);
+      return first;
+    });
+    await assert.rejects(assigned, /assigned 'first'/);
+  },
+
   async "long: a resume with unrecorded() repeats no call"({ submit }) {
     let [fixed, paid] = [false, 0];
     const pay = unrecorded(() => paid++);
