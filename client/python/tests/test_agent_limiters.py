@@ -3,7 +3,7 @@
 import asyncio
 from concurrent.futures import Future, ThreadPoolExecutor
 from queue import Queue
-from threading import Event
+from threading import Event, Thread
 from types import SimpleNamespace
 
 import pytest
@@ -55,7 +55,7 @@ def model_calls(handle):
     return sum("/model." in entry.key for entry in handle.history_sync())
 
 
-@pytest.mark.parametrize("limiter", ["semaphore", "executor", "pool"])
+@pytest.mark.parametrize("limiter", ["semaphore", "executor", "pool", "threads", "consumer"])
 def test_each_task_records_its_own_agents(app, echo, limiter):
     semaphore, pool = asyncio.Semaphore(), ThreadPoolExecutor(2)
 
@@ -71,14 +71,33 @@ def test_each_task_records_its_own_agents(app, echo, limiter):
         replay(run)
         return "".join(answers)
 
+    def in_threads(names):
+        answers, jobs = {}, Queue()
+
+        def work(name):
+            answers[name] = echo.ask_sync(name)
+
+        def consume(_):
+            while name := jobs.get(timeout=20):
+                work(name)
+
+        target = work if limiter == "threads" else consume
+        for job in (*names, *[None] * len(names)):
+            jobs.put(job)
+        for thread in (threads := [Thread(target=target, args=[name]) for name in names]):
+            thread.start()
+        for thread in threads:
+            thread.join()
+        return [answers[name] for name in names]
+
     @app.task
     def blocks(run, names: str) -> str:
-        answers = list(pool.map(echo.ask_sync, names))
+        answers = list(pool.map(echo.ask_sync, names)) if limiter == "pool" else in_threads(names)
         replay(run)
         return "".join(answers)
 
     with pool, app.worker():
-        task = blocks if limiter == "pool" else awaits
+        task = awaits if limiter in ("semaphore", "executor") else blocks
         handles = [task.submit_sync(names) for names in ("abc", "def")]
         assert [each.result_sync(20) for each in handles] == ["abc", "def"]
     assert (list(map(model_calls, handles)), len(echo.calls)) == ([3, 3], 6)
@@ -103,7 +122,7 @@ def test_an_agent_in_a_pool_finishes_although_nothing_awaits_it(app):
         assert "work" in jobs[-1].result(20).output
 
 
-def test_a_consumer_in_a_pool_records_nothing_in_the_task_that_started_it(app, echo, caplog):
+def test_a_consumer_in_a_pool_fails_the_task_that_started_it(app, echo):
     jobs, pool = Queue(), ThreadPoolExecutor(1)
 
     def consume():
@@ -120,9 +139,10 @@ def test_a_consumer_in_a_pool_records_nothing_in_the_task_that_started_it(app, e
 
     with pool, app.worker():
         handles = [serve.submit_sync(name) for name in ("ann", "bob")]
-        assert [each.result_sync(20) for each in handles] == ["ann", "bob"]
+        with pytest.raises(RunFailed, match="ThreadPoolExecutor"):
+            handles[0].result_sync(20)
+        assert handles[1].result_sync(20) == "bob"
     assert list(map(model_calls, handles)) == [0, 0]
-    assert "a replay repeats agent" in caplog.text
 
 
 @pytest.mark.parametrize("catches", [True, False])

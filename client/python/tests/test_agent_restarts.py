@@ -134,27 +134,6 @@ def test_sub_agents_that_outlast_a_failed_sibling_keep_their_order(app, adapter)
         assert handle.result_sync(30) == "10;00;"
 
 
-def test_changes_that_a_replay_would_lose_are_reported(app, adapter, caplog):
-    class Desk:
-        async def file(self, n: int):
-            self.last = n
-
-    @app.task
-    async def job(run) -> None:
-        lost, kept, unchanged = [], [], [1]
-
-        async def note(n: int):
-            lost.append(n)
-            kept.extend(unchanged)
-
-        await adapter.fan_out(note, range(2), {"kept": kept})
-        await adapter.fan_out(Desk().file, [1])
-
-    with app.worker():
-        job.call_sync()
-    assert [m.split()[0] for m in caplog.messages if "will be lost" in m] == ["'lost'", "'self'"]
-
-
 def test_current_call_explains_the_threads_of_a_tool(app, adapter):
     errors = []
 

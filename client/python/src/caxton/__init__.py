@@ -1,5 +1,6 @@
 """Durable functions and agents on Caxton."""
 
+from caxton._agent_context.lifetime import unrecorded
 from caxton._engine.effect_call import EffectCall
 from caxton._failures import is_transient
 from caxton.app import App
@@ -119,4 +120,5 @@ __all__ = [
     "Worker",
     "current_run",
     "is_transient",
+    "unrecorded",
 ]

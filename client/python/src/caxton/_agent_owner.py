@@ -1,17 +1,21 @@
 """Finds the task that an agent run belongs to, if tasks share a thread pool or a queue."""
 
 import asyncio
+import sys
 from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
 from contextvars import Context, ContextVar
+from queue import Queue, SimpleQueue
+from traceback import walk_stack
 
-from caxton._agent_callers import received_futures
-from caxton._engine.invocation import current_invocation
+from caxton._agent_callers import _GETS, _PUTS, _uses, received_futures
+from caxton._agent_context.lifetime import is_own, outlives
+from caxton._engine.invocation import Invocation, current_invocation
 from caxton._engine.loop_hooks import current_activity
 from caxton._engine.places import place
 from caxton._engine.scope import current_scope
-from caxton._engine.thread_hooks import _submitter, starter
+from caxton._engine.thread_hooks import starter
 from caxton._log import log
 from caxton._runtime import Promise, worker_loop
 from caxton.errors import FinalFailure
@@ -24,13 +28,12 @@ _FOREIGN = (
 
 
 def join_submitter(name: str) -> None:
-    """Gives a pool's job its handler's context. The caller's context must end with the job."""
-    if current_invocation.get() or not (context := _handler(_submitter.get())):
+    """Gives a thread's job its handler's context. The caller's context must end with the job."""
+    if current_invocation.get() or not (context := _handler(starter())):
         return
-    if any(not reply.done() for reply in received_futures(Future)):
-        return  # The job consumes a queue, which other tasks may fill.
-    live = context[current_invocation]
-    entries = live.history.entries if live else {}
+    if not (live := context[current_invocation]) or _serves_others(live):
+        return
+    entries = live.history.entries
     # Release 0.2.0 did not count such runs, so they would take the numbers of others.
     if f"{name}.1/model.1" in entries and f"{name}.1/run" not in entries:
         return
@@ -52,10 +55,34 @@ def delaying_submitter() -> Iterator[None]:
         ended.set(None)
 
 
-def warn_if_unrecorded(name: str) -> None:
-    """A thread may work for tasks other than the one that started it."""
-    if _handler(starter()):
-        log.warning("a replay repeats agent '%s'. Submit each run to a ThreadPoolExecutor", name)
+def reject_if_unrecorded(name: str) -> None:
+    """Fails the task that started a shared consumer. Ending the consumer would strand others."""
+    if not (context := _handler(starter())) or not (live := context[current_invocation]):
+        return
+    if not _serves_others(live):
+        log.warning("a replay repeats agent '%s', because release 0.2.0 began this run", name)
+    elif not live.root.running:  # A step that awaits the reply records it.
+        problem = (
+            f"a replay would repeat agent '{name}', because it runs in a shared queue's consumer. "
+            "Submit each run to a ThreadPoolExecutor, or await the reply in run.effect"
+        )
+        live.fail(FinalFailure(problem))
+
+
+def _serves_others(live: Invocation) -> bool:
+    """Whether the calling thread takes jobs from a queue that other tasks can fill."""
+    is_shared = []
+    for frame, _ in walk_stack(sys._getframe()):
+        code = frame.f_code
+        if is_own(live, frame.f_globals.get("__name__")) and _GETS.intersection(code.co_names):
+            variables = {**frame.f_globals, **frame.f_locals}
+            variables |= getattr(variables.get("self"), "__dict__", {})
+            for name, each in variables.items():
+                uses = _uses(code, name) if issubclass(type(each), Queue | SimpleQueue) else set()
+                # Code that also puts items back borrows a resource.
+                if uses & _GETS and not uses & _PUTS:
+                    is_shared.append(outlives(live, each))
+    return any(is_shared or (not reply.done() for reply in received_futures(Future)))
 
 
 def missing_call(otherwise: str) -> RuntimeError:

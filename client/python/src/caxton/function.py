@@ -212,6 +212,7 @@ class Handler:
             )
         detours = run._live.root.activity.detours = Detours(run._live, run._live.root)
         run._live.root.queue.reacting = True
+        run._live.handler = self._function
         try:
             if self.blocking:
                 result = await invoke(self._function, run.sync, *args)

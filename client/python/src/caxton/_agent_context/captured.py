@@ -1,58 +1,155 @@
-"""Warns about a tool that changes its closure or its object, which a replay does not restore."""
+"""Lists the data that a tool can reach apart from the recorded part of its context."""
 
-import inspect
+import asyncio
+import queue
+import threading
+import zlib
+from collections import Counter, deque
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from concurrent.futures import Future
+from contextlib import suppress
 from functools import partial
-from typing import Any
+from itertools import count, islice
+from types import CellType, FunctionType, MethodType, SimpleNamespace
+from typing import Any, NamedTuple
 
-from caxton._agent_context.changes import containers
-from caxton._agent_context.values import freeze
-from caxton._log import log
-from caxton.run.run import Run
+from caxton._agent_context.lifetime import exempted, is_own, named_by
+from caxton._agent_context.values import _attributes, _is_agent, _leaf, freeze
+from caxton._engine.invocation import Invocation
+from caxton.errors import PayloadError
 
-
-@contextmanager
-def warning_of_lost_changes(run: Run, function: Any, context: object, home: str) -> Iterator[None]:
-    """Nothing shows whether such data outlives the pass, so restoring it could repeat a change."""
-    before = _states(function, context)
-    try:
-        yield
-    finally:
-        warned = vars(run._live).setdefault("lost_changes", set())
-        for name, state in _states(function, context).items():
-            if state != before.get(name, state) and name not in warned:
-                warned.add(name)
-                log.warning(
-                    "'%s' changed while tool '%s' ran, and a replay skips the tool. If the handler "
-                    "creates this data, the tool's changes will be lost. Keep it in %s",
-                    name,
-                    getattr(function, "__name__", "partial"),
-                    home,
-                )
+_COLLECTIONS = (list, tuple, set, frozenset, deque)
+_SCALARS = (str, int, float, bool, bytes, type(None))
+# The public attributes that lead from a sub-agent to the functions of its tools.
+_TO_TOOLS = (
+    *("tools", "toolsets", "handoffs", "wrapped"),
+    *("function", "__wrapped__", "on_invoke_tool"),
+)
+# Bounds the cost for each call. The parts that are nearest to the tool come first.
+_PARTS_MAX = 10_000
+# The content of a value that is recorded, exempt, lasting or listed under another name.
+ELSEWHERE = ...
 
 
-def _states(function: Any, context: object) -> dict[str, Any]:
-    with suppress(RuntimeError):  # The data is too deep, or a thread has resized it.
-        if captured := dict(_captured(function)):
-            recorded = {id(each) for _, each in containers(context, freeze(context))}
-            # The parent makes an object that holds a client opaque, unless it is the tool's own.
-            return {
-                name: freeze(value, () if name == "self" else (id(captured),))
-                for name, value in captured.items()
-                if id(value) not in recorded
-            }
-    return {}
+class Part(NamedTuple):
+    holder: object
+    value: object
+    # Leaves out the members that are parts themselves.
+    content: object
+    size: float
 
 
-def _captured(function: Any) -> Iterator[tuple[str, object]]:
-    if isinstance(function, partial):
-        yield from function.keywords.items()
-        yield from ((f"argument {n}", each) for n, each in enumerate(function.args, 1))
-        function = function.func
-    if inspect.ismethod(function):
-        yield "self", function.__self__
-    if cells := getattr(function := inspect.unwrap(function), "__closure__", None):
-        for name, cell in zip(function.__code__.co_freevars, cells, strict=True):
-            with suppress(ValueError):  # The variable has no value yet.
-                yield name, cell.cell_contents
+def reachable(
+    live: Invocation, roots: list[tuple[str, object]], recorded: frozenset[int]
+) -> dict[str, Part]:
+    seen = {*recorded, *exempted(live), *map(id, named_by(live.handler))}
+    parts: dict[str, Part] = {}
+    uses: Counter[str] = Counter()
+    found: list[tuple[str, Any, Any]] = [(name, each, each) for name, each in roots]
+    for name, holder, value in found:
+        if type(value) is CellType:
+            if id(value) in seen:
+                continue
+            seen.add(id(holder := value))
+            try:
+                value = holder.cell_contents
+            except ValueError:  # The variable has no value yet.
+                value = None
+        uses[name] += 1
+        name += f"#{uses[name]}" if uses[name] > 1 else ""
+        if type(value) not in _SCALARS and id(value) in seen:
+            parts[name] = Part(holder, value, ELSEWHERE, 0)
+            continue
+        members: list[tuple[str, object]] = []
+        if type(value) not in _SCALARS:
+            seen.add(id(value))
+            members = list(islice(_members(live, name, value), _PARTS_MAX))
+        parts[name] = Part(holder, value, *_state(live, value, members))
+        found += ((k, value, v) for k, v in members[: max(_PARTS_MAX - len(found), 0)])
+    return parts
+
+
+def is_client(live: Invocation, value: Any) -> bool:
+    """A tool may open a client on first use, which a later tool then does again."""
+    cls: Any = type(value)
+    if id(value) in exempted(live):
+        return True
+    if cls in _SCALARS or isinstance(value, (dict, *_COLLECTIONS)):
+        return False
+    compares_by_identity = cls.__eq__ is object.__eq__
+    if not is_own(live, cls.__module__):
+        return compares_by_identity and not _leaf(value, "")
+    with suppress(PayloadError, RecursionError):
+        freeze(value, strict=True)
+        return False
+    return compares_by_identity or any(
+        name[0] != "_" and type(each) is FunctionType for name, each in vars(cls).items()
+    )
+
+
+def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> tuple[object, float]:
+    if type(value) in _SCALARS:
+        return value, len(value) if isinstance(value, str | bytes) else value or 0
+    if leaf := _leaf(value, ""):
+        return leaf, 0
+    if isinstance(value, _COLLECTIONS):
+        items = [v if type(v) in _SCALARS else ... for v in [*value] if not is_client(live, v)]
+        return sorted(items, key=repr) if isinstance(value, set) else items, len(items)
+    if isinstance(value, asyncio.Queue | queue.Queue | queue.SimpleQueue):
+        # A consumer that has taken an item meanwhile waits on another future.
+        waits = [(id(each), each) for each in [*getattr(value, "_getters", ())]]
+        return (value.qsize(), getattr(value, "unfinished_tasks", 0), waits), 0
+    if isinstance(value, asyncio.Event | threading.Event):
+        return value.is_set(), 0
+    if type(value) in (asyncio.Future, Future):
+        return value.done(), 0
+    if isinstance(value, dict) or _is_record(live, value):
+        names = [k for k, v in members if v is not None and not is_client(live, v)]
+        # Opening a connection hides an object's private attributes.
+        names = [k for k in names if isinstance(value, dict) or k.rpartition(".")[2][:1] != "_"]
+        size = len(names) + (len(value) - len(members) if isinstance(value, dict) else 0)
+        return (names, size), size
+    if type(value) is count:
+        return repr(value), 0
+    with suppress(TypeError, ValueError, BufferError):
+        return zlib.crc32(value), 0  # An array.
+    return None if is_client(live, value) else type(value).__name__, 0
+
+
+def _is_record(live: Invocation, value: object) -> bool:
+    cls = type(value)
+    return cls is SimpleNamespace or (is_own(live, cls.__module__) and not _is_agent(cls))
+
+
+def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, object]]:
+    cls = type(value)
+    if isinstance(value, dict):
+        for key, each in [*value.items()]:
+            yield f"{name}[{repr(key)[:40] if type(key) in _SCALARS else '...'}]", each
+    elif isinstance(value, list | tuple | deque):
+        yield from ((f"{name}[{n}]", v) for n, v in enumerate([*value]) if type(v) not in _SCALARS)
+    elif cls is partial:
+        yield from ((name, value.func), *value.keywords.items())
+        yield from ((f"argument {n}", each) for n, each in enumerate(value.args, 1))
+    elif cls in (MethodType, type([].append), type({}.__setitem__)):
+        yield from (("self", value.__self__), (name, getattr(value, "__func__", None)))
+    elif cls is FunctionType and is_own(live, value.__globals__.get("__name__")):
+        code = value.__code__
+        yield from zip(code.co_freevars, value.__closure__ or (), strict=True)
+        parameters = code.co_varnames[: code.co_argcount]
+        yield from zip(parameters[::-1], (value.__defaults__ or ())[::-1], strict=False)
+        yield from (value.__kwdefaults__ or {}).items()
+    elif _is_record(live, value) and not isinstance(value, type):
+        attributes = _attributes(value)
+        # What a client keeps privately, such as a token, it fetches again.
+        connected = any(hasattr(type(v), m) for _, v in attributes for m in ("close", "aclose"))
+        hidden = "_" if connected and name != "self" else "__"
+        yield from ((f"{name}.{k}", v) for k, v in attributes if not k.startswith(hidden))
+    elif (
+        cls is FunctionType
+        or _is_agent(cls)
+        or cls.__module__.startswith(("agents.", "pydantic_ai."))
+    ):
+        for attribute in _TO_TOOLS:
+            with suppress(Exception):
+                yield f"{name}.{attribute}", object.__getattribute__(value, attribute)

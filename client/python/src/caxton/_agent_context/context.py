@@ -12,34 +12,26 @@ from __future__ import annotations
 import asyncio
 import json
 import types
-from collections import OrderedDict
-from collections.abc import Awaitable, Callable, Generator, Iterator
+from collections.abc import Awaitable, Generator, Iterator
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from itertools import count, takewhile
 from typing import Any
-from weakref import WeakValueDictionary, ref
+from weakref import WeakValueDictionary
 
 from caxton._agent_context import changes as _changes
+from caxton._agent_context.applied import applied_to, brought_by, remember
 from caxton._agent_context.changes import Change, Path
 from caxton._agent_context.objects import Objects
 from caxton._agent_context.restarts import Earlier
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.thread_changes import ThreadChanges
 from caxton._agent_context.values import freeze, thaw
-from caxton._log import log as logger
 from caxton.run.run import Run
 
 _logs: WeakValueDictionary[int, ContextLog] = WeakValueDictionary()
 # A tool that runs an agent also owns the changes of that agent's tools.
 _owners: ContextVar[tuple[tuple[ContextLog, list[Change]], ...]] = ContextVar("owners", default=())
-# The objects that recent changes went to. One that outlives a handler has the change already.
-_applied: OrderedDict[int, tuple[Callable[[], object], OrderedDict[tuple[object, ...], None]]] = (
-    OrderedDict()
-)
-# The objects that recent changes brought.
-_brought: OrderedDict[tuple[object, ...], dict[str, Any]] = OrderedDict()
-_TARGETS_MAX, _CHANGES_MAX = 2_000, 100_000
 
 
 class ContextLog:
@@ -140,7 +132,6 @@ class ContextLog:
         if self._host and id(changes) in self._hosted:
             work = self._host.watch(work, self._hosted[id(changes)])
         outer = _owners.get()
-        queues = [(each, each.qsize()) for each in self._snapshot.queues]
         _owners.set((*outer, (self, changes)))
         self._running.add(id(changes))
         try:
@@ -150,9 +141,6 @@ class ContextLog:
             if id(changes) in self._abandoned:  # Its record is built first.
                 asyncio.get_running_loop().call_soon(self._close, id(changes))
             _owners.set(outer)
-            # Restoring the items could make a consumer outside the handler act twice.
-            if any(each.qsize() != size for each, size in queues):
-                logger.warning("a replay omits a tool's changes to a queue. Keep results in a list")
 
     def restore(self, outcome: dict[str, Any], meanwhile: list[Change]) -> None:
         if self._host:
@@ -169,7 +157,7 @@ class ContextLog:
         return [
             self._detached(each)
             for each in changes
-            if self._id(each) not in _applied_to(self._target(each))
+            if self._id(each) not in applied_to(self._target(each))
         ]
 
     def _restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
@@ -344,20 +332,12 @@ class ContextLog:
         )
 
     def _remember(self, change: Change) -> None:
-        named = {name: _held(self._base.named.get(name)) for _, name in change.names}
-        key, target = self._id(change), self._target(change)
-        _brought[key] = _brought.get(key, {}) | named
-        keys = _applied_to(target)
-        _applied[id(target)] = _held(target), keys
-        _applied.move_to_end(id(target))
-        keys[key] = None
-        for table in (_brought, _applied, keys):
-            if len(table) > (_CHANGES_MAX if table is keys else _TARGETS_MAX):
-                table.popitem(last=False)
+        named = {name: self._base.named.get(name) for _, name in change.names}
+        remember(self._id(change), self._target(change), named)
 
     def _detached(self, change: Change) -> Change:
         """Copies the objects that outlive a handler, which must not return to an older state."""
-        earlier, named = _brought.get(self._id(change), {}), self._base.named
+        earlier, named = brought_by(self._id(change)), self._base.named
         shared = {name for name, each in earlier.items() if named.get(name, self) is each()}
         names = [[path, f"+{name}" if name in shared else name] for path, name in change.names]
         return change._replace(names=names)
@@ -395,15 +375,3 @@ def _logs_of(run: Run) -> dict[int, ContextLog]:
     """The pass owns its logs, because a context may refer to its run."""
     logs: dict[int, ContextLog] = vars(run._live).setdefault("context_logs", {})
     return logs
-
-
-def _held(value: object) -> Callable[[], object]:
-    try:
-        return ref(value)
-    except TypeError:
-        return lambda: value
-
-
-def _applied_to(target: object) -> OrderedDict[tuple[object, ...], None]:
-    entry = _applied.get(id(target))
-    return entry[1] if entry and entry[0]() is target else OrderedDict()

@@ -21,7 +21,7 @@ class Snapshot:
         self._slots: list[Any] = []
         # For the parts whose content has no identity.
         self.checks: list[Callable[[], bool]] = []
-        self.queues: list[Any] = []
+        self.opaque: list[Any] = []
 
     def add(self, value: Any) -> None:
         if isinstance(value, dict | list | set | deque):

@@ -1,10 +1,8 @@
 """JSON for values without a declared type. All but scalars are `[kind, class, content]`."""
 
-import asyncio
 import base64
 import ipaddress
 import json
-import queue
 import sys
 import zlib
 from collections import Counter, OrderedDict, defaultdict, deque
@@ -102,8 +100,8 @@ def freeze(
         raise PayloadError(f"a value of type {name} is not plain data")
     if seen and id(value) in outer and _FIXED not in outer:
         return ["parent", name, len(outer) - outer.index(id(value))]
-    if seen and isinstance(value, asyncio.Queue | queue.Queue | queue.SimpleQueue):
-        seen.queues.append(value)
+    if seen:
+        seen.opaque.append(value)
     return ["opaque", name, id(value)]
 
 

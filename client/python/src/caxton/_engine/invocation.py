@@ -56,6 +56,8 @@ class Invocation:
         watch_threads()
         self.agent = agent
         self.grant = grant
+        # The user's function, whose closure outlives this pass.
+        self.handler: object = None
         # Where the async steps of a blocking handler run.
         self.loop: asyncio.AbstractEventLoop | None = None
         self.history = History(grant.run_id)

@@ -14,13 +14,15 @@ from agents import (
     ToolErrorFormatterArgs,
     ToolInputGuardrail,
 )
-from agents.tool import DEFAULT_APPROVAL_REJECTION_MESSAGE as NOT_APPROVED
 
 from caxton._approval_text import permits_for, shortened
 from caxton._log import log
 from caxton.openai_agents._calls import Record, record_with_context, resolved
 from caxton.openai_agents._state import State, running
 from caxton.run.questions import QuestionOptions
+
+# The model reads the same text as without Caxton.
+NOT_APPROVED = "Tool execution was not approved."
 
 
 async def is_needed(state: State, tool: FunctionTool, wrapper: Any, args: str, id: str) -> bool:
@@ -34,7 +36,7 @@ async def is_needed(state: State, tool: FunctionTool, wrapper: Any, args: str, i
         return {"needed": parsed is None or bool(await resolved(policy(own, parsed, id)))}
 
     key = await state.key("needs-approval", id)
-    return bool((await record_with_context(state, key, wrapper, decide, {}))["needed"])
+    return bool((await record_with_context(state, key, wrapper, decide, {}, policy))["needed"])
 
 
 async def _policy_arguments(tool: FunctionTool, args: str) -> dict[str, Any] | None:
@@ -103,7 +105,8 @@ async def decide_hosted(policy: Any, request: MCPToolApprovalRequest) -> Any:
         return {"decision": await resolved(policy(replace(request, ctx_wrapper=own)))}
 
     key = await (state := running()).key("mcp-approval", request.data.id)
-    return (await record_with_context(state, key, request.ctx_wrapper, decide, {}))["decision"]
+    outcome = await record_with_context(state, key, request.ctx_wrapper, decide, {}, policy)
+    return outcome["decision"]
 
 
 def _parsed(args: str) -> Any:

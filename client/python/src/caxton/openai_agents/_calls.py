@@ -13,6 +13,7 @@ from pydantic import TypeAdapter
 
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
+from caxton._agent_context.lost_changes import LostChanges
 from caxton._agent_context.restarts import earlier_tries
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
@@ -134,11 +135,13 @@ async def record_with_context(
     wrapper: RunContextWrapper[Any],
     body: Callable[[Any], Awaitable[Record]],
     options: Options,
+    function: object,
     recover: Recover | None = None,
 ) -> Record:
     """Also records what the user's code does to the context and adds to the usage."""
     log, own = ContextLog.of(state.run, wrapper.context), copy.copy(wrapper)
     log.threads.watch(key, own)
+    lost = LostChanges(state.run, key, function, log, "the context")
     own.usage = usage = _CallUsage(wrapper.usage)
 
     async def watched(work: Awaitable[Record | None]) -> Any:
@@ -146,7 +149,7 @@ async def record_with_context(
             if changes:
                 outcome["context"] = list(map(list, changes))
                 outcome["threads"] = log.threads.beside(key)
-            outcome |= log.surroundings(changes)
+            outcome |= log.surroundings(changes) | lost.evidence([])
             if usage.added != Usage():
                 outcome["usage"] = USAGE.dump_python(usage.added, mode="json")
         return outcome
@@ -154,6 +157,7 @@ async def record_with_context(
     recover_watched = (lambda error: watched(recover(error))) if recover else None
     earlier = earlier_tries(state.run, state.run._live.key_space().prefix + key)
     with log.call(_recorded_changes(state, key), earlier) as changes:
+        lost.begin()
         outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
         try:
             # The first pass restores nothing, but must fail if a replay would.
@@ -164,6 +168,7 @@ async def record_with_context(
             advice = "Store only data there, and create clients before the agent runs"
             raise rejection(f"'{key}' changed the context, but {error}. {advice}") from None
     log.threads.finish(key, outcome)
+    lost.check(outcome, changes)
     if "usage" in outcome:
         wrapper.usage.add(USAGE.validate_python(outcome["usage"]))
     return outcome

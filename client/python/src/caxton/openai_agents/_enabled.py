@@ -72,7 +72,8 @@ async def _decide(
     async def ask(own: Any) -> Record:
         return {"enabled": {k: bool(await resolved(v(own, agent))) for k, v in conditions.items()}}
 
-    recorded = (await record_with_context(state, key, wrapper, ask, {}))["enabled"]
+    functions = [each.function for each in conditions.values()]
+    recorded = (await record_with_context(state, key, wrapper, ask, {}, functions))["enabled"]
     # A deployment may have added a tool.
     return {
         each: recorded[name] if name in recorded else bool(await resolved(each(wrapper, agent)))

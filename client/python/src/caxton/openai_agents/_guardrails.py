@@ -48,6 +48,6 @@ class _Recorded:
 
         wrapper = first.context if of_tool else first
         key = await state.key(self.name, "guardrail", wrapper.tool_call_id if of_tool else "")
-        outcome = await record_with_context(state, key, wrapper, judge, {})
+        outcome = await record_with_context(state, key, wrapper, judge, {}, self.function)
         kind = ToolGuardrailFunctionOutput if of_tool else GuardrailFunctionOutput
         return kind(thaw(outcome["info"]), outcome["verdict"])

@@ -15,7 +15,6 @@ from agents import FunctionTool, Tool, ToolGuardrailFunctionOutput
 from agents import tool as framework
 from agents.tool_context import ToolContext
 
-from caxton._agent_context.captured import warning_of_lost_changes
 from caxton._agent_context.values import freeze, thaw
 from caxton._agent_keys import AgentRun
 from caxton._engine.loop_hooks import own_executor
@@ -26,6 +25,7 @@ from caxton.openai_agents._calls import (
     Record,
     check,
     record_with_context,
+    resolved,
     was_interrupted,
 )
 from caxton.openai_agents._enabled import is_still_enabled
@@ -61,7 +61,7 @@ def with_options(*, record: bool = True, **options: Any) -> Callable[[FunctionTo
     return decorate
 
 
-def recorded_tool(tool: Tool, is_local: bool) -> Tool:
+def recorded_tool(tool: Tool) -> Tool:
     """A RunState keeps these tools for a later run, so they look their run up when called."""
     state = current.get()
     asks = state is not None and state.settings.approval_options is not False
@@ -83,7 +83,7 @@ def recorded_tool(tool: Tool, is_local: bool) -> Tool:
         return await _approvals.is_needed(running(), tool, wrapper, json.dumps(args), id)
 
     async def invoke(context: ToolContext[Any], arguments: str) -> Any:
-        return await _invoke(running(), tool, context, arguments, is_local)
+        return await _invoke(running(), tool, context, arguments)
 
     outer = copy.copy(tool)
     outer.on_invoke_tool, outer.timeout_seconds = invoke, None
@@ -115,9 +115,7 @@ async def _gate(tool: FunctionTool, guardrails: list[Any], data: Any) -> Any:
     return ToolGuardrailFunctionOutput.allow()
 
 
-async def _invoke(
-    state: State, tool: FunctionTool, context: Any, arguments: str, is_local: bool
-) -> Any:
+async def _invoke(state: State, tool: FunctionTool, context: Any, arguments: str) -> Any:
     id, options = context.tool_call_id, getattr(tool, _OPTIONS, {})
     if tool.needs_approval is False and (
         message := await _approvals.tool_denial(state, tool, context, needed=False)
@@ -130,14 +128,26 @@ async def _invoke(
     if hasattr(tool, SUB_AGENT) or options is None:
         inner = None if options is None else State(state.run, state.settings, AgentRun(key), state)
         with setting(current, inner), nullcontext() if inner else _own_threads():
-            result = await framework.invoke_function_tool(
-                function_tool=tool, context=context, arguments=arguments
-            )
+            result = await _within_timeout(tool, context, arguments)
         state.order.add(id, inner.order.resumes if inner else 0)
         return result
-    function = getattr(tool, "__wrapped__", None) if is_local and not state.entry(key) else None
-    with warning_of_lost_changes(state.run, function, context.context, "the context"):
-        return await _record(state, key, tool, context, arguments)
+    return await _record(state, key, tool, context, arguments)
+
+
+async def _within_timeout(tool: FunctionTool, context: Any, arguments: str) -> Any:
+    if (seconds := tool.timeout_seconds) is None:
+        return await tool.on_invoke_tool(context, arguments)
+    work = asyncio.ensure_future(tool.on_invoke_tool(context, arguments))
+    try:
+        return await asyncio.wait_for(work, seconds)
+    except asyncio.TimeoutError as cause:
+        if not work.cancelled():  # The tool itself has raised it.
+            return work.result()
+        error = agents.ToolTimeoutError(tool.name, seconds)
+        if tool.timeout_behavior == "raise_exception":
+            raise error from cause
+        report = tool.timeout_error_function
+        return await resolved(report(context, error)) if report else str(error)
 
 
 async def _record(state: State, key: str, tool: FunctionTool, context: Any, arguments: str) -> Any:
@@ -155,9 +165,7 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
 
     async def call(own: Any) -> Record:
         with _own_threads():
-            result = await framework.invoke_function_tool(
-                function_tool=raising, context=own, arguments=arguments
-            )
+            result = await _within_timeout(raising, own, arguments)
         # An MCP tool leaves its custom data on the context.
         left = {k: v for k, v in vars(own).items() if vars(context).get(k) is None}
         data = {k: freeze(v) for k, v in left.items() if isinstance(v, dict)}
@@ -177,7 +185,7 @@ async def _record(state: State, key: str, tool: FunctionTool, context: Any, argu
         return None if message is None else {"result": freeze(message), "error": describe(error)}
 
     try:
-        outcome = await record_with_context(state, key, context, call, options, recover)
+        outcome = await record_with_context(state, key, context, call, options, tool, recover)
     except EffectFailed as failure:
         # Only an operator's verdict has no traceback.
         if failure.traceback or (message := await message_for(failure)) is None:

@@ -21,11 +21,6 @@ from caxton.run.run import current_run
 class Agent(agents.Agent[TContext]):
     """Replaces `agents.Agent`, and behaves like it outside a Caxton task."""
 
-    def __post_init__(self) -> None:
-        super().__post_init__()  # type: ignore[no-untyped-call]
-        # The tools of an agent that a handler has created may hold the handler's data.
-        self._is_local = current_run() is not None
-
     def __getattribute__(self, name: str) -> Any:
         # Running a clone instead would break tests such as `result.last_agent is billing`.
         value = super().__getattribute__(name)
@@ -42,8 +37,7 @@ class Agent(agents.Agent[TContext]):
             return await super().get_all_tools(run_context)
         if state := current.get():
             state.wrapper = state.wrapper or run_context
-        is_local = getattr(self, "_is_local", False)
-        return [recorded_tool(tool, is_local) for tool in await super().get_all_tools(run_context)]
+        return [recorded_tool(tool) for tool in await super().get_all_tools(run_context)]
 
     async def get_mcp_tools(self, run_context: RunContextWrapper[TContext]) -> list[Tool]:
         listed, state = await super().get_mcp_tools(run_context), current.get()

@@ -11,7 +11,7 @@ import agents
 from agents import RunContextWrapper, RunResult, RunResultStreaming
 
 from caxton._agent_keys import AgentRun, begin_agent_run, current_branch
-from caxton._agent_owner import delaying_submitter, join_submitter, warn_if_unrecorded
+from caxton._agent_owner import delaying_submitter, join_submitter, reject_if_unrecorded
 from caxton._runtime import invoke, is_blocking, run_sync
 from caxton.openai_agents._calls import check
 from caxton.openai_agents._state import Settings, State, current, setting
@@ -41,7 +41,7 @@ class CaxtonRunner(Settings):
     async def run(self, starting_agent: agents.Agent[Any], input: Any, **options: Any) -> RunResult:
         join_submitter(starting_agent.name)
         if (run := current_run()) is None:
-            warn_if_unrecorded(starting_agent.name)
+            reject_if_unrecorded(starting_agent.name)
             return await agents.Runner.run(starting_agent, input, **options)
         note_use(run, recorded=True)
         options = _prepared(starting_agent, options)
@@ -55,7 +55,7 @@ class CaxtonRunner(Settings):
             (joined := copy_context()).run(join_submitter, starting_agent.name)
             if joined.run(current_run):
                 return joined.run(self.run_sync, starting_agent, input, **options)
-            warn_if_unrecorded(starting_agent.name)
+            reject_if_unrecorded(starting_agent.name)
             return agents.Runner.run_sync(starting_agent, input, **options)
         if not is_blocking():
             raise RuntimeError("run_sync would block the event loop; use 'await Runner.run(...)'")
@@ -68,7 +68,7 @@ class CaxtonRunner(Settings):
         if asyncio.current_task():
             join_submitter(starting_agent.name)
         if (run := current_run()) is None:
-            warn_if_unrecorded(starting_agent.name)
+            reject_if_unrecorded(starting_agent.name)
             return agents.Runner.run_streamed(starting_agent, input, context, **options)
         note_use(run, recorded=True)
         options = _prepared(starting_agent, options | {"context": context})

@@ -24,7 +24,6 @@ from pydantic_ai.durable_exec import (
     ToolsetCallToolId,
 )
 
-from caxton._agent_context.captured import warning_of_lost_changes
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
@@ -64,9 +63,6 @@ def checked(options: Options | None) -> Options:
 
 
 class EffectBackend(JournalCallableOperationBackend[Options]):
-    # A handler has created the agent, so its tools may hold the handler's data.
-    is_local = False
-
     def __init__(self, model: Options, tools: Options, metering: Metering) -> None:
         def for_tool(
             operation: DurableOperationId, tool: object, _: str
@@ -109,12 +105,9 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         is_model = isinstance(operation_id, ModelRequestId | ModelCompactMessagesId)
         reserved = self._metering.reservations(context) if is_model and context else ()
         key = _keys.call_key(operation_id, name, params, context)
-        in_thread = not getattr(getattr(params, "tool", None), "is_async", True)
 
         async def metered() -> object:
-            function = _function_of(params) if is_tool and self.is_local else None
-            with warning_of_lost_changes(run, function, getattr(context, "deps", None), "deps"):
-                payload = await body()
+            payload = await body()
             if reserved:
                 self._metering.report(current_call(), reserved, codec.load(payload))
             return payload
@@ -123,7 +116,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         model = operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
         _keys.agent_run.get().keep_handled_failure(key)
         tool = context if is_tool else None
-        return await self._record(run, key, metered, config, tool, in_thread, is_model, model)
+        return await self._record(run, key, metered, config, tool, params, is_model, model)
 
     async def _record(
         self,
@@ -132,14 +125,17 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         body: Callable[[], Awaitable[object]],
         config: Options,
         tool: RunContext[Any] | None,
-        in_thread: bool,
+        params: Any,
         is_model: bool,
         model: str | None,
     ) -> Any:
         """Runs `body` as an effect, with its changes to the usage and deps of a `tool`."""
         is_tool = tool is not None
         usage = ToolUsage(tool.usage if tool else RunUsage())
-        deps = ToolDeps(run, key, tool.deps if tool else None)
+        deps = ToolDeps(
+            run, key, tool.deps if tool else None, _function_of(params) if tool else None
+        )
+        in_thread = not getattr(getattr(params, "tool", None), "is_async", True)
 
         async def call_once(call: EffectCall) -> object:
             token = _call.set(call)

@@ -9,22 +9,24 @@ from typing import Any
 
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
+from caxton._agent_context.lost_changes import LostChanges
 from caxton._agent_context.rejection import rejection
 from caxton._agent_context.restarts import DEPS_FIELD, earlier_tries
-from caxton._log import log
 from caxton.errors import PayloadError
 from caxton.run.run import Run
 
 
 class ToolDeps:
-    def __init__(self, run: Run, key: str, deps: object) -> None:
+    def __init__(self, run: Run, key: str, deps: object, function: object) -> None:
         self._run, self._key = run, run._live.key_space().prefix + key
         self._log = None if deps is None else ContextLog.of(run, deps)
         self._changes: list[Change] = []
+        self._lost = LostChanges(run, self._key, function, self._log, "deps")
 
     @contextmanager
     def call(self) -> Iterator[None]:
         if not self._log:
+            self._lost.begin()
             yield
             return
         recorded = []
@@ -32,6 +34,7 @@ class ToolDeps:
             if not (entry := self._run._live.history.entries[self._key]).failure:
                 recorded = json.loads(entry.result)[DEPS_FIELD]["context"]
         with self._log.call(recorded, earlier_tries(self._run, self._key)) as self._changes:
+            self._lost.begin()
             yield
 
     async def watch(self, work: Awaitable[object], in_thread: bool) -> object:
@@ -42,11 +45,12 @@ class ToolDeps:
         return await self._log.watch(work, self._changes)
 
     def added_to(self, record: Any) -> Any:
-        changes = [list(each) for each in self._changes if self._is_data(each)]
+        changes = [list(each) for each in self._changes if each.is_data()]
         around = self._log.surroundings(self._changes) if self._log else {}
-        if not self._log or not (changes or around):
+        around |= self._lost.evidence(self._changes)
+        if not (changes or around):
             return record
-        threads = self._log.threads.beside(self._key)
+        threads = self._log.threads.beside(self._key) if self._log else []
         outcome = {"context": changes, "threads": threads, **around}
         return {**record, DEPS_FIELD: outcome}
 
@@ -59,13 +63,5 @@ class ToolDeps:
             except PayloadError as error:
                 raise rejection(f"'{self._key}' changed deps, but {error}") from None
             self._log.threads.finish(self._key, outcome)
+        self._lost.check(outcome, self._changes)
         return record
-
-    def _is_data(self, change: Change) -> bool:
-        """A tool may open a client on first use, which a later tool then does again."""
-        try:
-            change.check()
-        except PayloadError as error:
-            log.warning("a replay omits a change of '%s' to deps: %s", self._key, error)
-            return False
-        return True

@@ -27,7 +27,7 @@ from pydantic_ai.models import Model
 from pydantic_core import to_json
 
 from caxton import _codec
-from caxton._agent_owner import delaying_submitter, join_submitter, warn_if_unrecorded
+from caxton._agent_owner import delaying_submitter, join_submitter, reject_if_unrecorded
 from caxton._approval_text import permits_for, shortened
 from caxton._failures.causes import extended
 from caxton.charge import Charge
@@ -78,10 +78,6 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         self._backend = EffectBackend(checked(model_options), checked(tool_options), metering)
         self._approval_options = approval_options
 
-    def for_agent(self, agent: Any) -> Any:
-        self._backend.is_local |= current_run() is not None
-        return super().for_agent(agent)
-
     @property
     def in_durable_context(self) -> bool:
         return self._current_run() is not None
@@ -106,7 +102,7 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         self, ctx: RunContext[Any], *, handler: WrapRunHandler
     ) -> AgentRunResult[Any]:
         if self._current_run() is None:
-            warn_if_unrecorded(self.name)
+            reject_if_unrecorded(self.name)
             return await handler()
         with delaying_submitter():
             token = _keys.agent_run.set(await _keys.begin(self.name, ctx))

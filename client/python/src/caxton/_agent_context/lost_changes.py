@@ -1,0 +1,106 @@
+"""Fails a replay that skips a call, and so lacks its change to data that the handler creates."""
+
+import hashlib
+import json
+import re
+from collections import defaultdict
+from typing import Any
+
+from caxton._agent_context.captured import ELSEWHERE, Part, is_client, reachable
+from caxton._agent_context.changes import Change
+from caxton._agent_context.context import ContextLog
+from caxton._agent_context.lifetime import exempted, outlives
+from caxton._agent_context.rejection import rejection
+from caxton._agent_context.values import thaw
+from caxton.run.run import Run
+
+# For each variable. One lost part is enough to fail a replay.
+_NOTED_MAX = 8
+
+
+class LostChanges:
+    def __init__(self, run: Run, key: str, tool: object, log: ContextLog | None, home: str) -> None:
+        self._live, self._key, self._tool, self._log, self._home = run._live, key, tool, log, home
+        self._has_run = False
+        self._before: dict[str, Part] = {}
+
+    def begin(self) -> None:
+        self._before = self._parts()
+
+    def evidence(self, changes: list[Change]) -> dict[str, Any]:
+        """Returns what the call adds to its record, given its `changes` to the context."""
+        self._has_run = True
+        changed = defaultdict(list)
+        for name, part in self._parts().items():
+            old = self._before.get(name)
+            if old and _differs(old, part):
+                if (replaced := old.value is not part.value) and is_client(self._live, part.value):
+                    continue
+                grown = part.size if old.size < part.size < 2**63 else None
+                changed[re.split(r"[.\[]", name)[0]].append([name, _digest(part), grown, replaced])
+        omitted = [each for each in changes if not each.is_data() and self._brings_data(each)]
+        record = {
+            "captured": [each for parts in changed.values() for each in parts[:_NOTED_MAX]],
+            "omitted": [list(each._replace(value=None, names=())) for each in omitted],
+        }
+        return {name: each for name, each in record.items() if each}
+
+    def check(self, record: dict[str, Any], meanwhile: list[Change]) -> None:
+        if self._has_run:
+            return
+        parts = self._parts() if "captured" in record else {}
+        for name, digest, grown, replaced in record.get("captured", ()):
+            part, old = parts.get(name), self._before.get(name)
+            if not part or not old or (part.content is not ELSEWHERE and _digest(part) == digest):
+                continue
+            # Other code may have made the change beside the call, and has then made it again.
+            if not _differs(old, part) or (grown is not None and part.size < grown):
+                self._reject(f"'{name}'", part.holder if replaced else part.value)
+        for change in (Change(*each) for each in record.get("omitted", ())):
+            if self._log and (change.own or all(each.path != change.path for each in meanwhile)):
+                target = self._log._target(change)
+                if type(target) is not object:
+                    self._reject(f"'{'.'.join(change.path)}' in {self._home}", target)
+
+    def _reject(self, name: str, target: object) -> None:
+        if id(target) in exempted(self._live) or outlives(self._live, target):
+            return
+        raise rejection(
+            f"'{self._key}' changed {name}, which the handler creates, and this replay cannot "
+            f"restore the change. Keep such data in {self._home} as plain values, apart from "
+            "clients. To resume this run, take the data from the tool's recorded result instead. "
+            "If the change may be lost, as in a cache, wrap the object in caxton.unrecorded()"
+        )
+
+    def _parts(self) -> dict[str, Part]:
+        log = self._log
+        opaque = log._snapshot.opaque if log else ()
+        roots = [(f"<{type(each).__name__} in {self._home}>", each) for each in opaque]
+        recorded = log._ids if log else frozenset()
+        return reachable(self._live, [("tool", self._tool), *roots], recorded)
+
+    def _brings_data(self, change: Change) -> bool:
+        assert self._log
+        value: Any = self._log._target(change)
+        if id(value) in exempted(self._live) or type(value) is object:
+            return False
+        if change.kind == "append":
+            value = [*value][-len(change.value[2]) :] if hasattr(value, "__iter__") else None
+        elif change.path and isinstance(value, dict):
+            value = value.get(thaw(json.loads(change.path[-1])))
+        elif change.path:
+            value = getattr(value, change.path[-1], None)
+        if isinstance(value, dict | list | tuple | set) and id(value) not in exempted(self._live):
+            members = value.values() if isinstance(value, dict) else value
+            return not all(is_client(self._live, each) for each in [*members])
+        return value is not None and not is_client(self._live, value)
+
+
+def _differs(old: Part, new: Part) -> bool:
+    if old.content is ELSEWHERE or new.content is ELSEWHERE:
+        return old.value is not new.value
+    return old.content is not new.content and old.content != new.content
+
+
+def _digest(part: Part) -> str:
+    return hashlib.sha256(ascii(part.content).encode()).hexdigest()[:12]
