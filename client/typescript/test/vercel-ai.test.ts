@@ -9,3 +9,4 @@ import "./vercel-ai/opaque.js";
 import "./vercel-ai/reordering.js";
 import "./vercel-ai/results.js";
 import "./vercel-ai/streams.js";
+import "./vercel-ai/surroundings.js";

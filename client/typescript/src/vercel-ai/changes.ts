@@ -4,16 +4,19 @@ import { parse } from "../codec.js";
 import type { EffectCall } from "../engine/effect-call.js";
 import type { Invocation } from "../engine/invocation.js";
 import { FinalFailure } from "../errors.js";
-import { isContainer } from "../json.js";
+import { attempt } from "../failure/responses.js";
+import { warn } from "../failures.js";
+import { isContainer, writeJson } from "../json.js";
 import { modelErrors } from "./calls.js";
-import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
 import { isResolver, isUiWriter } from "./fingerprints.js";
 import { Opaque } from "./opaque.js";
+import { Origins } from "./origins.js";
 import { type Patch, PatchError, Patches } from "./patches.js";
-import { locate, type Snapshot, snapshot } from "./snapshots.js";
+import type { Reach } from "./reach.js";
+import { isFlat, locate, type Snapshot, snapshot } from "./snapshots.js";
 import { isUnrecorded } from "./unrecorded.js";
-import { load, store } from "./values.js";
+import { load, pack, store } from "./values.js";
 import { switchTo, Writer } from "./writers.js";
 
 /** The unfinished tool calls that may have made a change instead. */
@@ -27,6 +30,13 @@ interface Pass {
   patches: Patches;
 }
 
+const ADVICE = "Return the data from the tool, or wrap a client, cache or logger in unrecorded()";
+/** Stands for changes that could not be read, which must not cost the tool its result. */
+const UNREADABLE: Patch = { path: [], target: [[]], fields: [], whole: false };
+
+const variableOf = ({ path }: Patch) => (path[0] as string | undefined) ?? "its data";
+
+const warned = new Set<string>();
 const passes = new WeakMap<Invocation, Pass>();
 /** An object that two passes have seen, such as a cache, belongs to neither. */
 const owners = new WeakMap<object, symbol | undefined>();
@@ -45,12 +55,14 @@ export class Changes {
   readonly #before: Snapshot;
   readonly #read: () => Snapshot;
   readonly #opaque: Opaque;
+  readonly #origins: Origins;
   #ran = false;
 
   constructor(
     private readonly conversation: Conversation,
     private readonly name: string,
-    execute: unknown,
+    private readonly tool: string,
+    reach: Reach,
   ) {
     const { live } = conversation.run;
     if (!passes.has(live))
@@ -59,32 +71,45 @@ export class Changes {
     this.#roots = new Map([["the context", [...conversation.contexts]]]);
     // Changes to the fields that the tool does not name are those of callbacks or other branches.
     const watched = new Map<unknown, Set<unknown> | undefined>();
-    const arrows = new Set<unknown>();
     const direct = [...conversation.contexts];
-    for (const [path, { root, indirect }] of captured(execute, true, arrows)) {
+    for (const [path, { root, indirect }] of reach.variables) {
       if (!indirect) direct.push(root);
       const [variable, field] = path.split(".");
       this.#roots.set(variable!, root);
       if (!field || !isRecord(root)) watched.set(root, undefined);
       else watched.set(root, (watched.has(root) ? watched.get(root) : new Set())?.add(field));
     }
-    snapshot(direct, this.#claim);
+    snapshot(direct, (each) => this.#claim(each) && !isFlat(each));
     direct.filter(isResolver).forEach((each) => this.#claim(each as object));
     // The tool may also reach a variable's object through another one.
-    for (const [holder, { fields }] of snapshot(this.#roots, this.#owns))
+    for (const [holder, { fields }] of snapshot(
+      this.#roots,
+      (each) => this.#owns(each) && !isFlat(each),
+    ))
       if (holder !== this.#roots)
         for (const field of fields) field.forEach((each) => watched.delete(each));
     this.#read = () =>
       snapshot(this.#roots, (each) => this.#owns(each) && !isUiWriter(each), watched);
     this.#before = this.#read();
+    // Later tools may change an object that this pass has found again.
+    this.#origins = new Origins(reach, this.#before, (found) => owners.delete(found));
     this.#opaque = new Opaque(conversation, name, {
       roots: this.#roots,
-      arrows,
+      arrows: reach.arrows,
       restored: this.#before,
       owns: this.#owns,
       tick: this.#tick,
+      warn: this.#warn,
     });
   }
+
+  readonly #warn = (path: string): void => {
+    const key = `${this.tool} ${path.split(".")[0]}`;
+    if (warned.size < warned.add(key).size)
+      warn(
+        `a replay cannot repeat what tool '${this.tool}' changed in '${path}', and would fail the run. ${ADVICE}`,
+      );
+  };
 
   readonly #tick = (): number => {
     const { entries } = this.conversation.run.live.history;
@@ -130,7 +155,14 @@ export class Changes {
       pass.open.delete(own);
       const others = [...pass.open.values()].map(({ before }) => before);
       const time = this.#tick();
-      const patches = pass.patches.since(this.#before, time, this.#owns, others);
+      const patches =
+        attempt(() => {
+          const found = pass.patches.since(this.#before, time, this.#owns, others, this.#origins);
+          writeJson(pack([...found.values()]), false);
+          return found;
+        }) ?? new Map<object, Patch>([[this.#roots, UNREADABLE]]);
+      for (const patch of patches.values())
+        if (!patch.whole && !patch.fields.length) this.#warn(variableOf(patch));
       if (patches.size) {
         const targets = [...patches.keys()];
         const rivals: Rivals = [...pass.open]
@@ -147,8 +179,8 @@ export class Changes {
     }
   }
 
-  restore(tool: string): void {
-    const { conversation, name } = this;
+  restore(): void {
+    const { conversation, name, tool } = this;
     const { run } = conversation;
     const { history } = run.live;
     if (!this.#ran) this.#opaque.restore(tool);
@@ -164,22 +196,21 @@ export class Changes {
     switchTo();
     for (const patch of patches) {
       const { path } = patch;
-      const variable = String(path[0]);
+      const variable = variableOf(patch);
       // Edited code may no longer have the variable.
       const isForeign =
-        !this.#roots.has(variable) ||
+        (path.length > 0 && !this.#roots.has(variable)) ||
         path.some((_, n) => isShared(locate(this.#before, path.slice(0, n + 1))));
       if (isForeign && !patch.whole) continue;
       try {
         if (interrupted && !isForeign)
           throw new PatchError("a parallel tool was interrupted after changing it");
-        this.#pass.patches.apply(this.#before, time, patch);
+        this.#pass.patches.apply(this.#before, time, patch, this.#origins);
       } catch (error) {
         if (!(error instanceof PatchError)) throw error;
         throw run.live.fail(
           new FinalFailure(
-            `a replay cannot repeat what tool '${tool}' changed in '${variable}', because ${error.message}. ` +
-              "Return the data from the tool, or wrap a client, cache or logger in unrecorded()",
+            `a replay cannot repeat what tool '${tool}' changed in '${variable}', because ${error.message}. ${ADVICE}`,
           ),
         );
       }

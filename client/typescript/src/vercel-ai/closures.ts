@@ -1,13 +1,13 @@
 // Reads the local variables that functions have captured.
-import { isModuleNamespaceObject } from "node:util/types";
 import { ToolLoopAgent } from "ai";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
-import { fingerprints, isResolver, isUiWriter, prototypesOf } from "./fingerprints.js";
-import { internals, scopesOf, scriptOf, type V8Scope } from "./inspector.js";
+import { bound, fingerprints, isResolver, isUiWriter, prototypesOf } from "./fingerprints.js";
+import { internals, isModule, scopesOf, scriptOf } from "./inspector.js";
 import { mentions } from "./mentions.js";
-import { snapshot } from "./snapshots.js";
-import { isUnrecorded, unrecorded } from "./unrecorded.js";
+import { isFlat, snapshot } from "./snapshots.js";
+import { namedBy } from "./surroundings.js";
+import { isUnrecorded, outside } from "./unrecorded.js";
 
 /** A library's scope with more variables is a module that a bundler has wrapped in a function. */
 const LIBRARY_LOCALS_MAX = 32;
@@ -20,6 +20,8 @@ export interface Captured {
   assigned: boolean;
   /** It was found inside an opaque object, such as an emitter, which other runs may share. */
   indirect: boolean;
+  /** Returns the variable's current value. */
+  read?: () => unknown;
 }
 
 const handlers = new WeakSet<object>();
@@ -28,21 +30,27 @@ const localMethods = new WeakMap<object, unknown[]>();
 /** What exists outside the handlers belongs to no run. */
 export function noteSurroundings(handler?: object): void {
   if (!handler || handlers.has(handler)) return;
-  handlers.add(unrecorded(handler));
+  handlers.add(handler);
+  outside.add(handler);
+  const named = namedBy([handler]);
+  // A variable that the code assigns may hold the data of the current run.
+  const assigned = new Set(named.map(({ assigns, value }) => assigns && value));
+  for (const { value, lasts } of named)
+    if (lasts && typeof value === "object" && !assigned.has(value)) outside.add(value);
   for (const { object } of attempt(() => scopesOf(handler)) ?? [])
     for (const value of Object.values(object) as unknown[])
       for (const each of [value, ...(attempt(() => toolsIn(value)) ?? [])])
-        if (each === Object(each)) unrecorded(each as object);
+        if (each === Object(each)) outside.add(each as object);
 }
 
 /**
  * Returns what the functions in `reader` and their local helpers read, and optionally write, by path.
- * Those whose `this` is hidden are added to `arrows`.
+ * Those whose `this` is hidden are added to `arrows`, and all functions and classes to `code`.
  */
 export function captured(
   reader: unknown,
   withWrites = false,
-  arrows?: Set<unknown>,
+  { arrows, code }: Record<string, Set<unknown>> = {},
 ): Map<string, Captured> {
   const found = new Map<string, Captured>();
   const functions = new Set([reader].flat());
@@ -51,11 +59,16 @@ export function captured(
   const roots = new Map<string, unknown>();
   const searched = new Set<object>();
   const addHeldBy = (holder: unknown) => {
-    const admits = (each: object) => !isUnrecorded(each) && searched.size < searched.add(each).size;
-    const plain = snapshot(holder, (each) => !isUnrecorded(each) && !searched.has(each));
-    for (const [object, { parts }] of fingerprints([["", holder]], admits))
-      for (const each of [...parts.flat(), ...prototypesOf(object).flatMap(methodsOf)])
-        if (typeof each === "function") (plain.has(object) ? functions : hidden).add(each);
+    const isNew = (each: object) => !searched.has(each) && !isUnrecorded(each) && !isFlat(each);
+    const plain = snapshot(holder, isNew);
+    for (const [object, { parts }] of fingerprints([["", holder]], isNew)) {
+      searched.add(object);
+      const prototypes = prototypesOf(object);
+      for (const each of prototypes) code?.add(each.constructor);
+      for (const part of [...parts, ...prototypes.map(methodsOf)])
+        for (const each of part)
+          if (typeof each === "function") (plain.has(object) ? functions : hidden).add(each);
+    }
   };
   // Two helpers may capture different objects under one name.
   const nameOf = (variable: string, root: unknown) => {
@@ -73,6 +86,7 @@ export function captured(
     }
   }
   for (const each of all()) {
+    code?.add(each);
     if (withWrites) addHeldBy(each);
     if (typeof each !== "function" || isUnrecorded(each)) continue;
     const scopes = localScopes(each);
@@ -81,6 +95,7 @@ export function captured(
       for (const [slot, value] of internals(each, /^\[\[(Bound|TargetFunction)/))
         for (const root of slot === "[[BoundArgs]]" ? Array.from(value as []) : [value]) {
           functions.add(root);
+          if (root === Object(root)) bound.add(root as object);
           if (root && typeof root === "object" && !isUnrecorded(root))
             found.set(nameOf(each.name, root), { root, value: root, assigned: false, indirect });
         }
@@ -91,17 +106,22 @@ export function captured(
       let value: unknown = scopes.find((scope) => Object.hasOwn(scope, names[0]!));
       if (!value) continue;
       const root: unknown = Reflect.get(value, names[0]!);
-      if (isUnrecorded(root) && !(root instanceof ToolLoopAgent)) continue;
+      if (isUnrecorded(root) && !attempt(() => root instanceof ToolLoopAgent)) continue;
+      const read = (): unknown =>
+        Reflect.get(
+          scopesOf(each).find(({ object }) => Object.hasOwn(object, names[0]!))!.object,
+          names[0]!,
+        );
       const path = names.with(0, nameOf(names[0]!, root)).join(".");
       for (const name of names) {
-        if (isUiWriter(value) || isUnrecorded(value)) break;
+        if (isUnrecorded(value) || isUiWriter(value)) break;
         const field = Object.getOwnPropertyDescriptor(Object(value), name);
         // A method or getter stands for its whole object.
         if (field ? "get" in field : name in Object(value)) break;
         value = field?.value;
       }
       const assigned = assigns || Boolean(found.get(path)?.assigned);
-      if (withWrites) for (const tool of toolsIn(value)) functions.add(tool);
+      if (withWrites) for (const tool of attempt(() => toolsIn(value)) ?? []) functions.add(tool);
       if (withWrites) addHeldBy(value);
       if (withWrites && isResolver(value))
         found.set(nameOf(names.at(-1)!, value), { root: value, value, assigned, indirect });
@@ -111,7 +131,7 @@ export function captured(
         // It may change the object that holds it through `this`.
         if (withWrites && root !== value)
           found.set(path, { root, value: root, assigned: false, indirect });
-      } else found.set(path, { root, value, assigned, indirect });
+      } else found.set(path, { root, value, assigned, indirect, read });
     }
   }
   return found;
@@ -156,18 +176,4 @@ function localScopes(target: unknown): object[] {
   return scopes
     .map(({ object }) => object)
     .filter((scope) => !isLibrary || Object.keys(scope).length <= LIBRARY_LOCALS_MAX);
-}
-
-/** V8 describes a CommonJS module as a function, so only its imports give it away. */
-function isModule({ description, object }: V8Scope): boolean {
-  return (
-    description.startsWith("Module") ||
-    (description === "Closure" &&
-      Object.entries(object).some(
-        ([name, value]) =>
-          /^(require|exports|durable)$/.test(name) ||
-          isModuleNamespaceObject(value) ||
-          Object.hasOwn(Object(value) as object, "__esModule"),
-      ))
-  );
 }

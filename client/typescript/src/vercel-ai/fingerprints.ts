@@ -5,7 +5,7 @@ import type { UIMessageStreamWriter } from "ai";
 import { attempt } from "../failure/responses.js";
 import { isContainer } from "../json.js";
 import { internals, scopesOf } from "./inspector.js";
-import { fieldsOf, type Snapshot } from "./snapshots.js";
+import { fieldsOf, isFlat, type Snapshot } from "./snapshots.js";
 
 type Part = [name: unknown, value: unknown];
 
@@ -14,9 +14,12 @@ export interface Fingerprint {
   parts: Part[];
 }
 
-/** Their use may leave no trace, so they always count as changed. */
+/** Their use may leave no trace, so they count as changed unless their calls are counted. */
 const UNOBSERVABLE = /Generator|Iterator|StreamDefault/;
 
+/** A method that is already bound would bypass the count of an iterator's uses. */
+export const bound = new WeakSet<object>();
+const uses = new WeakMap<object, number>();
 const classes = new WeakMap<object, { hasPrivate: boolean; tables: WeakMap<object, unknown>[] }>();
 
 export const isUiWriter = (value: unknown): value is UIMessageStreamWriter =>
@@ -53,9 +56,27 @@ function privateParts(object: object): Part[] {
   ];
 }
 
+/** An iterator does not reveal its position. */
+function usesOf(iterator: object): number {
+  if (uses.has(iterator)) return uses.get(iterator)!;
+  for (const name of ["next", "return", "throw"].filter((each) => each in iterator)) {
+    const method = Reflect.get(iterator, name) as (...args: unknown[]) => unknown;
+    const value = (...args: unknown[]) => {
+      uses.set(iterator, usesOf(iterator) + 1);
+      return method.apply(iterator, args);
+    };
+    Object.defineProperty(iterator, name, { value, writable: true, configurable: true });
+  }
+  uses.set(iterator, 0);
+  return 0;
+}
+
 /** Describes built-in objects whose fields either hide their state or change when it is read. */
 function summaryOf(object: object): unknown {
   const tag = Object.prototype.toString.call(object).slice(8, -1);
+  if (/^(Request|Response)$/.test(tag))
+    return JSON.stringify([(object as Response).bodyUsed, ...(object as Response).headers]);
+  if (UNOBSERVABLE.test(tag) && "next" in object && !bound.has(object)) return usesOf(object);
   if (UNOBSERVABLE.test(tag) || isResolver(object)) return Symbol();
   if (isUiWriter(object) || /^(Promise|RegExp|AbortController|AbortSignal)$/.test(tag)) return tag;
   if (object instanceof URL) return object.href;
@@ -75,6 +96,7 @@ export function partsOf(object: object, restored = false): Part[] {
 }
 
 function readParts(object: object, restored: boolean): Part[] {
+  if (restored && isFlat(object)) return [];
   const summary = summaryOf(object);
   if (summary !== undefined) return [["", summary]];
   const fields = fieldsOf(object);
@@ -106,6 +128,7 @@ export function fingerprints(
   };
   for (const [name, root] of roots) visit(root, name);
   for (const [object, { path, parts }] of found) {
+    if (isFlat(object)) continue;
     const { fields = [], only } = restored?.get(object) ?? {};
     [...fields, ...parts].forEach(([key, value], index) => {
       if (typeof key !== "object" && typeof value !== "object") return;

@@ -2,6 +2,7 @@
 // which opens no port and pauses nothing.
 import type * as Inspector from "node:inspector";
 import { createRequire } from "node:module";
+import { isModuleNamespaceObject } from "node:util/types";
 import { attempt } from "../failure/responses.js";
 
 const GROUP = "caxton.closures";
@@ -25,6 +26,9 @@ export const hasInspector = () => Boolean(session ?? attempt(() => scopesOf(post
 export function internals(target: unknown, names: RegExp): [string, unknown][] {
   return withRemote(target, (objectId, found) => {
     const fields = propertiesOf(objectId).filter(({ name, value }) => value && names.test(name));
+    // Primitives have arrived by value.
+    if (fields.every(({ value }) => "value" in value!))
+      return fields.map(({ name, value }) => [name, value!.value]);
     post("Runtime.callFunctionOn", {
       objectId,
       arguments: fields.map(({ value }) => value),
@@ -37,6 +41,20 @@ export function internals(target: unknown, names: RegExp): [string, unknown][] {
 export function scopesOf(target: unknown): V8Scope[] {
   const scopes = Array.from((internals(target, /^\[\[Scopes/)[0]?.[1] ?? []) as V8Scope[]);
   return scopes.filter(({ description }) => !/^(Global|Script)/.test(description));
+}
+
+/** V8 describes a CommonJS module as a function, so only its imports give it away. */
+export function isModule({ description, object }: V8Scope): boolean {
+  return (
+    description.startsWith("Module") ||
+    (description === "Closure" &&
+      Object.entries(object).some(
+        ([name, value]) =>
+          /^(require|exports|durable)$/.test(name) ||
+          isModuleNamespaceObject(value) ||
+          Object.hasOwn(Object(value) as object, "__esModule"),
+      ))
+  );
 }
 
 /** Returns the URL of the script that defines a function. */

@@ -18,13 +18,14 @@ interface Outcome {
   actions: Action[];
 }
 
-interface Reach {
+interface Watch {
   roots: Map<string, unknown>;
   /** The arrow functions that use `this`. */
   arrows: Set<unknown>;
   restored: Snapshot;
   owns: (value: object) => boolean;
   tick: () => number;
+  warn: (path: string) => void;
 }
 
 const running = new WeakMap<Scope, Opaque>();
@@ -49,7 +50,7 @@ export class Opaque {
   constructor(
     private readonly conversation: Conversation,
     name: string,
-    private readonly reach: Reach,
+    private readonly reach: Watch,
   ) {
     const { run } = conversation;
     this.#add(reach.roots);
@@ -82,6 +83,7 @@ export class Opaque {
         const same = old.length === now.length && old.every((each, n) => Object.is(each, now[n]));
         if (!same && owns(object)) this.#lost.add(path);
       }
+      for (const path of [...this.#lost].slice(0, 1)) this.reach.warn(path);
       if (this.#lost.size || this.#actions.length) {
         const outcome: Outcome = { time: tick(), lost: [...this.#lost], actions: this.#actions };
         const stored = await store(run, outcome);

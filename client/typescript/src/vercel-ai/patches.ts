@@ -1,5 +1,6 @@
 // Describes in-place changes as data, and applies them with the identity of each object intact.
 import { isDeepStrictEqual } from "node:util";
+import type { Origin, Origins } from "./origins.js";
 import {
   differences,
   type Field,
@@ -12,7 +13,7 @@ import {
 } from "./snapshots.js";
 
 /** Objects that existed when the tool began have a path. Those that tools have made have an id. */
-type Reference = [path: unknown[]] | [id: string, kind: number];
+type Reference = [path: unknown[]] | [id: string, kind: number | string, origin?: Origin];
 
 export interface Patch {
   /** Leads to the target, or to the object that a new target was put in. */
@@ -45,6 +46,8 @@ function insert(list: unknown[], index: number, value: unknown[], placed: Map<un
 export class Patches {
   readonly #ids = new WeakMap<object, string>();
   readonly #objects = new Map<string, object>();
+  /** The module-level objects that stand for their recorded copies. */
+  readonly #originals = new WeakSet<object>();
   readonly #applied = new WeakMap<object, Map<unknown, { time: number; value: unknown[] }>>();
 
   /** A patch without fields stands for a change that is not plain data. New objects come first. */
@@ -53,6 +56,7 @@ export class Patches {
     time: number,
     owns: (value: object) => boolean,
     rivals: Snapshot[],
+    origins: Origins,
   ): Map<object, Patch> {
     const patches: [object, Patch][] = [];
     const targets = new Map<object, unknown[]>();
@@ -63,17 +67,21 @@ export class Patches {
         if (path && !this.#ids.has(object)) return [path];
         if (!path && !targets.has(object)) targets.set(object, home);
         if (!this.#ids.has(object)) this.#name(object, `${time}.${targets.size}`);
-        return [this.#ids.get(object)!, KINDS.findIndex((kind) => object instanceof kind)];
+        const id = this.#ids.get(object)!;
+        const kind = origins.classOf(object) ?? KINDS.findIndex((each) => object instanceof each);
+        const origin = !path && origins.of(object);
+        return origin ? [id, kind, origin] : [id, kind];
       };
       const old = before.get(target);
       const changed = differences(target, old);
       if (old && !changed.length) continue;
       for (const seen of rivals.flatMap((rival) => rival.get(target) ?? []))
         for (const [key] of changed) (seen.touched ??= new Set()).add(key);
-      // A replay could not give a new instance its class.
       const fits =
-        !(!old && isDataInstance(target)) &&
-        changed.flat().every((each) => fieldsOf(each) ?? isData(each));
+        !(!old && isDataInstance(target) && !origins.classOf(target)) &&
+        changed
+          .flat()
+          .every((each) => fieldsOf(each) ?? (typeof each !== "symbol" && isData(each)));
       const fields = (fits ? changed : []).map(
         (field) => field.map((each) => (fieldsOf(each) ? refer(each as object) : each)) as Field,
       );
@@ -82,16 +90,17 @@ export class Patches {
     return new Map(patches.reverse());
   }
 
-  apply(before: Snapshot, time: number, patch: Patch): void {
+  apply(before: Snapshot, time: number, patch: Patch, origins: Origins): void {
     if (!patch.whole && !patch.fields.length) throw new PatchError("it is not plain data");
-    const target = this.#resolve(before, patch.target) as object;
+    const target = this.#resolve(before, patch.target, origins) as object;
+    if (patch.whole && this.#originals.has(target)) return;
     const applied =
       this.#applied.get(target) ?? new Map<unknown, { time: number; value: unknown[] }>();
     this.#applied.set(target, applied);
     const [old, now] = [before.get(target)?.fields, fieldsOf(target)!];
     const fields = new Map(patch.whole ? [...now.keys()].map((key) => [key, [] as unknown[]]) : []);
     for (const field of patch.fields) {
-      const [key, ...value] = field.map((each) => this.#resolve(before, each));
+      const [key, ...value] = field.map((each) => this.#resolve(before, each, origins));
       fields.delete(key);
       fields.set(key, value);
     }
@@ -126,11 +135,18 @@ export class Patches {
     return true;
   }
 
-  #resolve(before: Snapshot, value: unknown): unknown {
+  #resolve(before: Snapshot, value: unknown, origins: Origins): unknown {
     if (!Array.isArray(value)) return value;
-    const [place, kind] = value as Reference;
-    if (typeof place === "string")
-      return this.#objects.get(place) ?? this.#name(new (KINDS.at(kind!)!)(), place);
+    const [place, kind, origin] = value as Reference;
+    if (typeof place === "string") {
+      if (this.#objects.has(place)) return this.#objects.get(place);
+      const original = origin && origins.find(origin);
+      if (original) this.#originals.add(original);
+      const made =
+        original ?? (typeof kind === "string" ? origins.make(kind) : new (KINDS.at(kind!)!)());
+      if (!made) throw new PatchError(`the tool no longer uses the class ${kind}`);
+      return this.#name(made, place);
+    }
     const found = locate(before, place);
     if (!fieldsOf(found)) throw new PatchError("its structure is now different");
     return found;

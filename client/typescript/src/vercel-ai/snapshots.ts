@@ -39,6 +39,17 @@ export function isDataInstance(value: unknown): value is object {
   return dataInstances.get(instance)!;
 }
 
+/** Makes an instance whose fields a patch will set. */
+export function blank(prototype: object): object {
+  const instance = Object.create(prototype) as object;
+  dataInstances.set(instance, true);
+  return instance;
+}
+
+/** A search for objects can skip such a list, of which an embedding is an example. */
+export const isFlat = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((each) => typeof each === "number");
+
 /** Neither enters clients nor calls getters. */
 export function fieldsOf(value: unknown): Map<unknown, unknown> | undefined {
   if (value instanceof Date) return new Map([["time", value.getTime()]]);

@@ -11,6 +11,7 @@ import { captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
 import { hasInspector } from "./inspector.js";
 import { type CallOptions, checkCallOptions } from "./options.js";
+import { reachOf } from "./reach.js";
 import { fieldsOf } from "./snapshots.js";
 import { isUnrecorded } from "./unrecorded.js";
 import { digest, mapValues, pack, unpack } from "./values.js";
@@ -132,9 +133,10 @@ export class Tools {
         const own = /^(?!async\s*\()[\w\s*]+\([^]*\bthis\b/.test(String(tool.execute))
           ? tool.execute!.bind(tool)
           : tool.execute;
-        const code = [isWatched && own, ...conversation.contexts];
-        const variables = conversation.variables.watch(name, toolName, code);
-        const changes = new Changes(conversation, name, code);
+        const all = Object.values(this.given.tools!).map((each) => each?.execute);
+        const reach = reachOf(conversation, isWatched && own, all);
+        const variables = conversation.variables.watch(name, toolName, reach.variables);
+        const changes = new Changes(conversation, name, toolName, reach);
         return recordCall(
           conversation,
           "tool",
@@ -155,7 +157,7 @@ export class Tools {
               .finally(variables.record),
           (call) => changes.record(call, variables.record),
         ).finally(() => {
-          changes.restore(toolName);
+          changes.restore();
           variables.compare();
         });
       });

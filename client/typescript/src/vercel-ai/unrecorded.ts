@@ -6,6 +6,7 @@ import { ToolLoopAgent } from "ai";
 import { App } from "../app.js";
 import { Client } from "../client.js";
 import { Scope } from "../engine/scope.js";
+import { attempt } from "../failure/responses.js";
 import { Handle } from "../handle.js";
 import { Run } from "../run/run.js";
 
@@ -30,6 +31,8 @@ const SHAPES = Object.values({
 });
 
 const marked = new WeakSet<object>();
+/** The objects in the variables around the handlers. */
+export const outside = new WeakSet<object>();
 
 /**
  * Declares that a replay does not need what tools change in this client, cache or logger, and
@@ -41,12 +44,19 @@ export function unrecorded<T extends object>(object: T): T {
   return object;
 }
 
-export function isUnrecorded(value: unknown): boolean {
+export const isUnrecorded = (value: unknown) => outside.has(value as object) || isExempt(value);
+
+/** This includes what cannot be examined, such as a revoked proxy. */
+export function isExempt(value: unknown): boolean {
   const object = value as object;
   return (
     value === Object(value) &&
-    (marked.has(object) ||
-      TYPES.some((type) => value instanceof type) ||
-      SHAPES.some((names) => names.every((name) => name in object)))
+    (attempt(
+      () =>
+        marked.has(object) ||
+        TYPES.some((type) => value instanceof type) ||
+        SHAPES.some((names) => names.every((name) => name in object)),
+    ) ??
+      true)
   );
 }

@@ -2,9 +2,10 @@
 // assign it from outside.
 import { parse } from "../codec.js";
 import { FinalFailure } from "../errors.js";
+import { attempt } from "../failure/responses.js";
 import { warn } from "../failures.js";
 import { isContainer } from "../json.js";
-import { captured } from "./closures.js";
+import { type Captured, captured } from "./closures.js";
 import type { Conversation } from "./conversation.js";
 import { fingerprints } from "./fingerprints.js";
 import { isUnrecorded } from "./unrecorded.js";
@@ -28,18 +29,20 @@ export class Variables {
   constructor(private readonly conversation: Conversation) {}
 
   /** `record` runs at the end of the tool's effect, and `compare` after its outcome. */
-  watch(name: string, tool: string, execute: unknown) {
+  watch(name: string, tool: string, own: Map<string, Captured>) {
     const { conversation } = this;
-    const before = this.#read(execute);
+    const before = this.#read(own);
     // A parallel tool may have changed a variable before this one began.
     const initial = this.#initial;
     for (const [path, value] of before) if (!initial.has(path)) initial.set(path, value);
     let skipped = true;
     const record = async () => {
       skipped = false;
-      const changed = [...this.#read(execute)].filter(
-        ([path, value]) => before.get(path) !== value,
-      );
+      // What cannot be read counts as changed.
+      const now =
+        attempt(() => [...this.#read(own)]) ??
+        [...before.keys()].map((path) => [path, ""] as const);
+      const changed = now.filter(([path, value]) => before.get(path) !== value);
       if (!changed[0]) return;
       if (!this.#warned)
         warn(
@@ -53,7 +56,7 @@ export class Variables {
     const compare = () => {
       const entry = skipped && conversation.entry(name, CHANGED);
       if (!entry) return;
-      const now = this.#read(execute);
+      const now = this.#read(own);
       // A variable may outlive the pass, and a change by concurrent code happens again.
       for (const [path, after, ...earlier] of parse(entry.result, entry.key) as [
         string,
@@ -62,7 +65,6 @@ export class Variables {
         if (now.get(path) === after) this.#lost.delete(path);
         else if (earlier.includes(now.get(path))) this.#lost.set(path, tool);
       // The handler may read it at a time that cannot be observed.
-      const own = captured(execute, true);
       for (const path of this.#lost.keys())
         if (own.get(path)?.assigned)
           throw conversation.run.live.fail(
@@ -84,7 +86,7 @@ export class Variables {
         );
   }
 
-  #read(execute: unknown): Map<string, string> {
+  #read(variables: Map<string, Captured>): Map<string, string> {
     const state = (value: unknown) =>
       digest(
         [
@@ -95,13 +97,15 @@ export class Variables {
         ].filter((each) => each !== Object(each)),
         8,
       );
-    const own = [...captured(execute, true)];
-    const restored = new Set(own.map(([, { root }]) => root).filter(isContainer) as unknown[]);
+    const own = [...variables];
+    const restored = new Set(
+      own.map(([, { root }]) => root).filter((root) => attempt(() => isContainer(root))),
+    );
     const all = [
-      ...own.filter(
-        ([path, { assigned, value }]) =>
-          assigned && !path.includes(".") && !(value instanceof Promise || isUnrecorded(value)),
-      ),
+      ...own
+        .filter(([path, { assigned }]) => assigned && !path.includes("."))
+        .map(([path, { read }]) => [path, { value: read?.() }] as const)
+        .filter(([, { value }]) => !(isUnrecorded(value) || value instanceof Promise)),
       // The tool may also reach these through code that cannot be inspected.
       ...[...this.readers]
         .flatMap((reader) => [...captured(reader)])

@@ -1,6 +1,7 @@
 // Finds out which of several parallel tools have changed the data that they share.
 import { createHook, executionAsyncResource } from "node:async_hooks";
 import { current, type Scope } from "../engine/scope.js";
+import { attempt } from "../failure/responses.js";
 import { differences, type Snapshot } from "./snapshots.js";
 
 /** A tool whose data needs more comparisons than this counts as having changed it. */
@@ -26,7 +27,9 @@ export function switchTo(next?: Writer): void {
   if (active?.writer === next) return;
   if (active) {
     const { writer, data } = active;
-    writer.hasWritten ||= [...data].some(([target, seen]) => differences(target, seen).length);
+    writer.hasWritten ||= [...data].some(
+      ([target, seen]) => attempt(() => differences(target, seen).length) ?? true,
+    );
   }
   active = next && !next.hasWritten ? { writer: next, data: next.read() } : undefined;
 }
@@ -44,7 +47,7 @@ export class Writer {
   ) {}
 
   read(): Snapshot {
-    const data = this.snapshot();
+    const data = attempt(this.snapshot) ?? this.before;
     for (const { fields } of data.values()) this.#comparisons += fields.size;
     this.hasWritten ||= this.#comparisons > COMPARISONS_MAX;
     return data;

@@ -37,3 +37,11 @@ export function interrupt(run: Run) {
   if (run.attempt === 1)
     (run as unknown as { live: { fail(error: Error): void } }).live.fail(new RetryAfter(0));
 }
+
+const meter = new (class {
+  #calls = 0;
+  count() {
+    return ++this.#calls;
+  }
+})();
+export const getMeter = () => meter;

@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import { AsyncLocalStorage } from "node:async_hooks";
+import { mock } from "node:test";
+import * as ai from "ai";
+import { App, type Run } from "caxton-sdk";
+import { durable } from "caxton-sdk/vercel-ai";
+import { loop, scripted } from "../scripted-ai.js";
+import { cases, replay } from "../serving.js";
+import { getMeter } from "./fixtures.js";
+
+const use = (run: Run, execute: () => unknown) =>
+  durable(
+    run,
+    ai.generateText,
+  )({
+    ...loop,
+    model: scripted(["t"]),
+    tools: { t: ai.tool({ inputSchema: ai.jsonSchema({}), execute }) },
+  });
+
+const TIERS = { gold: { discount: 10 } };
+const storage = new AsyncLocalStorage<number[]>();
+const sources = () => storage.getStore()!;
+const sessions = new Map<string, number[]>();
+const ledger = new Map<string, object[]>();
+
+class Line {
+  constructor(readonly n: number) {}
+  price() {
+    return this.n * 10;
+  }
+}
+
+class Cart {
+  lines: Line[] = [];
+  add(n: number) {
+    this.lines.push(new Line(n));
+  }
+}
+
+cases(0, {
+  async "long: a replay restores module-level references, instances and async stores"({ call }) {
+    const result = await call((run) =>
+      storage.run([], async () => {
+        const [state, cart] = [{ tier: {} }, new Cart()];
+        await use(run, () => {
+          state.tier = TIERS.gold;
+          cart.add(2);
+          sources().push(3);
+        });
+        replay(run);
+        return [state.tier === TIERS.gold, cart.lines[0]!.price(), sources()];
+      }),
+    );
+    assert.deepEqual(result, [true, 20, [3]]);
+  },
+
+  async "long: a replay restores the handler's entry, but no ledger or singleton"({ server }) {
+    const app = new App();
+    ledger.set("ann", []);
+    const f = app.task("entries", async (run, id: string) => {
+      const [meter, kept] = [getMeter(), [] as object[]];
+      sessions.set(id, []);
+      await use(run, () => {
+        sessions.get(id)!.push(meter.count());
+        kept.push({ paid: 1 });
+        ledger.get(id)!.push(kept[0]!);
+      });
+      await run.approve("go", "Continue?");
+      replay(run);
+      return [sessions.get(id), kept];
+    });
+    await server.serve(app);
+    const handle = await f.submit("ann");
+    const question = await handle.question();
+    ledger.set("ann", [{ paid: 2 }]);
+    await handle.answer(question, true);
+    assert.deepEqual(await handle.result(), [[1], [{ paid: 1 }]]);
+    assert.deepEqual(ledger.get("ann"), [{ paid: 2 }]);
+  },
+
+  async "long: an iterator or response matters only when used, and the first pass warns"({ call }) {
+    const warn = mock.method(console, "warn", () => {});
+    const outcome = (uses: boolean, replays: boolean) =>
+      call(async (run) => {
+        const page = { response: new Response("a"), rows: new Set([1]).values() };
+        await page.response.text();
+        await use(run, () => (uses ? [...page.rows] : page.response.status));
+        if (replays) replay(run);
+      });
+    const warnings = () =>
+      warn.mock.calls.filter((each) => /page.rows.*would fail/.test(each.arguments.join())).length;
+    try {
+      await outcome(false, true);
+      await outcome(true, false);
+      assert.equal(warnings(), 1);
+      await assert.rejects(outcome(true, true), /page.rows/);
+      assert.equal(warnings(), 1);
+    } finally {
+      warn.mock.restore();
+    }
+  },
+
+  async "long: a revoked proxy does not cost a tool its result"({ call }) {
+    const result = await call(async (run) => {
+      const { proxy, revoke } = Proxy.revocable({}, {});
+      const drafts: object[] = [];
+      const { steps } = await use(run, () => (drafts.push(proxy), revoke(), "paid"));
+      return steps[0]!.toolResults[0]?.output;
+    });
+    assert.equal(result, "paid");
+  },
+});
