@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,6 +24,7 @@ import java.util.stream.Stream;
  * that already exist. It builds no library's classes, because any client can write to a history.
  */
 final class DataCodec {
+  private static final int DEPTH_MAX = 50;
   private static final Pattern CONTAINER =
       Pattern.compile(
           "java\\.(lang\\.StringBuilder|util\\.(concurrent\\.)?(\\w*(List|Set|Map|Deque|LinkedQueue)|Vector|Stack|atomic\\.\\w+))");
@@ -37,6 +37,7 @@ final class DataCodec {
   private final String application;
   private final IdentityHashMap<Object, String> ids = new IdentityHashMap<>();
   private final Map<String, Object> objects = new HashMap<>();
+  private int nodes;
 
   DataCodec(String toolClass) {
     application = domain(toolClass);
@@ -83,7 +84,7 @@ final class DataCodec {
   Optional<String> encode(Map<Object, Object> slots) {
     var known = new IdentityHashMap<>(ids);
     try {
-      return Optional.of(PlainValues.encodeReadable(flatten(slots)).orElseThrow());
+      return Optional.of(PlainValues.encodeReadable(flatten(slots, 0)).orElseThrow());
     } catch (ReflectiveOperationException | RuntimeException notData) {
       ids.clear();
       ids.putAll(known);
@@ -95,17 +96,19 @@ final class DataCodec {
     return build((List<?>) PlainValues.decode(text).orElseThrow(ClassNotFoundException::new));
   }
 
-  private List<Object> flatten(Map<Object, Object> slots) throws ReflectiveOperationException {
+  private List<Object> flatten(Map<Object, Object> slots, int depth) throws ReflectiveOperationException {
     List<Object> flat = new ArrayList<>();
     for (var slot : slots.entrySet()) {
-      flat.add(node(slot.getKey()));
-      flat.add(node(slot.getValue()));
+      flat.add(node(slot.getKey(), depth));
+      flat.add(node(slot.getValue(), depth));
     }
     return flat;
   }
 
-  private Object node(Object value) throws ReflectiveOperationException {
-    if (ids.containsKey(value)) {
+  private Object node(Object value, int depth) throws ReflectiveOperationException {
+    // A record of values may come from a shared cache, which a new process does not have.
+    boolean copied = value instanceof Record && slots(value).filter(own -> own.values().stream().allMatch(PlainValues::isSingle)).isPresent();
+    if (ids.containsKey(value) && !copied) {
       return new Node(ids.get(value), "", List.of());
     }
     if (PlainValues.isSingle(value) || value instanceof byte[]) {
@@ -122,17 +125,27 @@ final class DataCodec {
                         !PlainValues.isSingle(field)
                             && !ids.containsKey(field)
                             && THREAD_SAFE.matcher(field.getClass().getName()).lookingAt());
-    if (service
-        || (value instanceof SortedMap<?, ?> map && map.comparator() != null)
-        || (value instanceof SortedSet<?> set && set.comparator() != null)) {
+    if (service || depth > DEPTH_MAX || losesOrder(value)) {
       throw new InstantiationException(type.getName());
     }
     if (!type.isRecord() && !(value instanceof Optional)) {
       empty(type, 0);
     }
-    String id = "#" + ids.size();
+    String id = "#" + nodes++;
     ids.put(value, id);
-    return new Node(id, type.getName(), flatten(slots));
+    return new Node(id, type.getName(), flatten(slots, depth + 1));
+  }
+
+  /** A wrapper hides the class of a sorted collection, but passes on its spliterator. */
+  private static boolean losesOrder(Object value) {
+    if (!((value instanceof Map<?, ?> map ? map.keySet() : value) instanceof Collection<?> keys)) {
+      return false;
+    }
+    Spliterator<?> order = keys.spliterator();
+    return order.hasCharacteristics(Spliterator.SORTED)
+        && (order.getComparator() != null
+            || !(Modifier.isPublic(value.getClass().getModifiers())
+                || value.getClass().getSimpleName().matches("Unmodifiable(Map|Set)")));
   }
 
   private Map<Object, Object> build(List<?> flat) throws ReflectiveOperationException {

@@ -4,10 +4,11 @@ import com.google.common.collect.MapMaker;
 import dev.langchain4j.invocation.InvocationParameters;
 import io.caxton.client.agent.Run;
 import io.caxton.client.langchain4j.LostParameters.Kind;
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
-/** Finds what one tool call does to its invocation parameters, and repeats that in a replay. */
+/** Finds what one tool call does to its invocation parameters and its tools object, and repeats that in a replay. */
 final class ParameterChanges {
   private static final int DEPTH_MAX = 50;
+
+  /** A large cache in a field must not make a result too large to store. */
+  private static final int FIELD_CHARACTERS_MAX = 256 * 1024;
+
+  /** The name and path of the tools object. A parameter's path begins with a slash. */
+  private static final String TOOLS = "<this>";
+
   private static final String USE_DATA =
       "Keep only data in it (values, collections, records and your own classes of these), or return"
           + " the value from the tool. Give a client its own parameter, and read it with"
@@ -31,115 +39,168 @@ final class ParameterChanges {
       "Run the tools that change it one at a time and start it with the same contents in every"
           + " attempt, or let each tool put its own parameter";
 
-  /** The pass of a handler that first had each object. One that a second pass has is shared. */
-  private static final Map<Object, WeakReference<Run>> OWNERS = new MapMaker().weakKeys().makeMap();
+  /**
+   * @param started the idempotency keys of the calls that have run their tool
+   * @param included the restored changes, by the keys of other calls that may have had a part in them
+   * @param versions orders the values of each slot, because concurrent tools are replayed in any order
+   */
+  private record Pass(Set<ParameterChanges> running, Set<String> started, Map<String, Change> included, Map<Object, Map<Object, Integer>> versions) {}
 
-  /** The calls in progress in each pass. */
-  private static final Map<Run, Set<ParameterChanges>> RUNNING =
-      new MapMaker().weakKeys().makeMap();
+  private static final Map<Run, Pass> PASSES = new MapMaker().weakKeys().makeMap();
 
-  /** Orders the values of each parameter, because concurrent tools are replayed in any order. */
-  private static final Map<InvocationParameters, Map<String, Integer>> VERSIONS =
-      new MapMaker().weakKeys().makeMap();
+  /** The key of an object's latest version among the versions of its slots. */
+  private enum Whole { OBJECT }
 
   /**
    * @param path names the object that was changed in place; empty if the parameter itself was set
-   * @param check the version of a parameter that was set, or a checksum of the replaced values
+   * @param version counts the changes to the parameter or object
+   * @param check a checksum of the replaced values
    * @param slots the new values; empty if they are not data
    * @param removed the keys that a map lost
    * @param loss null unless the parameter was set to something that is not data
    * @param raced whether a concurrent tool may have made the change
+   * @param rivals the idempotency keys of those concurrent calls that had started
    */
   record Change(
       String parameter,
       String path,
+      int version,
       int check,
       String slots,
       String removed,
       Kind loss,
-      boolean raced) {}
+      boolean raced,
+      List<String> rivals) {
+    static Change of(Object parameter, int version, String slots, Kind loss) {
+      return new Change((String) parameter, "", version, 0, slots, "", loss, false, List.of());
+    }
+  }
 
-  private record Seen(String parameter, String path, Object object, Map<Object, Object> slots) {}
+  /** An object as the call found it. The holder is null for a parameter or the tools object. */
+  private record Seen(
+      Seen holder, String parameter, String path, String site, Object object, int version, Map<Object, Object> slots) {}
 
   private final Run run;
   private final String tool;
   private final String toolClass;
   private final InvocationParameters parameters;
-  private final Map<Object, Object> before;
+  private final Map<Object, Object> before = new TreeMap<>();
+  private final Object tools;
+  private final Pass pass;
   private final boolean receives;
   private final Collection<Seen> seen = new ConcurrentLinkedQueue<>();
   private final Map<String, Object> existing = Collections.synchronizedMap(new LinkedHashMap<>());
-  private final Map<String, Integer> versions;
+  private final Map<Object, Integer> versions;
   private final Thread caller = Thread.currentThread();
 
   private final Set<ParameterChanges> overlapping = ConcurrentHashMap.newKeySet();
+  private volatile String callKey;
+  private boolean replaying;
 
   ParameterChanges(
-      Run run, String tool, String toolClass, InvocationParameters parameters, boolean receives) {
+      Run run, String tool, String toolClass, Object tools, InvocationParameters parameters, boolean receives) {
     this.receives = receives;
     this.run = run;
     this.tool = tool;
     this.toolClass = toolClass;
     this.parameters = parameters;
-    versions = VERSIONS.computeIfAbsent(parameters, unseen -> new ConcurrentHashMap<>());
-    Set<ParameterChanges> running =
-        RUNNING.computeIfAbsent(run, unseen -> ConcurrentHashMap.newKeySet());
-    running.add(this);
-    for (ParameterChanges other : running) {
+    this.tools = tools;
+    pass = PASSES.computeIfAbsent(run, unseen -> new Pass(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet(), new ConcurrentHashMap<>(), new MapMaker().weakKeys().makeMap()));
+    versions = versions(parameters);
+  }
+
+  private Map<Object, Integer> versions(Object value) {
+    return pass.versions().computeIfAbsent(value, unseen -> Collections.synchronizedMap(new HashMap<>()));
+  }
+
+  private int version(Object value) {
+    return pass.versions().getOrDefault(value, Map.of()).getOrDefault(Whole.OBJECT, 0);
+  }
+
+  /** Must be followed by {@link #release}, even if it throws. */
+  void begin() {
+    pass.running().add(this);
+    for (ParameterChanges other : pass.running()) {
       if (!other.caller.equals(caller)) {
         overlapping.add(other);
         other.overlapping.add(this);
       }
     }
-    before = new TreeMap<>(parameters.asMap());
-    DataCodec codec = new DataCodec(toolClass);
-    before.forEach((name, value) -> visit(codec, (String) name, "/" + name, value, 0));
+    before.putAll(parameters.asMap());
+    visitRoots();
   }
 
-  private void visit(DataCodec codec, String parameter, String path, Object value, int depth) {
+  private void visitRoots() {
+    DataCodec codec = new DataCodec(toolClass);
+    before.forEach((name, value) -> visit(codec, null, (String) name, "/" + name, toolClass + '/' + name, value, 0));
+    visit(codec, null, TOOLS, TOOLS, toolClass, tools, 0);
+  }
+
+  private void visit(DataCodec codec, Seen holder, String parameter, String path, String from, Object value, int depth) {
     if (PlainValues.isSingle(value) || depth > DEPTH_MAX) {
       return;
     }
-    existing.put(path, value);
-    if (codec.name(value, path)) {
-      OWNERS.merge(
-          value,
-          new WeakReference<>(run),
-          (first, own) -> first.refersTo(run) ? first : new WeakReference<>(null));
-      codec
-          .slots(value)
-          .ifPresent(
-              slots -> {
-                seen.add(new Seen(parameter, path, value, slots));
-                slots.forEach(
-                    (key, part) ->
-                        visit(
-                            codec,
-                            parameter,
-                            path + '/' + (value instanceof Set ? part : key),
-                            part,
-                            depth + 1));
-              });
+    existing.putIfAbsent(path, value);
+    // A singleton can hold the whole application. Only a recorded change can refer to its parts.
+    if (!codec.name(value, path) || (Lifetimes.isShared(run, value) && parameter.equals(TOOLS) && !replaying)) {
+      return;
     }
+    int version = version(value);
+    Optional<Map<Object, Object>> slots = codec.slots(value);
+    if (slots.isEmpty()) {
+      return;
+    }
+    String site = from + ':' + value.getClass().getName();
+    Seen found = new Seen(holder, parameter, path, site, value, version, slots.get());
+    seen.add(found);
+    Map<Integer, Integer> positions = new HashMap<>();
+    found.slots().forEach((key, part) -> {
+      Object name = value instanceof Set ? part : key;
+      if (!PlainValues.isSingle(name)) {
+        // Hash order differs between passes, so positions count only members that look alike.
+        int look = codec.slots(name).map(own -> checksum(own, own.keySet())).orElse(0);
+        name = look + "#" + positions.merge(look, 1, Integer::sum);
+        visit(codec, found, parameter, path + '/' + name + "#key", site, key, depth + 1);
+      }
+      boolean field = key instanceof String && !(value instanceof Map);
+      visit(codec, found, parameter, path + '/' + name, field ? site + '.' + key : site, part, depth + 1);
+    });
   }
 
-  private boolean isShared(Object value) {
-    return !OWNERS.get(value).refersTo(run);
+  private boolean isShared(Seen part) {
+    return part != null && (Lifetimes.isShared(run, part.object()) || isShared(part.holder()));
   }
 
+  private List<Seen> noteUnshared() {
+    List<Seen> own = seen.stream().filter(part -> !isShared(part)).toList();
+    own.forEach(part -> Lifetimes.noteUnshared(run, part.site()));
+    return own;
+  }
+
+  /** A parameter never refers to the parts of the tools object, which a replay may lack. */
   private DataCodec codec() {
-    DataCodec codec = new DataCodec(toolClass);
-    existing.forEach((path, value) -> codec.name(value, path));
+    return naming(new DataCodec(toolClass), "/");
+  }
+
+  private DataCodec naming(DataCodec codec, String prefix) {
+    existing.forEach((path, value) -> {
+      if (path.startsWith(prefix)) {
+        codec.name(value, path);
+      }
+    });
     return codec;
   }
 
   <T> T watching(Supplier<T> work) {
+    callKey = RecordedTools.idempotencyKey();
+    pass.started().add(callKey);
+    Optional.ofNullable(pass.included().get(callKey)).ifPresent(change -> cannotRestore(change, USE_TURNS));
     return LostParameters.checking(parameters, work);
   }
 
   /** The run keeps this object until the handler ends. */
   void release() {
-    RUNNING.get(run).remove(this);
+    pass.running().remove(this);
     seen.clear();
     if (overlapping.isEmpty()) {
       existing.clear();
@@ -147,17 +208,27 @@ final class ParameterChanges {
   }
 
   List<Change> find() {
-    synchronized (parameters) {
-      return compare();
+    List<Change> changes;
+    synchronized (pass) {
+      changes = compare();
     }
+    for (Change change : changes) {
+      if (change.path().isEmpty() ? change.loss() != null && change.loss() != Kind.RESOURCE : change.slots().isEmpty()) {
+        warn(change, USE_DATA);
+      } else if (!change.rivals().isEmpty() && !change.parameter().equals(TOOLS)) {
+        warn(change, USE_TURNS);
+      }
+    }
+    return changes;
   }
 
   private List<Change> compare() {
     DataCodec codec = codec();
     List<Change> changes = new ArrayList<>();
-    for (Seen old : seen) {
-      if (!isShared(old.object())) {
-        inPlace(codec, old).ifPresent(changes::add);
+    List<Seen> own = noteUnshared();
+    for (Seen old : own) {
+      if (!old.parameter().equals(TOOLS)) {
+        inPlace(codec, old, Integer.MAX_VALUE).ifPresent(changes::add);
       }
     }
     Map<Object, Object> now = new TreeMap<>(parameters.asMap());
@@ -165,70 +236,87 @@ final class ParameterChanges {
         .forEach(
             (name, value) -> {
               String slots = codec.encode(Map.of(name, value)).orElse("");
-              changes.add(
-                  new Change(
-                      (String) name,
-                      "",
-                      versions.merge((String) name, 1, Integer::sum),
-                      slots,
-                      "",
-                      slots.isEmpty() ? loss(value) : null,
-                      false));
+              changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), slots, slots.isEmpty() ? loss(value) : null));
             });
-    absent(before, now)
-        .keySet()
-        .forEach(
-            name ->
-                changes.add(
-                    new Change(
-                        (String) name,
-                        "",
-                        versions.merge((String) name, 1, Integer::sum),
-                        "",
-                        "",
-                        null,
-                        false)));
+    absent(before, now).keySet().forEach(name -> changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), "", null)));
+    naming(codec, TOOLS);
+    int room = FIELD_CHARACTERS_MAX;
+    for (Seen old : own) {
+      if (old.parameter().equals(TOOLS) && room > 0) {
+        Optional<Change> change = inPlace(codec, old, room);
+        change.ifPresent(changes::add);
+        room -= change.map(found -> found.toString().length()).orElse(0);
+        if (room <= 0) {
+          warn(changes.getLast(), USE_DATA);
+        }
+      }
+    }
     return changes;
   }
 
-  private Optional<Change> inPlace(DataCodec codec, Seen old) {
+  private Optional<Change> inPlace(DataCodec codec, Seen old, int room) {
     Map<Object, Object> now = codec.slots(old.object()).orElse(old.slots());
     Map<Object, Object> slots = differing(old.slots(), now);
     Map<Object, Object> removed = absent(old.slots(), now);
     boolean whole = old.object() instanceof Collection;
-    // A resource that was opened on demand will be opened again.
+    boolean field = old.parameter().equals(TOOLS);
+    // A concurrent call may have recorded a value that this one has set back.
+    boolean overtaken = version(old.object()) > old.version();
+    if (overtaken) {
+      versions(old.object()).forEach((key, version) -> {
+        if (version > old.version() && !(key instanceof Whole)) {
+          (now.containsKey(key) ? slots : removed).put(key, now.get(key));
+        }
+      });
+    }
+    // A resource that was opened on demand will be opened again, unless a flag says that it is open.
+    boolean flagged = field && slots.containsValue(true);
     slots
         .entrySet()
         .removeIf(
             slot ->
-                !whole
+                !whole && !flagged
                     && slot.getValue() instanceof AutoCloseable
                     && old.slots().get(slot.getKey()) == null);
-    if (slots.isEmpty() && removed.isEmpty()) {
+    if (slots.isEmpty() && removed.isEmpty() && !overtaken) {
       return Optional.empty();
     }
     // A change is attributed to the tools that receive the parameters, if there are any.
-    List<ParameterChanges> rivals =
-        overlapping.stream()
-            .filter(
-                other ->
-                    List.copyOf(other.existing.values()).stream()
-                        .anyMatch(part -> same(part, old.object())))
-            .toList();
-    boolean contested = rivals.stream().anyMatch(other -> other.receives);
-    if (contested && !receives) {
+    List<ParameterChanges> rivals = rivals(old);
+    if (!field && !receives && rivals.stream().anyMatch(other -> other.receives)) {
       return Optional.empty();
     }
-    boolean raced = receives ? contested : !rivals.isEmpty();
+    int version = versions(old.object()).merge(Whole.OBJECT, 1, Integer::sum);
+    if (!whole) {
+      keepNewer(old.object(), slots, version);
+      keepNewer(old.object(), removed, version);
+    }
+    String values = codec.encode(whole ? now : slots).orElse("");
+    String keys = codec.encode(removed).orElse("");
+    boolean stored = !keys.isEmpty() && values.length() + keys.length() <= room;
     return Optional.of(
         new Change(
             old.parameter(),
             old.path(),
+            version,
             checksum(old.slots(), (whole ? old.slots() : slots).keySet()),
-            codec.encode(whole ? now : slots).orElse(""),
-            codec.encode(removed).orElse(""),
+            stored ? values : "",
+            stored ? keys : "",
             null,
-            raced));
+            overtaken || !rivals.isEmpty(),
+            rivals.stream().map(other -> other.callKey).filter(Objects::nonNull).toList()));
+  }
+
+  private List<ParameterChanges> rivals(Seen old) {
+    return overlapping.stream()
+        .filter(other -> other.receives || !receives || old.parameter().equals(TOOLS))
+        .filter(other -> List.copyOf(other.existing.values()).stream().anyMatch(part -> same(part, old.object())))
+        .toList();
+  }
+
+  /** Gives the slots this version, and drops those that already have a later one. */
+  private void keepNewer(Object target, Map<Object, Object> slots, int version) {
+    slots.keySet().removeIf(key -> versions(target).merge(key, version, Math::max) > version);
   }
 
   private Kind loss(Object value) {
@@ -245,20 +333,59 @@ final class ParameterChanges {
   }
 
   void repeat(List<Change> changes) {
-    DataCodec codec = codec();
+    if (changes.stream().anyMatch(change -> !change.path().isEmpty())) {
+      replaying = true;
+      visitRoots();
+      noteUnshared();
+    }
+    DataCodec codec = naming(codec(), TOOLS);
     for (Change change : changes) {
+      // A singleton in a new process may lack the part that was changed.
+      Optional<Seen> own =
+          seen.stream()
+              .filter(part -> (change.path() + '/').startsWith(part.path() + '/') || same(part.object(), existing.get(change.path())))
+              .max(Comparator.comparing((Seen part) -> same(part.object(), existing.get(change.path()))).thenComparingInt(part -> part.path().length()));
+      // A lost parameter is checked when it is read.
+      boolean skipped = !change.path().isEmpty() && own.map(this::isShared).orElse(!before.containsKey(change.parameter()));
+      if (!skipped) {
+        own.ifPresent(part -> Lifetimes.requireOwn(run, part.site()));
+      }
       String remedy = change.slots().isEmpty() ? USE_DATA : USE_TURNS;
       try {
-        synchronized (parameters) {
-          if (apply(codec, change)) {
+        synchronized (pass) {
+          if (skipped) {
+            // Later changes may refer to the objects in this one.
+            codec.decode(change.slots());
+          } else if (change.path().isEmpty()) {
+            set(codec, change);
+            continue;
+          } else if (!change.slots().isEmpty() && apply(codec, change, own.orElseThrow())) {
             continue;
           }
         }
       } catch (ReflectiveOperationException | RuntimeException changed) {
         remedy = "Keep its classes and structure as they were when the tool ran (" + changed + ")";
       }
+      if (!skipped) {
+        cannotRestore(change, remedy);
+      }
+    }
+  }
+
+  /** A field may be a counter or cache that no result depends on. */
+  private void cannotRestore(Change change, String remedy) {
+    if (!change.parameter().equals(TOOLS)) {
       throw RecordedCall.reject(run, problem(change.parameter(), remedy));
     }
+    warn(change, remedy);
+  }
+
+  private void warn(Change change, String remedy) {
+    RecordedTools.warnOnce(
+        List.of(toolClass, tool, change.parameter().equals(TOOLS), remedy.equals(USE_TURNS)),
+        change.parameter().equals(TOOLS)
+            ? "a replay cannot restore all that tool '%s' changed in the fields of %s. If a result depends on them, also put the object into the InvocationParameters".formatted(tool, toolClass)
+            : "a replay may fail because tool '%s' changed the invocation parameter '%s'. %s".formatted(tool, change.parameter(), remedy));
   }
 
   /** Older clients stored whole values, and did not say what kind of object they left out. */
@@ -272,21 +399,13 @@ final class ParameterChanges {
                     () ->
                         repeat(
                             List.of(
-                                new Change(
-                                    name,
-                                    "",
-                                    versions.getOrDefault(name, 0),
-                                    "",
-                                    "",
-                                    Kind.RESOURCE,
-                                    false)))));
+Change.of(name, versions.getOrDefault(name, 0), "", Kind.RESOURCE)))));
   }
 
-  private boolean apply(DataCodec codec, Change change) throws ReflectiveOperationException {
+  private void set(DataCodec codec, Change change) throws ReflectiveOperationException {
     String name = change.parameter();
-    if (change.path().isEmpty()) {
-      if (versions.merge(name, change.check(), Math::max) > change.check()) {
-        return true;
+      if (versions.merge(name, change.version(), Math::max) > change.version()) {
+        return;
       }
       if (change.loss() != null) {
         LostParameters.add(run, parameters, name, change.loss(), problem(name, USE_DATA));
@@ -299,27 +418,37 @@ final class ParameterChanges {
           LostParameters.add(run, parameters, name, Kind.REBUILDABLE, problem(name, USE_DATA));
         }
       }
-      return true;
-    }
-    // A lost parameter is checked when it is read.
-    if (!before.containsKey(name)
-        || isShared(existing.getOrDefault(change.path(), before.get(name)))) {
-      return true;
-    }
-    if (change.raced() || change.slots().isEmpty()) {
-      return false;
-    }
+  }
+
+  private boolean apply(DataCodec codec, Change change, Seen old) throws ReflectiveOperationException {
     Object target = codec.named(change.path());
     Map<Object, Object> slots = codec.decode(change.slots());
+    Map<Object, Object> removed = codec.decode(change.removed());
     Map<Object, Object> now = codec.slots(target).orElseThrow();
-    if (checksum(now, (target instanceof Collection ? now : slots).keySet()) != change.check()) {
+    boolean whole = target instanceof Collection;
+    int latest = version(target);
+    // A field such as the time of the last call starts with another value in every pass.
+    if (!change.raced()
+        && change.version() == latest + 1
+        && (whole || !change.parameter().equals(TOOLS))
+        && checksum(now, (whole ? now : slots).keySet()) != change.check()) {
       return false;
     }
-    if (target instanceof Map<?, ?> map) {
-      map.keySet().removeAll(codec.decode(change.removed()).keySet());
+    versions(target).merge(Whole.OBJECT, change.version(), Math::max);
+    if (!whole) {
+      keepNewer(target, slots, change.version());
+      keepNewer(target, removed, change.version());
     }
-    Slots.write(target, slots);
-    return true;
+    if (target instanceof Map<?, ?> map) {
+      map.keySet().removeAll(removed.keySet());
+    }
+    if (whole ? change.version() >= latest : !slots.isEmpty()) {
+      Slots.write(target, slots);
+    }
+    // A rival that runs again would make its part twice, and one that runs now may have lost it.
+    change.rivals().forEach(key -> pass.included().merge(key, change, (first, next) -> first.parameter().equals(TOOLS) ? next : first));
+    return Collections.disjoint(pass.started(), change.rivals())
+        && (!change.raced() || rivals(old).stream().allMatch(other -> other.callKey == null));
   }
 
   private String problem(String name, String remedy) {

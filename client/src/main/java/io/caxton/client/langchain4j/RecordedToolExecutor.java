@@ -59,7 +59,16 @@ record RecordedToolExecutor(
                         InvocationParameters.class.isAssignableFrom(type)
                             || InvocationContext.class.isAssignableFrom(type))
             || parameters.asMap().values().stream().anyMatch(owner::isInstance);
-    return new ParameterChanges(run, request.name(), owner.getName(), parameters, receives);
+    return new ParameterChanges(run, request.name(), owner.getName(), toolsObject(), parameters, receives);
+  }
+
+  /** LangChain4j has no accessor for it. Returns null for a tool that is not a method. */
+  private Object toolsObject() {
+    try {
+      return tool instanceof DefaultToolExecutor ? Slots.ofFields(tool).get("object") : null;
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private ToolExecutionResult perform(
@@ -73,6 +82,7 @@ record RecordedToolExecutor(
     RecordedToolCall call = new RecordedToolCall(tool, changes, work);
     String prefix = key + '/' + name + '/';
     try {
+      changes.begin();
       return numbers.inScopeOf(
           request,
           byAiService,

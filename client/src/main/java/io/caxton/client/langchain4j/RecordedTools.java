@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class RecordedTools {
   private static final System.Logger LOG = System.getLogger(RecordedTools.class.getName());
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+  private static final Set<Object> WARNED = ConcurrentHashMap.newKeySet();
 
   private RecordedTools() {}
 
@@ -123,7 +123,11 @@ public final class RecordedTools {
   }
 
   private static void warnOnce(String warning) {
-    if (WARNED.add(warning)) {
+    warnOnce(warning, warning);
+  }
+
+  static void warnOnce(Object kind, String warning) {
+    if (WARNED.add(kind)) {
       LOG.log(System.Logger.Level.WARNING, warning);
     }
   }

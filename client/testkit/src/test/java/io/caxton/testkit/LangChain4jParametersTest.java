@@ -10,7 +10,14 @@ import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedTools;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.Collections;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -49,6 +56,7 @@ class LangChain4jParametersTest extends RunTestBase {
   }
 
   private Executor threads = Runnable::run;
+  private Supplier<Object> toolsObject;
 
   record Tools(Object value, Consumer<InvocationParameters> reader) {
     @Tool
@@ -171,21 +179,106 @@ class LangChain4jParametersTest extends RunTestBase {
   }
 
   @Test
-  void shouldRejectChangesInPlaceByOverlappingTools() {
+  void shouldRestoreChangesInPlaceByOverlappingTools() {
     var both = new Phaser(2);
     threads = closing(Executors.newVirtualThreadPerTaskExecutor());
     String id =
         twice(
             "read read",
-            () -> Map.of("value", new AtomicInteger()),
+            () -> Map.of("value", new AtomicInteger(), "log", new CopyOnWriteArrayList<>()),
             parameters -> {
               both.arriveAndAwaitAdvance();
+              parameters.<List<String>>get("log").add("paid");
               called("paid " + parameters.<AtomicInteger>get("value").incrementAndGet());
             },
-            parameters -> "done");
+            parameters -> parameters.get("value") + " " + parameters.get("log"));
+
+    assertThat(result(id)).isEqualTo("2 [paid, paid]");
+    assertThat(calls).hasSize(2);
+  }
+
+  @Test
+  void shouldRejectAChangeThatAnInterruptedToolHadAPartIn() {
+    var both = new Phaser(2);
+    threads = closing(Executors.newVirtualThreadPerTaskExecutor());
+    String id = twice("read read", () -> Map.of("value", new AtomicInteger()),
+        parameters -> {
+          int count = parameters.<AtomicInteger>get("value").incrementAndGet();
+          both.awaitAdvance(Math.min(0, both.arrive()));
+          if (count == 1) {
+            throw new UncheckedIOException(new SocketTimeoutException());
+          }
+        },
+        parameters -> "done");
 
     assertThat(ended(id).getFailuresList().toString()).contains("one at a time");
-    assertThat(calls).hasSize(2);
+  }
+
+  @Test
+  void shouldRestoreTheFieldsOfAToolsObject() {
+    var cart = new AtomicReference<Cart>();
+    toolsObject = () -> cart.updateAndGet(old -> new Cart("ann"));
+
+    assertThat(result(twice("add add", Map::of, parameters -> {}, parameters -> cart.toString()))).isEqualTo("ann2[0, 1]");
+  }
+
+  @Test
+  void shouldAllowACacheInAToolsObject() {
+    toolsObject = () -> new Caching(new ArrayList<>(), new StringBuilder());
+
+    assertThat(result(twice("add add", Map::of, parameters -> {}, parameters -> "done"))).isEqualTo("done");
+  }
+
+  record Caching(List<Object> clients, StringBuilder pages) {
+    @Tool
+    void add() {
+      clients.add(new Object());
+      pages.append("x".repeat(1_100_000));
+    }
+  }
+
+  @Test
+  void shouldLeaveTheSingletonOfANewProcessAlone() {
+    var passes = new AtomicInteger();
+    // With another class, the second singleton is as unknown as it would be in a new process.
+    List<String> restarted = new CopyOnWriteArrayList<>();
+    String id = twice("read read",
+        () -> Map.of("audit", passes.incrementAndGet() == 1 ? new ArrayList<>() : restarted, "cart", new Cart("ann")),
+        parameters -> {
+          parameters.<List<String>>get("audit").add("paid");
+          parameters.<Cart>get("cart").add();
+        },
+        parameters -> parameters.get("cart").toString());
+
+    assertThat(result(id)).isEqualTo("ann2[0, 1]");
+    assertThat(restarted).isEmpty();
+    assertThat(passes).hasValue(3);
+  }
+
+  @Test
+  void shouldFindSetMembersWhoseTextDiffersBetweenPasses() {
+    String id = twice("read", () -> Map.of("set", Set.of(new int[] {1}, new int[] {2})),
+        parameters -> parameters.<Set<int[]>>get("set").forEach(cell -> cell[0] *= 10),
+        parameters -> "" + parameters.<Set<int[]>>get("set").stream().mapToInt(cell -> cell[0]).sum());
+
+    assertThat(result(id)).isEqualTo("30");
+  }
+
+  @Test
+  void shouldKeepTheResultOfAToolThatStoresALongChain() {
+    Session chain = null;
+    for (int i = 0; i < 100_000; i++) {
+      chain = new Session(chain);
+    }
+
+    assertRejected(replay(chain, parameters -> called("" + parameters.containsKey("value"))));
+  }
+
+  @Test
+  void shouldRejectAWrappedMapThatWouldLoseItsComparator() {
+    var headers = Collections.unmodifiableMap(new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER));
+
+    assertRejected(replay(headers, parameters -> called("" + parameters.containsKey("value"))));
   }
 
   /** The first attempt fails after the conversation, and the second returns the report. */
@@ -206,7 +299,7 @@ class LangChain4jParametersTest extends RunTestBase {
                   RecordedTools.list(
                       task.recorded(),
                       EffectPolicy.REPEAT,
-                      parameters.<Object>getOrDefault("tools", new Tools(new Object(), tool))))
+                      toolsObject != null ? toolsObject.get() : parameters.<Object>getOrDefault("tools", new Tools(new Object(), tool))))
               .executeToolsConcurrently(threads)
               .build()
               .chat("hello", parameters);
