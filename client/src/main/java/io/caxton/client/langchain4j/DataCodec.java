@@ -96,7 +96,8 @@ final class DataCodec {
     return build((List<?>) PlainValues.decode(text).orElseThrow(ClassNotFoundException::new));
   }
 
-  private List<Object> flatten(Map<Object, Object> slots, int depth) throws ReflectiveOperationException {
+  private List<Object> flatten(Map<Object, Object> slots, int depth)
+      throws ReflectiveOperationException {
     List<Object> flat = new ArrayList<>();
     for (var slot : slots.entrySet()) {
       flat.add(node(slot.getKey(), depth));
@@ -107,7 +108,11 @@ final class DataCodec {
 
   private Object node(Object value, int depth) throws ReflectiveOperationException {
     // A record of values may come from a shared cache, which a new process does not have.
-    boolean copied = value instanceof Record && slots(value).filter(own -> own.values().stream().allMatch(PlainValues::isSingle)).isPresent();
+    boolean copied =
+        value instanceof Record
+            && slots(value)
+                .filter(own -> own.values().stream().allMatch(PlainValues::isSingle))
+                .isPresent();
     if (ids.containsKey(value) && !copied) {
       return new Node(ids.get(value), "", List.of());
     }

@@ -58,7 +58,8 @@ final class Lifetimes {
   static void requireOwn(Run run, String site) {
     if (run instanceof LiveRun live && !OWN_SITES.contains(site)) {
       throw live.fail(
-          RetryAfter.release(Duration.ofMillis(1), "a second replay shows which objects are shared"));
+          RetryAfter.release(
+              Duration.ofMillis(1), "a second replay shows which objects are shared"));
     }
   }
 }

@@ -21,7 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
-/** Finds what one tool call does to its invocation parameters and its tools object, and repeats that in a replay. */
+/**
+ * Finds what one tool call does to its invocation parameters and its tools object, and repeats that
+ * in a replay.
+ */
 final class ParameterChanges {
   private static final int DEPTH_MAX = 50;
 
@@ -41,15 +44,25 @@ final class ParameterChanges {
 
   /**
    * @param started the idempotency keys of the calls that have run their tool
-   * @param included the restored changes, by the keys of other calls that may have had a part in them
-   * @param versions orders the values of each slot, because concurrent tools are replayed in any order
+   * @param included the restored changes, by the keys of other calls that may have had a part in
+   *     them
+   * @param versions orders the values of each slot, because concurrent tools are replayed in any
+   *     order
+   * @param made the versions that calls in this pass gave each object, which a retried step replays
    */
-  private record Pass(Set<ParameterChanges> running, Set<String> started, Map<String, Change> included, Map<Object, Map<Object, Integer>> versions) {}
+  private record Pass(
+      Set<ParameterChanges> running,
+      Set<String> started,
+      Map<String, Change> included,
+      Map<Object, Map<Object, Integer>> versions,
+      Map<Object, Set<Integer>> made) {}
 
   private static final Map<Run, Pass> PASSES = new MapMaker().weakKeys().makeMap();
 
   /** The key of an object's latest version among the versions of its slots. */
-  private enum Whole { OBJECT }
+  private enum Whole {
+    OBJECT
+  }
 
   /**
    * @param path names the object that was changed in place; empty if the parameter itself was set
@@ -78,7 +91,13 @@ final class ParameterChanges {
 
   /** An object as the call found it. The holder is null for a parameter or the tools object. */
   private record Seen(
-      Seen holder, String parameter, String path, String site, Object object, int version, Map<Object, Object> slots) {}
+      Seen holder,
+      String parameter,
+      String path,
+      String site,
+      Object object,
+      int version,
+      Map<Object, Object> slots) {}
 
   private final Run run;
   private final String tool;
@@ -98,19 +117,34 @@ final class ParameterChanges {
   private boolean replaying;
 
   ParameterChanges(
-      Run run, String tool, String toolClass, Object tools, InvocationParameters parameters, boolean receives) {
+      Run run,
+      String tool,
+      String toolClass,
+      Object tools,
+      InvocationParameters parameters,
+      boolean receives) {
     this.receives = receives;
     this.run = run;
     this.tool = tool;
     this.toolClass = toolClass;
     this.parameters = parameters;
     this.tools = tools;
-    pass = PASSES.computeIfAbsent(run, unseen -> new Pass(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet(), new ConcurrentHashMap<>(), new MapMaker().weakKeys().makeMap()));
+    pass =
+        PASSES.computeIfAbsent(
+            run,
+            unseen ->
+                new Pass(
+                    ConcurrentHashMap.newKeySet(),
+                    ConcurrentHashMap.newKeySet(),
+                    new ConcurrentHashMap<>(),
+                    new MapMaker().weakKeys().makeMap(),
+                    new MapMaker().weakKeys().makeMap()));
     versions = versions(parameters);
   }
 
   private Map<Object, Integer> versions(Object value) {
-    return pass.versions().computeIfAbsent(value, unseen -> Collections.synchronizedMap(new HashMap<>()));
+    return pass.versions()
+        .computeIfAbsent(value, unseen -> Collections.synchronizedMap(new HashMap<>()));
   }
 
   private int version(Object value) {
@@ -132,17 +166,27 @@ final class ParameterChanges {
 
   private void visitRoots() {
     DataCodec codec = new DataCodec(toolClass);
-    before.forEach((name, value) -> visit(codec, null, (String) name, "/" + name, toolClass + '/' + name, value, 0));
+    before.forEach(
+        (name, value) ->
+            visit(codec, null, (String) name, "/" + name, toolClass + '/' + name, value, 0));
     visit(codec, null, TOOLS, TOOLS, toolClass, tools, 0);
   }
 
-  private void visit(DataCodec codec, Seen holder, String parameter, String path, String from, Object value, int depth) {
+  private void visit(
+      DataCodec codec,
+      Seen holder,
+      String parameter,
+      String path,
+      String from,
+      Object value,
+      int depth) {
     if (PlainValues.isSingle(value) || depth > DEPTH_MAX) {
       return;
     }
     existing.putIfAbsent(path, value);
     // A singleton can hold the whole application. Only a recorded change can refer to its parts.
-    if (!codec.name(value, path) || (Lifetimes.isShared(run, value) && parameter.equals(TOOLS) && !replaying)) {
+    if (!codec.name(value, path)
+        || (Lifetimes.isShared(run, value) && parameter.equals(TOOLS) && !replaying)) {
       return;
     }
     int version = version(value);
@@ -154,17 +198,28 @@ final class ParameterChanges {
     Seen found = new Seen(holder, parameter, path, site, value, version, slots.get());
     seen.add(found);
     Map<Integer, Integer> positions = new HashMap<>();
-    found.slots().forEach((key, part) -> {
-      Object name = value instanceof Set ? part : key;
-      if (!PlainValues.isSingle(name)) {
-        // Hash order differs between passes, so positions count only members that look alike.
-        int look = codec.slots(name).map(own -> checksum(own, own.keySet())).orElse(0);
-        name = look + "#" + positions.merge(look, 1, Integer::sum);
-        visit(codec, found, parameter, path + '/' + name + "#key", site, key, depth + 1);
-      }
-      boolean field = key instanceof String && !(value instanceof Map);
-      visit(codec, found, parameter, path + '/' + name, field ? site + '.' + key : site, part, depth + 1);
-    });
+    found
+        .slots()
+        .forEach(
+            (key, part) -> {
+              Object name = value instanceof Set ? part : key;
+              if (!PlainValues.isSingle(name)) {
+                // Hash order differs between passes, so positions count only members that look
+                // alike.
+                int look = codec.slots(name).map(own -> checksum(own, own.keySet())).orElse(0);
+                name = look + "#" + positions.merge(look, 1, Integer::sum);
+                visit(codec, found, parameter, path + '/' + name + "#key", site, key, depth + 1);
+              }
+              boolean field = key instanceof String && !(value instanceof Map);
+              visit(
+                  codec,
+                  found,
+                  parameter,
+                  path + '/' + name,
+                  field ? site + '.' + key : site,
+                  part,
+                  depth + 1);
+            });
   }
 
   private boolean isShared(Seen part) {
@@ -183,18 +238,20 @@ final class ParameterChanges {
   }
 
   private DataCodec naming(DataCodec codec, String prefix) {
-    existing.forEach((path, value) -> {
-      if (path.startsWith(prefix)) {
-        codec.name(value, path);
-      }
-    });
+    existing.forEach(
+        (path, value) -> {
+          if (path.startsWith(prefix)) {
+            codec.name(value, path);
+          }
+        });
     return codec;
   }
 
   <T> T watching(Supplier<T> work) {
     callKey = RecordedTools.idempotencyKey();
     pass.started().add(callKey);
-    Optional.ofNullable(pass.included().get(callKey)).ifPresent(change -> cannotRestore(change, USE_TURNS));
+    Optional.ofNullable(pass.included().get(callKey))
+        .ifPresent(change -> cannotRestore(change, USE_TURNS));
     return LostParameters.checking(parameters, work);
   }
 
@@ -213,7 +270,9 @@ final class ParameterChanges {
       changes = compare();
     }
     for (Change change : changes) {
-      if (change.path().isEmpty() ? change.loss() != null && change.loss() != Kind.RESOURCE : change.slots().isEmpty()) {
+      if (change.path().isEmpty()
+          ? change.loss() != null && change.loss() != Kind.RESOURCE
+          : change.slots().isEmpty()) {
         warn(change, USE_DATA);
       } else if (!change.rivals().isEmpty() && !change.parameter().equals(TOOLS)) {
         warn(change, USE_TURNS);
@@ -236,9 +295,17 @@ final class ParameterChanges {
         .forEach(
             (name, value) -> {
               String slots = codec.encode(Map.of(name, value)).orElse("");
-              changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), slots, slots.isEmpty() ? loss(value) : null));
+              changes.add(
+                  Change.of(
+                      name,
+                      versions.merge(name, 1, Integer::sum),
+                      slots,
+                      slots.isEmpty() ? loss(value) : null));
             });
-    absent(before, now).keySet().forEach(name -> changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), "", null)));
+    absent(before, now)
+        .keySet()
+        .forEach(
+            name -> changes.add(Change.of(name, versions.merge(name, 1, Integer::sum), "", null)));
     naming(codec, TOOLS);
     int room = FIELD_CHARACTERS_MAX;
     for (Seen old : own) {
@@ -263,19 +330,23 @@ final class ParameterChanges {
     // A concurrent call may have recorded a value that this one has set back.
     boolean overtaken = version(old.object()) > old.version();
     if (overtaken) {
-      versions(old.object()).forEach((key, version) -> {
-        if (version > old.version() && !(key instanceof Whole)) {
-          (now.containsKey(key) ? slots : removed).put(key, now.get(key));
-        }
-      });
+      versions(old.object())
+          .forEach(
+              (key, version) -> {
+                if (version > old.version() && !(key instanceof Whole)) {
+                  (now.containsKey(key) ? slots : removed).put(key, now.get(key));
+                }
+              });
     }
-    // A resource that was opened on demand will be opened again, unless a flag says that it is open.
+    // A resource that was opened on demand will be opened again, unless a flag says that it is
+    // open.
     boolean flagged = field && slots.containsValue(true);
     slots
         .entrySet()
         .removeIf(
             slot ->
-                !whole && !flagged
+                !whole
+                    && !flagged
                     && slot.getValue() instanceof AutoCloseable
                     && old.slots().get(slot.getKey()) == null);
     if (slots.isEmpty() && removed.isEmpty() && !overtaken) {
@@ -287,6 +358,7 @@ final class ParameterChanges {
       return Optional.empty();
     }
     int version = versions(old.object()).merge(Whole.OBJECT, 1, Integer::sum);
+    pass.made().computeIfAbsent(old.object(), unseen -> ConcurrentHashMap.newKeySet()).add(version);
     if (!whole) {
       keepNewer(old.object(), slots, version);
       keepNewer(old.object(), removed, version);
@@ -310,7 +382,10 @@ final class ParameterChanges {
   private List<ParameterChanges> rivals(Seen old) {
     return overlapping.stream()
         .filter(other -> other.receives || !receives || old.parameter().equals(TOOLS))
-        .filter(other -> List.copyOf(other.existing.values()).stream().anyMatch(part -> same(part, old.object())))
+        .filter(
+            other ->
+                List.copyOf(other.existing.values()).stream()
+                    .anyMatch(part -> same(part, old.object())))
         .toList();
   }
 
@@ -343,10 +418,24 @@ final class ParameterChanges {
       // A singleton in a new process may lack the part that was changed.
       Optional<Seen> own =
           seen.stream()
-              .filter(part -> (change.path() + '/').startsWith(part.path() + '/') || same(part.object(), existing.get(change.path())))
-              .max(Comparator.comparing((Seen part) -> same(part.object(), existing.get(change.path()))).thenComparingInt(part -> part.path().length()));
+              .filter(
+                  part ->
+                      (change.path() + '/').startsWith(part.path() + '/')
+                          || same(part.object(), existing.get(change.path())))
+              .max(
+                  Comparator.comparing(
+                          (Seen part) -> same(part.object(), existing.get(change.path())))
+                      .thenComparingInt(part -> part.path().length()));
       // A lost parameter is checked when it is read.
-      boolean skipped = !change.path().isEmpty() && own.map(this::isShared).orElse(!before.containsKey(change.parameter()));
+      boolean skipped =
+          !change.path().isEmpty()
+              && own.map(
+                      part ->
+                          isShared(part)
+                              || pass.made()
+                                  .getOrDefault(part.object(), Set.of())
+                                  .contains(change.version()))
+                  .orElse(!before.containsKey(change.parameter()));
       if (!skipped) {
         own.ifPresent(part -> Lifetimes.requireOwn(run, part.site()));
       }
@@ -384,8 +473,10 @@ final class ParameterChanges {
     RecordedTools.warnOnce(
         List.of(toolClass, tool, change.parameter().equals(TOOLS), remedy.equals(USE_TURNS)),
         change.parameter().equals(TOOLS)
-            ? "a replay cannot restore all that tool '%s' changed in the fields of %s. If a result depends on them, also put the object into the InvocationParameters".formatted(tool, toolClass)
-            : "a replay may fail because tool '%s' changed the invocation parameter '%s'. %s".formatted(tool, change.parameter(), remedy));
+            ? "a replay cannot restore all that tool '%s' changed in the fields of %s. If a result depends on them, also put the object into the InvocationParameters"
+                .formatted(tool, toolClass)
+            : "a replay may fail because tool '%s' changed the invocation parameter '%s'. %s"
+                .formatted(tool, change.parameter(), remedy));
   }
 
   /** Older clients stored whole values, and did not say what kind of object they left out. */
@@ -399,28 +490,30 @@ final class ParameterChanges {
                     () ->
                         repeat(
                             List.of(
-Change.of(name, versions.getOrDefault(name, 0), "", Kind.RESOURCE)))));
+                                Change.of(
+                                    name, versions.getOrDefault(name, 0), "", Kind.RESOURCE)))));
   }
 
   private void set(DataCodec codec, Change change) throws ReflectiveOperationException {
     String name = change.parameter();
-      if (versions.merge(name, change.version(), Math::max) > change.version()) {
-        return;
+    if (versions.merge(name, change.version(), Math::max) > change.version()) {
+      return;
+    }
+    if (change.loss() != null) {
+      LostParameters.add(run, parameters, name, change.loss(), problem(name, USE_DATA));
+    } else if (change.slots().isEmpty()) {
+      parameters.asMap().remove(name);
+    } else {
+      try {
+        Slots.write(parameters.asMap(), codec.decode(change.slots()));
+      } catch (NoSuchElementException holdsLostObject) {
+        LostParameters.add(run, parameters, name, Kind.REBUILDABLE, problem(name, USE_DATA));
       }
-      if (change.loss() != null) {
-        LostParameters.add(run, parameters, name, change.loss(), problem(name, USE_DATA));
-      } else if (change.slots().isEmpty()) {
-        parameters.asMap().remove(name);
-      } else {
-        try {
-          Slots.write(parameters.asMap(), codec.decode(change.slots()));
-        } catch (NoSuchElementException holdsLostObject) {
-          LostParameters.add(run, parameters, name, Kind.REBUILDABLE, problem(name, USE_DATA));
-        }
-      }
+    }
   }
 
-  private boolean apply(DataCodec codec, Change change, Seen old) throws ReflectiveOperationException {
+  private boolean apply(DataCodec codec, Change change, Seen old)
+      throws ReflectiveOperationException {
     Object target = codec.named(change.path());
     Map<Object, Object> slots = codec.decode(change.slots());
     Map<Object, Object> removed = codec.decode(change.removed());
@@ -442,12 +535,21 @@ Change.of(name, versions.getOrDefault(name, 0), "", Kind.RESOURCE)))));
     if (target instanceof Map<?, ?> map) {
       map.keySet().removeAll(removed.keySet());
     }
-    if (whole ? change.version() >= latest : !slots.isEmpty()) {
+    if (whole ? change.version() > latest : !slots.isEmpty()) {
       Slots.write(target, slots);
     }
     // A rival that runs again would make its part twice, and one that runs now may have lost it.
-    change.rivals().forEach(key -> pass.included().merge(key, change, (first, next) -> first.parameter().equals(TOOLS) ? next : first));
-    return Collections.disjoint(pass.started(), change.rivals())
+    change
+        .rivals()
+        .forEach(
+            key ->
+                pass.included()
+                    .merge(
+                        key,
+                        change,
+                        (first, next) -> first.parameter().equals(TOOLS) ? next : first));
+    return (!pass.made().containsKey(target)
+            || Collections.disjoint(pass.started(), change.rivals()))
         && (!change.raced() || rivals(old).stream().allMatch(other -> other.callKey == null));
   }
 

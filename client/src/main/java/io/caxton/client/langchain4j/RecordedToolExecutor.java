@@ -59,7 +59,8 @@ record RecordedToolExecutor(
                         InvocationParameters.class.isAssignableFrom(type)
                             || InvocationContext.class.isAssignableFrom(type))
             || parameters.asMap().values().stream().anyMatch(owner::isInstance);
-    return new ParameterChanges(run, request.name(), owner.getName(), toolsObject(), parameters, receives);
+    return new ParameterChanges(
+        run, request.name(), owner.getName(), toolsObject(), parameters, receives);
   }
 
   /** LangChain4j has no accessor for it. Returns null for a tool that is not a method. */

@@ -6,23 +6,23 @@ import dev.langchain4j.agent.tool.Tool;
 import dev.langchain4j.invocation.InvocationParameters;
 import dev.langchain4j.service.AiServices;
 import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedTools;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.io.UncheckedIOException;
-import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.Collections;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,6 +57,7 @@ class LangChain4jParametersTest extends RunTestBase {
 
   private Executor threads = Runnable::run;
   private Supplier<Object> toolsObject;
+  private volatile LiveRun pass;
 
   record Tools(Object value, Consumer<InvocationParameters> reader) {
     @Tool
@@ -199,17 +200,21 @@ class LangChain4jParametersTest extends RunTestBase {
 
   @Test
   void shouldRejectAChangeThatAnInterruptedToolHadAPartIn() {
+    var interrupted = new AtomicBoolean();
     var both = new Phaser(2);
     threads = closing(Executors.newVirtualThreadPerTaskExecutor());
-    String id = twice("read read", () -> Map.of("value", new AtomicInteger()),
-        parameters -> {
-          int count = parameters.<AtomicInteger>get("value").incrementAndGet();
-          both.awaitAdvance(Math.min(0, both.arrive()));
-          if (count == 1) {
-            throw new UncheckedIOException(new SocketTimeoutException());
-          }
-        },
-        parameters -> "done");
+    String id =
+        twice(
+            "read read",
+            () -> Map.of("value", new AtomicInteger()),
+            parameters -> {
+              int count = parameters.<AtomicInteger>get("value").incrementAndGet();
+              both.awaitAdvance(Math.min(0, both.arrive()));
+              if (count == 1 && !interrupted.getAndSet(true)) {
+                throw pass.fail(new IllegalStateException("interrupted"));
+              }
+            },
+            parameters -> "done");
 
     assertThat(ended(id).getFailuresList().toString()).contains("one at a time");
   }
@@ -219,14 +224,16 @@ class LangChain4jParametersTest extends RunTestBase {
     var cart = new AtomicReference<Cart>();
     toolsObject = () -> cart.updateAndGet(old -> new Cart("ann"));
 
-    assertThat(result(twice("add add", Map::of, parameters -> {}, parameters -> cart.toString()))).isEqualTo("ann2[0, 1]");
+    assertThat(result(twice("add add", Map::of, parameters -> {}, parameters -> cart.toString())))
+        .isEqualTo("ann2[0, 1]");
   }
 
   @Test
   void shouldAllowACacheInAToolsObject() {
     toolsObject = () -> new Caching(new ArrayList<>(), new StringBuilder());
 
-    assertThat(result(twice("add add", Map::of, parameters -> {}, parameters -> "done"))).isEqualTo("done");
+    assertThat(result(twice("add add", Map::of, parameters -> {}, parameters -> "done")))
+        .isEqualTo("done");
   }
 
   record Caching(List<Object> clients, StringBuilder pages) {
@@ -242,13 +249,20 @@ class LangChain4jParametersTest extends RunTestBase {
     var passes = new AtomicInteger();
     // With another class, the second singleton is as unknown as it would be in a new process.
     List<String> restarted = new CopyOnWriteArrayList<>();
-    String id = twice("read read",
-        () -> Map.of("audit", passes.incrementAndGet() == 1 ? new ArrayList<>() : restarted, "cart", new Cart("ann")),
-        parameters -> {
-          parameters.<List<String>>get("audit").add("paid");
-          parameters.<Cart>get("cart").add();
-        },
-        parameters -> parameters.get("cart").toString());
+    String id =
+        twice(
+            "read read",
+            () ->
+                Map.of(
+                    "audit",
+                    passes.incrementAndGet() == 1 ? new ArrayList<>() : restarted,
+                    "cart",
+                    new Cart("ann")),
+            parameters -> {
+              parameters.<List<String>>get("audit").add("paid");
+              parameters.<Cart>get("cart").add();
+            },
+            parameters -> parameters.get("cart").toString());
 
     assertThat(result(id)).isEqualTo("ann2[0, 1]");
     assertThat(restarted).isEmpty();
@@ -257,9 +271,13 @@ class LangChain4jParametersTest extends RunTestBase {
 
   @Test
   void shouldFindSetMembersWhoseTextDiffersBetweenPasses() {
-    String id = twice("read", () -> Map.of("set", Set.of(new int[] {1}, new int[] {2})),
-        parameters -> parameters.<Set<int[]>>get("set").forEach(cell -> cell[0] *= 10),
-        parameters -> "" + parameters.<Set<int[]>>get("set").stream().mapToInt(cell -> cell[0]).sum());
+    String id =
+        twice(
+            "read",
+            () -> Map.of("set", Set.of(new int[] {1}, new int[] {2})),
+            parameters -> parameters.<Set<int[]>>get("set").forEach(cell -> cell[0] *= 10),
+            parameters ->
+                "" + parameters.<Set<int[]>>get("set").stream().mapToInt(cell -> cell[0]).sum());
 
     assertThat(result(id)).isEqualTo("30");
   }
@@ -276,7 +294,8 @@ class LangChain4jParametersTest extends RunTestBase {
 
   @Test
   void shouldRejectAWrappedMapThatWouldLoseItsComparator() {
-    var headers = Collections.unmodifiableMap(new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER));
+    var headers =
+        Collections.unmodifiableMap(new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER));
 
     assertRejected(replay(headers, parameters -> called("" + parameters.containsKey("value"))));
   }
@@ -292,6 +311,7 @@ class LangChain4jParametersTest extends RunTestBase {
     agent(
         "q",
         task -> {
+          pass = (LiveRun) task.recorded();
           var parameters = new InvocationParameters(initial.get());
           AiServices.builder(LangChain4jProgram.Assistant.class)
               .chatModel(new RecordedModel(task.recorded(), "model", model, EffectPolicy.REPEAT))
@@ -299,7 +319,10 @@ class LangChain4jParametersTest extends RunTestBase {
                   RecordedTools.list(
                       task.recorded(),
                       EffectPolicy.REPEAT,
-                      toolsObject != null ? toolsObject.get() : parameters.<Object>getOrDefault("tools", new Tools(new Object(), tool))))
+                      toolsObject != null
+                          ? toolsObject.get()
+                          : parameters.<Object>getOrDefault(
+                              "tools", new Tools(new Object(), tool))))
               .executeToolsConcurrently(threads)
               .build()
               .chat("hello", parameters);
