@@ -122,6 +122,28 @@ def test_an_agent_in_a_pool_finishes_although_nothing_awaits_it(app):
         assert "work" in jobs[-1].result(20).output
 
 
+@pytest.mark.parametrize("echo", ["pydantic_ai"], indirect=True)
+def test_an_effect_may_await_the_consumer_that_another_task_started(app, echo):
+    jobs, pool = Queue(), ThreadPoolExecutor(1)
+
+    def consume():
+        name, reply = jobs.get(timeout=20)
+        reply.set_result(echo.ask_sync(name))
+
+    def ask(_):
+        jobs.put(("bob", reply := Future()))
+        return reply.result(20)
+
+    @app.task
+    def serve(run, starts: bool) -> str | None:
+        return pool.submit(consume).result() if starts else run.effect("ask", ask)
+
+    with pool, app.worker():
+        handles = [serve.submit_sync(starts) for starts in (True, False)]
+        assert [each.result_sync(20) for each in handles] == [None, "bob"]
+
+
+@pytest.mark.parametrize("echo", ["openai_agents"], indirect=True)
 def test_a_consumer_in_a_pool_fails_the_task_that_started_it(app, echo):
     jobs, pool = Queue(), ThreadPoolExecutor(1)
 

@@ -1,8 +1,11 @@
-"""A replay fails if it lacks a tool's change to the handler's data, and only then."""
+"""A replay restores a tool's changes to the handler's data, or fails if it cannot."""
 
 import asyncio
 import threading
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from functools import cache, partial
+from io import StringIO
 
 import pytest
 
@@ -37,6 +40,7 @@ def counter():
     def add(n):
         nonlocal total
         total += n
+        return total
 
     return add
 
@@ -52,9 +56,6 @@ def consumed():
 
 
 WRITERS = {
-    "number": (counter, "total"),
-    "method": (lambda: Desk().file, "self.filed"),
-    "partial": (lambda: partial(lambda n, into: into.add(n), into=set()), "into"),
     "queue": (lambda: asyncio.Queue().put_nowait, "self"),
     "consumed": (consumed, "self"),
 }
@@ -120,8 +121,7 @@ def test_lasting_data_lazy_clients_and_the_handlers_own_changes_pass(app, adapte
 @pytest.mark.parametrize(
     "change",
     [
-        lambda deps: deps["add"](1),
-        lambda deps: deps["desk"].file(1),
+        lambda deps: deps["jobs"].put_nowait(1),
         lambda deps: deps.update(result={"text": "paid", "lock": threading.Lock()}),
     ],
 )
@@ -130,24 +130,150 @@ def test_a_change_to_deps_that_cannot_be_recorded_fails_the_replay(app, adapter,
         def note(n: int):
             change(deps)
 
-        await adapter.fan_out(note, [1], deps := {"add": counter(), "desk": Desk()})
+        await adapter.fan_out(note, [1], deps := {"jobs": asyncio.Queue()})
 
     with pytest.raises(RunFailed, match="cannot restore"):
         passes(app, body)
 
 
 @pytest.mark.parametrize("adapter", [pydantic_ai], indirect=True)
-def test_the_tools_of_a_sub_agent_are_checked(app, adapter):
+def test_the_data_of_a_sub_agents_tools_is_restored(app, adapter):
     async def body(*_):
-        clerk = durable(scripted([], ("file", {"n": 1})), Desk().file)
+        clerk = durable(scripted([], ("file", {"n": 1})), (desk := Desk()).file)
 
         async def delegate(n: int):
             await clerk.run("go")
 
-        await adapter.fan_out(delegate, [1])
+        await adapter.fan_out(delegate, [1, 2])
+        return desk.filed
 
-    with pytest.raises(RunFailed, match=r"delegate.* changed 'self\.filed'"):
-        passes(app, body)
+    assert passes(app, body) == [[1, 1]] * 2
+
+
+def test_captured_data_is_restored_unless_it_outlives_the_pass(app, adapter):
+    ledgers = {"paid": []}
+
+    async def body(*_):
+        ledgers["paid"] = []
+        add, desk, seen, deps = counter(), Desk(), set(), {"rows": [], "add": counter()}
+        mark, cached = partial(lambda n, into: into.add(n), into=seen), {**ledgers}
+
+        def note(n: int):
+            for write in (add, deps["add"], desk.file, mark, cached["paid"].append):
+                write(n)
+            deps["rows"].append(cached.setdefault(n, {"n": n}))
+
+        for n in (1, 2):
+            await adapter.fan_out(note, [n], deps)
+        shared = cached[2] is deps["rows"][1]
+        return [add(0), deps["add"](0), desk.filed, sorted(seen), shared, cached["paid"]]
+
+    assert passes(app, body) == [[3, 3, [1, 2], [1, 2], True, paid] for paid in ([1, 2], [])]
+
+
+def test_parallel_agents_keep_the_order_of_captured_changes(app, adapter):
+    async def body(*_):
+        log, add, contexts = [], counter(), [{"own": []}, {"own": []}]
+
+        def ask(first, deps):
+            async def note(n: int):
+                log.append(n)
+                while len(log) < 4:
+                    await asyncio.sleep(0.01)
+                log.append(add(n))
+                deps["own"].append(n)
+
+            return adapter.fan_out(note, [first, first + 1], deps)
+
+        await asyncio.gather(*map(ask, (1, 3), contexts))
+        return [add(0), log, contexts]
+
+    first, second = passes(app, body)
+    assert first == second and first[0] == 10
+
+
+@pytest.mark.parametrize("adapter", [pydantic_ai], indirect=True)
+def test_the_end_of_a_large_table_is_restored(app, adapter):
+    async def body(*_):
+        table = dict.fromkeys(range(10_100), 0)
+
+        async def note(n: int):
+            table[10_099] += n
+
+        await adapter.fan_out(note, [1])
+        return table[10_099]
+
+    assert passes(app, body) == [1, 1]
+
+
+@pytest.mark.parametrize("waits_for", ["agent", "timer"])
+def test_the_handlers_changes_to_captured_data_are_made_once(app, adapter, waits_for):
+    async def body(*_):
+        done = []
+
+        async def look(n: int):
+            while len(done) < n:
+                await asyncio.sleep(0.01)
+
+        async def branch(n):
+            if n or waits_for == "agent":
+                await adapter.fan_out(look, [n])
+            else:
+                await asyncio.sleep(1)  # Outlasts the replay of the tools that wait for it.
+            done.append(n)
+
+        await asyncio.gather(*map(branch, range(3)))
+        return sorted(done)
+
+    assert passes(app, body) == [[0, 1, 2]] * 2
+
+
+def test_a_dataclass_is_restored_without_its_clients_token(app, adapter):
+    async def body(*_):
+        @dataclass
+        class Tally:
+            rows: list
+            best: object = None
+
+        tally, client = Tally([]), Desk()
+        client.socket, client._token, client.calls = StringIO(), None, 0
+
+        async def note(n: int):
+            client._token, client.calls = "secret", client.calls + 1
+            tally.rows.append((n, [n]))
+            tally.best = Tally([n])
+
+        for n in (1, 2):
+            await adapter.fan_out(note, [n])
+        return [tally.rows, tally.best.rows, client.calls, client._token]
+
+    rows = [(1, [1]), (2, [2])]
+    assert passes(app, body) == [[rows, [2], 2, token] for token in ("secret", None)]
+
+
+@pytest.mark.parametrize("has_deps", [False, True])
+def test_agents_in_threads_share_captured_data(app, has_deps):
+    results = []
+
+    @app.task
+    def job(run) -> None:
+        def note(n: int):
+            log.append(n)
+
+        def ask(n):
+            durable(scripted([], ("note", {"n": n})), note).run_sync(
+                str(n), deps=[n] if has_deps else None
+            )
+
+        log = []
+        with ThreadPoolExecutor(4) as pool:
+            list(pool.map(ask, range(8)))
+        results.append(sorted(log))
+        replay(run)
+
+    with app.worker():
+        job.submit_sync().result_sync(20)
+    assert results == [list(range(8))] * 2
 
 
 def test_unrecorded_needs_an_object():

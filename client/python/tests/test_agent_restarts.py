@@ -52,7 +52,7 @@ def write(notes, event):
     notes[n].append(stage)
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(9))
 def test_generated_interruptions_keep_the_order_of_changes(app, adapter, seed):
     """Each outer tool writes in its even stages, and runs a sub-agent in the odd ones."""
     rng, stages = random.Random(seed), [iter(range(5)) for _ in range(3)]
@@ -78,6 +78,7 @@ def test_generated_interruptions_keep_the_order_of_changes(app, adapter, seed):
                 await asyncio.sleep(rng.choice([0, 0, 0.1]))
                 if stage % 2:
                     own = [context, notes, {"shared": notes, "n": n}][seed % 3]
+                    own = None if seed == 7 else own
                     await adapter.fan_out(inner, [10 * n + stage], own)
                 else:
                     await turn((n, stage))
@@ -85,6 +86,8 @@ def test_generated_interruptions_keep_the_order_of_changes(app, adapter, seed):
                 done.add((n, stage))
 
         context = {"notes": (notes := {})}
+        if seed >= 6:  # The tools only capture the notes.
+            context = {}
         await adapter.fan_out(outer, range(3), context)
         results.append(notes)
         if len(results) == 1:

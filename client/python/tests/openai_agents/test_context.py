@@ -104,39 +104,44 @@ def test_a_replay_does_not_change_a_shared_object_again(start):
 
 
 @long
-@pytest.mark.parametrize("early", [False, True])
-def test_a_repeated_thread_never_counts_twice(start, early):
+@pytest.mark.parametrize(("early", "captures"), [(False, False), (True, False), (True, True)])
+def test_a_repeated_thread_never_counts_twice(start, early, captures):
     began, ended = threading.Event(), threading.Event()
     both, loops = threading.Barrier(2, timeout=20), []
 
-    @function_tool
-    def add(ctx: RunContextWrapper[Cart], slow: bool):
+    def count(cart, slow):
         if current_call().number == 1:
             # Both calls have paused on the loop, so neither can claim a change.
             both.wait()
             asyncio.run_coroutine_threadsafe(asyncio.sleep(0), loops[0]).result()
         if early:
-            ctx.context.count += 1
+            cart().count += 1
         if slow and current_call().number == 1:
             began.set()
             ended.wait(20)
             raise RetryAfter(0)
         began.wait(20)
         if not early:
-            ctx.context.count += 1
+            cart().count += 1
 
     class Hooks(agents.RunHooks):
         async def on_tool_end(self, *_):
             ended.set()
 
     async def shop():
+        @function_tool
+        def add(ctx: RunContextWrapper[Cart], slow: bool):
+            count(lambda: cart if captures else ctx.context, slow)
+
         loops.append(asyncio.get_running_loop())
         prompt, cart = calling(("add", {"slow": True}), ("add", {"slow": False})), Cart()
-        await ask(Agent("clerk", tools=[add]), prompt, context=cart, hooks=Hooks())
+        await ask(
+            Agent("clerk", tools=[add]), prompt, context=None if captures else cart, hooks=Hooks()
+        )
         return cart.count
 
     if early:
-        with pytest.raises(RunFailed, match="'count' in the context twice"):
+        with pytest.raises(RunFailed, match="count' twice"):
             start(shop).result_sync(20)
     else:
         assert start(shop).result_sync(20) == "2"

@@ -129,10 +129,10 @@ def test_a_context_that_holds_its_run_is_released(start):
 def test_changes_to_what_another_task_shares_are_not_recorded():
     def log_of(run_id, value):
         live = SimpleNamespace(history=SimpleNamespace(run_id=run_id))
-        return context.ContextLog.of(SimpleNamespace(_live=live, fence=1), value)
+        return context.ContextLog(value, SimpleNamespace(_live=live, fence=1))
 
     cart = Cart()
     logs = log_of("a", cart), log_of("b", Cart(notes=cart.notes))
     with logs[0].call([], context.Earlier("tool")) as changes:
         cart.count = cart.notes["cached"] = 1
-    assert [each.path for each in changes] == [["count"]]
+    assert [each.place() for each in changes] == ["count"]

@@ -9,11 +9,11 @@ from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
-from itertools import count, islice
+from itertools import count
 from types import CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, NamedTuple
 
-from caxton._agent_context.lifetime import exempted, is_own, named_by
+from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by
 from caxton._agent_context.values import _attributes, _is_agent, _leaf, freeze
 from caxton._engine.invocation import Invocation
 from caxton.errors import PayloadError
@@ -25,8 +25,6 @@ _TO_TOOLS = (
     *("tools", "toolsets", "handoffs", "wrapped"),
     *("function", "__wrapped__", "on_invoke_tool"),
 )
-# Bounds the cost for each call. The parts that are nearest to the tool come first.
-_PARTS_MAX = 10_000
 # The content of a value that is recorded, exempt, lasting or listed under another name.
 ELSEWHERE = ...
 
@@ -42,7 +40,7 @@ class Part(NamedTuple):
 def reachable(
     live: Invocation, roots: list[tuple[str, object]], recorded: frozenset[int]
 ) -> dict[str, Part]:
-    seen = {*recorded, *exempted(live), *map(id, named_by(live.handler))}
+    seen = {*recorded, *exempted(live), *lasting(live), *map(id, named_by(live.handler))}
     parts: dict[str, Part] = {}
     uses: Counter[str] = Counter()
     found: list[tuple[str, Any, Any]] = [(name, each, each) for name, each in roots]
@@ -63,9 +61,9 @@ def reachable(
         members: list[tuple[str, object]] = []
         if type(value) not in _SCALARS:
             seen.add(id(value))
-            members = list(islice(_members(live, name, value), _PARTS_MAX))
+            members = list(_members(live, name, value))
         parts[name] = Part(holder, value, *_state(live, value, members))
-        found += ((k, value, v) for k, v in members[: max(_PARTS_MAX - len(found), 0)])
+        found += ((k, value, v) for k, v in members)
     return parts
 
 
@@ -107,8 +105,7 @@ def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> t
         names = [k for k, v in members if v is not None and not is_client(live, v)]
         # Opening a connection hides an object's private attributes.
         names = [k for k in names if isinstance(value, dict) or k.rpartition(".")[2][:1] != "_"]
-        size = len(names) + (len(value) - len(members) if isinstance(value, dict) else 0)
-        return (names, size), size
+        return names, len(names)
     if type(value) is count:
         return repr(value), 0
     with suppress(TypeError, ValueError, BufferError):
@@ -119,6 +116,17 @@ def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> t
 def _is_record(live: Invocation, value: object) -> bool:
     cls = type(value)
     return cls is SimpleNamespace or (is_own(live, cls.__module__) and not _is_agent(cls))
+
+
+def is_framework(cls: type) -> bool:
+    return _is_agent(cls) or cls.__module__.startswith(("agents.", "pydantic_ai."))
+
+
+def hidden_in(name: str, value: object) -> list[str]:
+    """What a client keeps privately, such as a token, it fetches again."""
+    attributes = _attributes(value)
+    connected = any(hasattr(type(v), m) for _, v in attributes for m in ("close", "aclose"))
+    return [k for k, _ in attributes if k[0] == "_" and connected and name != "self"]
 
 
 def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, object]]:
@@ -140,16 +148,9 @@ def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, obj
         yield from zip(parameters[::-1], (value.__defaults__ or ())[::-1], strict=False)
         yield from (value.__kwdefaults__ or {}).items()
     elif _is_record(live, value) and not isinstance(value, type):
-        attributes = _attributes(value)
-        # What a client keeps privately, such as a token, it fetches again.
-        connected = any(hasattr(type(v), m) for _, v in attributes for m in ("close", "aclose"))
-        hidden = "_" if connected and name != "self" else "__"
-        yield from ((f"{name}.{k}", v) for k, v in attributes if not k.startswith(hidden))
-    elif (
-        cls is FunctionType
-        or _is_agent(cls)
-        or cls.__module__.startswith(("agents.", "pydantic_ai."))
-    ):
+        hidden = hidden_in(name, value)
+        yield from ((f"{name}.{k}", v) for k, v in _attributes(value) if k not in hidden)
+    elif cls is FunctionType or is_framework(cls):
         for attribute in _TO_TOOLS:
             with suppress(Exception):
                 yield f"{name}.{attribute}", object.__getattribute__(value, attribute)

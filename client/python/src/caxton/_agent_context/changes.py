@@ -21,6 +21,15 @@ class Change(NamedTuple):
     # The names of the objects in the value, each after its path from there.
     names: Any = ()
 
+    def place(self) -> str:
+        """Returns the path as the user would write it."""
+        root = self.path[0].partition(" @")[0].rstrip("=")
+        below = [each for each in self.path[1:] if each != "cell_contents"]
+        return ".".join([root, *below] if self.is_captured() else below)
+
+    def is_captured(self) -> bool:
+        return self.path[0].partition(" @")[0] not in ("context", "")
+
     def check(self) -> None:
         """Raises a PayloadError if a replay could not make this change."""
         if self.kind == "append":

@@ -11,12 +11,13 @@ from __future__ import annotations
 
 import asyncio
 import json
+import threading
 import types
-from collections.abc import Awaitable, Generator, Iterator
+from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from itertools import count, takewhile
-from typing import Any
+from typing import Any, TypeVar, cast
 from weakref import WeakValueDictionary
 
 from caxton._agent_context import changes as _changes
@@ -24,21 +25,36 @@ from caxton._agent_context.applied import applied_to, brought_by, remember
 from caxton._agent_context.changes import Change, Path
 from caxton._agent_context.objects import Objects
 from caxton._agent_context.restarts import Earlier
+from caxton._agent_context.roots import Captured, captured_by
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.thread_changes import ThreadChanges
-from caxton._agent_context.values import freeze, thaw
+from caxton._agent_context.values import Roots, freeze, thaw
 from caxton.run.run import Run
 
 _logs: WeakValueDictionary[int, ContextLog] = WeakValueDictionary()
 # A tool that runs an agent also owns the changes of that agent's tools.
 _owners: ContextVar[tuple[tuple[ContextLog, list[Change]], ...]] = ContextVar("owners", default=())
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+def _locked(method: F) -> F:
+    def call(log: ContextLog, *args: Any, **options: Any) -> Any:
+        with log._lock:
+            return method(log, *args, **options)
+
+    return cast(F, call)
 
 
 class ContextLog:
     def __init__(self, context: object, run: Run) -> None:
         self.threads = ThreadChanges()
         self._run_id = run._live.history.run_id
-        self._context, self._fence = context, run.fence
+        self._context, self._fence = Roots(context), run.fence
+        # A captured object's slot is named after the first call of the pass that has it.
+        self._slots: dict[int, tuple[str, object]] = vars(run._live).setdefault("slots", {})
+        self._bound: dict[int, dict[str, str]] = {}
+        # Agents in several threads may share the data.
+        self._lock = vars(run._live).setdefault("context_lock", threading.RLock())
         # The other contexts of this pass may contain the same objects.
         self._peers = _logs_of(run)
         self._numbers: Iterator[int] = next(
@@ -69,28 +85,62 @@ class ContextLog:
         _logs[id(self)] = self
 
     @staticmethod
-    def of(run: Run, context: object) -> ContextLog:
+    def of(run: Run, context: object, tool: object) -> tuple[ContextLog, Captured]:
         logs = _logs_of(run)
-        return logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run))
+        log = logs.get(id(context)) or logs.setdefault(id(context), ContextLog(context, run))
+        return log._log_for(run, context, tool)
+
+    @_locked
+    def _log_for(self, run: Run, context: object, tool: object) -> tuple[ContextLog, Captured]:
+        self._compare(own=False)
+        ids, opaque = self._ids, self._snapshot.opaque
+        if len(vars(self._context)) > 1:
+            tree = freeze(context, seen=(seen := Snapshot()))
+            ids, opaque = (
+                frozenset(id(v) for _, v in _changes.containers(context, tree)),
+                seen.opaque,
+            )
+        starts = [("tool", tool), *((f"<{type(each).__name__}>", each) for each in opaque)]
+        roots, skip = captured_by(run._live, starts, ids)
+        # One log orders the calls of parallel agents that capture the same object.
+        homes: dict[int, ContextLog] = vars(run._live).setdefault("captured_logs", {})
+        log = homes.get(id(context), self)
+        if not (ids and log._open):
+            known = (homes[id(each)] for each in roots.values() if id(each) in homes)
+            log = next(known, self)
+            if roots and log is self:
+                log = ContextLog(None, run)
+                self._peers[id(log)] = log
+        if ids and log._context.context is not context:
+            roots = {"": context, **roots}
+        homes.update(dict.fromkeys(map(id, (context, *roots.values())), log))
+        return log, Captured(roots, skip)
+
+    def _bind(self, key: str, captured: Captured) -> dict[str, str]:
+        """Adds the roots that are new, and returns the slot for each name."""
+        slots, added = {}, []
+        # Open calls may have changed the known objects, which so cannot enter the base again.
+        skip = captured.skip | self._ids if self._open else captured.skip
+        for name, value in captured.roots.items():
+            slot = slots[name] = self._slots.setdefault(id(value), (f"{name} @{key}", value))[0]
+            if id(value) not in self._ids:
+                self._context.skips[slot], vars(self._context)[slot] = skip, value
+                added.append(slot)
+        if added:
+            self._look()
+        for slot in added:
+            self._base.extend(slot, self._seen, self._objects)
+        return slots
 
     def overlaps(self, other: ContextLog) -> bool:
         return not self._ids.isdisjoint(other._ids)
 
     @contextmanager
-    def call(self, recorded: list[Any], earlier: Earlier) -> Iterator[list[Change]]:
+    def call(
+        self, recorded: list[Any], earlier: Earlier, captured: Captured | None = None
+    ) -> Iterator[list[Change]]:
         """Collects a call's own changes, and those meanwhile whose origin cannot be seen."""
-        self._compare(own=False)
-        if self._abandoned.issuperset(self._open) and not self._callers():
-            self._base, self._changes, self._epoch = Objects(self._seen, self._objects), [], 0
-            self._latest = 0
-            outer = (log for log, call in reversed(_owners.get()) if id(call) in log._open)
-            self._host = next(filter(self.overlaps, outer), None)
-        changes: list[Change] = []
-        self._open[id(changes)] = changes
-        drafts, nested = self._missing(earlier.drafts), self._missing(earlier.nested)
-        self._earlier[id(changes)] = Earlier(earlier.key, drafts, nested)
-        self._recorded[id(changes)] = [] if self._callers() else recorded
-        self._epoch += not self._callers()
+        changes = self._begin(recorded, earlier, captured)
         try:
             host = self._host and self._host.call([], earlier.of(f"{earlier.key}^"))
             with host or nullcontext(changes) as self._hosted[id(changes)]:
@@ -103,15 +153,39 @@ class ContextLog:
             else:
                 self._close(id(changes))
 
+    @_locked
+    def _begin(
+        self, recorded: list[Any], earlier: Earlier, captured: Captured | None
+    ) -> list[Change]:
+        self._compare(own=False)
+        if not self._open and len(vars(self._context)) > 1:
+            self._context = Roots(self._context.context)
+            self._look()
+        slots = self._bind(earlier.key, captured) if captured else {}
+        if self._abandoned.issuperset(self._open) and not self._callers():
+            self._base, self._changes, self._epoch = Objects(self._seen, self._objects), [], 0
+            self._latest = 0
+            outer = (log for log, call in reversed(_owners.get()) if id(call) in log._open)
+            self._host = next(filter(self.overlaps, outer), None)
+        changes: list[Change] = []
+        self._open[id(changes)], self._bound[id(changes)] = changes, slots
+        drafts, nested = self._missing(earlier.drafts), self._missing(earlier.nested)
+        self._earlier[id(changes)] = Earlier(earlier.key, drafts, nested)
+        self._recorded[id(changes)] = [] if self._callers() else recorded
+        self._epoch += not self._callers()
+        return changes
+
+    @_locked
     def _close(self, call: int) -> None:
         if earlier := self._earlier.pop(call, None):
             self._compare(own=False)
-            del self._open[call], self._recorded[call]
+            del self._open[call], self._recorded[call], self._bound[call]
             self._hosted.pop(call, None)
             self._abandoned.discard(call)
             self._drafts = [each for each in self._drafts if each[0] != earlier.key]
             self._show()
 
+    @_locked
     def surroundings(self, changes: list[Change]) -> dict[str, Any]:
         """Returns what a call records for the unfinished calls, in case they restart."""
         if id(changes) not in self._open:  # An effect outlives a cancelled caller.
@@ -121,6 +195,7 @@ class ContextLog:
         callers = [each.key for each in outer if each]
         drafts = [[k, list(each)] for k, each in self._drafts if k != key and each.is_data()]
         record: dict[str, Any] = {"callers": callers, "drafts": drafts} if changes else {}
+        record["roots"] = changes and self._bound[id(changes)]
         if self._host:
             hosted = self._hosted[id(changes)]
             if (around := self._host.surroundings(hosted)) or hosted:
@@ -142,12 +217,21 @@ class ContextLog:
                 asyncio.get_running_loop().call_soon(self._close, id(changes))
             _owners.set(outer)
 
+    @_locked
     def restore(self, outcome: dict[str, Any], meanwhile: list[Change]) -> None:
         if self._host:
             self._host.restore(outcome.get("host", {}), self._hosted[id(meanwhile)])
+        # Threads may have started their calls in another order in an earlier pass.
+        slots = {"": "context", **self._bound[id(meanwhile)]}
+        recorded = {"": "context", **outcome.get("roots", {})}
+        renamed = {"context": ""} | {v: slots[k] for k, v in recorded.items() if k in slots}
+        moved = [
+            [order, own, [renamed.get(path[0], path[0]), *path[1:]], *rest]
+            for order, own, path, *rest in outcome.get("context", ())
+        ]
         saved = {tuple(change[0]) for _, change in outcome.get("drafts", ())}
         self._drafts = [each for each in self._drafts if tuple(each[1].order) not in saved]
-        self._restore(outcome.get("context", []), meanwhile)
+        self._restore(moved, meanwhile)
         # The code that runs next also saw what the unfinished calls had changed so far.
         for call, others in () if self._callers() else self._recorded.items():
             self._restore([each for each in others if each[0][0] <= self._epoch], self._open[call])
@@ -157,7 +241,9 @@ class ContextLog:
         return [
             self._detached(each)
             for each in changes
-            if self._id(each) not in applied_to(self._target(each))
+            # The variables of a skipped call do not exist.
+            if each.path[0] in vars(self._context)
+            and self._id(each) not in applied_to(self._target(each))
         ]
 
     def _restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
@@ -199,6 +285,7 @@ class ContextLog:
         changes = (each for each in earlier.drafts + earlier.nested if each.order > reached)
         return sorted(each for each in changes if tuple(each.order) not in self._known)
 
+    @_locked
     def _show(self, call: int = 0, changed: bool = False) -> None:
         """Puts the context into the state that the call, or else any other code, must see."""
         ahead: list[Change] = []
@@ -274,9 +361,12 @@ class ContextLog:
     def _look(self) -> None:
         self._snapshot = Snapshot()
         self._seen: Any = freeze(self._context, seen=self._snapshot)
-        self._objects: dict[Path, Any] = dict(_changes.containers(self._context, self._seen))
+        self._objects: dict[Path, Any] = {
+            p: v for p, v in _changes.containers(self._context, self._seen) if p
+        }
         self._ids: frozenset[int] = frozenset(map(id, self._objects.values()))
 
+    @_locked
     def _compare(self, own: bool, foreign: frozenset[int] = frozenset(), call: int = 0) -> None:
         if host := self._host if self._open else None:
             host._compare(own=False)

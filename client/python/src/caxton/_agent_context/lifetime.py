@@ -56,22 +56,33 @@ def named_by(handler: object) -> list[object]:
     return [*cells, *gc.get_referents(*cells), *getattr(handler, "__globals__", {}).values()]
 
 
+def lasting(live: Invocation) -> dict[int, object]:
+    """Returns the values that searches have found so far."""
+    values: dict[int, object] = vars(live).setdefault("lasting", {})
+    return values
+
+
 def outlives(live: Invocation, value: object) -> bool:
-    """Whether the handler's closure or a global of the application leads to the value."""
-    lasting: dict[int, object] = vars(live).setdefault("lasting", {})
-    if id(value) in lasting:
-        return True
+    return id(value) in lasting(live) or lasting_among(live, [value])
+
+
+def lasting_among(live: Invocation, values: list[object]) -> bool:
+    """Notes the values that the handler's closure or a global of the application leads to."""
+    wanted = set(map(id, values))
+    missing = wanted - lasting(live).keys()
     modules = [each for name, each in [*sys.modules.items()] if is_own(live, name)]
     found = [live.handler, *gc.get_referents(*modules)]
     seen = {id(sys.modules)}
     for each in found:
-        if each is value:
-            lasting[id(value)] = value
-            return True
+        if id(each) in missing:
+            missing.remove(id(each))
+            lasting(live)[id(each)] = each
+        if not missing:
+            break
         if id(each) not in seen:
             seen.add(id(each))
             found += _referents(live, each)
-    return False
+    return missing != wanted
 
 
 def _referents(live: Invocation, value: Any) -> list[Any]:

@@ -19,8 +19,8 @@ _NOTED_MAX = 8
 
 
 class LostChanges:
-    def __init__(self, run: Run, key: str, tool: object, log: ContextLog | None, home: str) -> None:
-        self._live, self._key, self._tool, self._log, self._home = run._live, key, tool, log, home
+    def __init__(self, run: Run, key: str, tool: object, log: ContextLog | None) -> None:
+        self._live, self._key, self._tool, self._log = run._live, key, tool, log
         self._has_run = False
         self._before: dict[str, Part] = {}
 
@@ -60,22 +60,23 @@ class LostChanges:
             if self._log and (change.own or all(each.path != change.path for each in meanwhile)):
                 target = self._log._target(change)
                 if type(target) is not object:
-                    self._reject(f"'{'.'.join(change.path)}' in {self._home}", target)
+                    self._reject(f"'{change.place()}'", target)
 
     def _reject(self, name: str, target: object) -> None:
         if id(target) in exempted(self._live) or outlives(self._live, target):
             return
         raise rejection(
             f"'{self._key}' changed {name}, which the handler creates, and this replay cannot "
-            f"restore the change. Keep such data in {self._home} as plain values, apart from "
+            "restore the change. Keep such data in plain values, apart from "
             "clients. To resume this run, take the data from the tool's recorded result instead. "
             "If the change may be lost, as in a cache, wrap the object in caxton.unrecorded()"
         )
 
     def _parts(self) -> dict[str, Part]:
         log = self._log
+        # Recorded data may hold parts that are not, such as a queue.
         opaque = log._snapshot.opaque if log else ()
-        roots = [(f"<{type(each).__name__} in {self._home}>", each) for each in opaque]
+        roots = [(f"<{type(each).__name__}>", each) for each in opaque]
         recorded = log._ids if log else frozenset()
         return reachable(self._live, [("tool", self._tool), *roots], recorded)
 

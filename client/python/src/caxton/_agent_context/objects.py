@@ -4,7 +4,7 @@ import json
 from collections import deque
 from typing import Any
 
-from caxton._agent_context.changes import MISSING, Change, Path, applied, at, kind_of
+from caxton._agent_context.changes import MISSING, Change, Path, applied, at, kind_of, replaced
 from caxton._agent_context.values import assign, freeze, refilled, thaw
 
 
@@ -18,6 +18,11 @@ class Objects:
         # A hook creates these again in each pass, under another name.
         self._beside: set[int] = set()
         self._places = {path: self.name(each, "/".join(path)) for path, each in objects.items()}
+
+    def extend(self, slot: str, tree: Any, objects: dict[Path, Any]) -> None:
+        """Adds a root to the base."""
+        self._base = replaced(self._base, [slot], at(tree, [slot]))
+        self._places |= {p: self.name(v, "/".join(p)) for p, v in objects.items() if p[0] == slot}
 
     def name(self, value: Any, new_name: str, own: bool = True) -> str:
         if id(value) not in self._names:
@@ -55,6 +60,8 @@ class Objects:
     def _patched(self, current: Any, old: Any, new: Any, path: Path) -> Any:
         if kind_of(new) == "parent":
             return self._parents[path[: -new[2]]]
+        if kind_of(new) == "opaque" and new[2] == id(current):
+            return current
         same = old == new and type(old) is type(new)
         if kind_of(new) not in ("items", "dict", "object", "buffer"):
             return current if same else thaw(new)
@@ -83,7 +90,7 @@ class Objects:
             for name in old.keys() - new.keys():
                 delattr(target, name)
             for name, after in new.items():
-                part = getattr(target, name, None)
+                part = getattr(target, name, None) if name in old else None
                 value = self._patched(part, old.get(name, MISSING), after, (*path, name))
                 if value is not part or name not in old:
                     assign(target, name, value)

@@ -28,20 +28,25 @@ class ThreadChanges:
 
         wrapper.caxton_on_use, wrapper.__class__ = on_use, _observed(wrapper.__class__)
 
+    def watch_captured(self, key: str) -> None:
+        """Nothing shows when a thread uses captured data, so it counts from the start."""
+        self._users.add(f"+{key}")
+
     def beside(self, key: str) -> list[str]:
-        return sorted(self._users - {key})
+        return sorted(self._users - {key, f"+{key}"})
 
     def finish(self, key: str, outcome: dict[str, Any]) -> None:
-        self._users.discard(key)
+        self._users -= {key, f"+{key}"}
         changes = [Change(*each) for each in outcome.get("context", ())]
         for other in outcome.get("threads", ()):
             self._suspected.setdefault(other, []).extend(each for each in changes if not each.own)
-        for earlier in self._suspected.pop(key, ()):
+        captured = filter(Change.is_captured, self._suspected.pop(f"+{key}", ()))
+        for earlier in (*self._suspected.pop(key, ()), *captured):
             if any(_repeats(each, earlier) for each in changes):
                 raise rejection(
                     f"'{key}' was interrupted in a thread beside another call, and may have "
-                    f"changed '{'.'.join(earlier.path)}' in the context twice. "
-                    "Define tools that change the context with 'async def'"
+                    f"changed '{earlier.place()}' twice. "
+                    "Define tools that change shared data with 'async def'"
                 )
 
 

@@ -1,6 +1,7 @@
 """JSON for values without a declared type. All but scalars are `[kind, class, content]`."""
 
 import base64
+import gc
 import ipaddress
 import json
 import sys
@@ -15,7 +16,7 @@ from functools import cache, partial
 from io import BytesIO, StringIO
 from pathlib import Path, PurePosixPath, PureWindowsPath
 from pkgutil import resolve_name
-from types import FunctionType, MemberDescriptorType, SimpleNamespace
+from types import CellType, FunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
 from zoneinfo import ZoneInfo
@@ -47,14 +48,38 @@ _FIXED = 0
 _adapter: Any = cache(TypeAdapter)
 
 
+class Roots:
+    """Has the context and each captured object as attributes, and what to skip within each."""
+
+    __slots__ = ("__dict__", "__weakref__", "skips")
+
+    def __init__(self, context: object) -> None:
+        self.context = context
+        self.skips: dict[str, frozenset[object]] = {"context": frozenset()}
+
+
 def freeze(
-    value: Any, outer: tuple[int, ...] = (), strict: bool = False, seen: Snapshot | None = None
+    value: Any,
+    outer: tuple[int, ...] = (),
+    strict: bool = False,
+    seen: Snapshot | None = None,
+    skip: frozenset[object] = frozenset(),
 ) -> Any:
-    """A part that is not data, such as a client, is `opaque`, or an error if `strict`."""
+    """A part that is not data, such as a client, is `opaque`, or an error if `strict`.
+
+    `skip` has the ids of further opaque parts, and an `(id, name)` for each attribute to omit.
+    """
     cls = type(value)
     if value is None or cls in (str, int, bool):
         return value
     name, inner = classes.name_of(cls), (*outer, id(value))
+    if cls is Roots:
+        roots = [*vars(value).items()]
+        return ["object", name, {k: freeze(v, (), False, seen, value.skips[k]) for k, v in roots}]
+    if id(value) in skip:
+        if seen:
+            seen.opaque.append(value)
+        return ["opaque", name, id(value)]
     if cls not in (dict, list) and (leaf := _leaf(value, name)):
         if seen and leaf[0] in ("buffer", "error"):
             seen.checks.append(lambda: _leaf(value, name) == leaf)
@@ -66,7 +91,7 @@ def freeze(
         bare = isinstance(value, (dict, *_SEQUENCES)) and not getattr(value, "__dict__", None)
         if bare and isinstance(value, _SEQUENCES):
             inner += () if isinstance(value, list | deque) else (_FIXED,)
-            items = [freeze(each, inner, strict, seen) for each in list(value)]
+            items = [freeze(each, inner, strict, seen, skip) for each in list(value)]
             if isinstance(value, deque) and value.maxlen is not None:
                 name += f"|{value.maxlen}"
             return [
@@ -76,13 +101,15 @@ def freeze(
             ]
         if isinstance(value, dict) and (bare or not strict):
             pairs = list(value.items())
-            content = {json.dumps(freeze(k)): freeze(v, inner, strict, seen) for k, v in pairs}
+            content = {
+                json.dumps(freeze(k)): freeze(v, inner, strict, seen, skip) for k, v in pairs
+            }
             if not bare:
                 name += "|?"
             elif isinstance(value, defaultdict) and value.default_factory:
                 name += f"|{_factory_name(value.default_factory)}"
             return ["dict", name, content]
-        declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace)
+        declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace | CellType)
         if (declared or _is_ordinary(value)) and not _is_agent(cls):
             if seen:
                 seen.add(value)
@@ -92,7 +119,11 @@ def freeze(
                 return [
                     "object",
                     name,
-                    {k: freeze(v, inner, whole, seen) for k, v in _attributes(value)},
+                    {
+                        k: freeze(v, inner, whole, seen, skip)
+                        for k, v in _attributes(value)
+                        if (id(value), k) not in skip
+                    },
                 ]
             except PayloadError:
                 pass
@@ -264,6 +295,8 @@ def _is_ordinary(value: Any) -> bool:
 
 
 def _attributes(value: Any) -> list[tuple[str, Any]]:
+    if type(value) is CellType:
+        return [("cell_contents", each) for each in gc.get_referents(value)]
     if isinstance(value, BaseModel):
         private = (value.__pydantic_private__ or {}).items()
         return [*BaseModel.__iter__(value), *private, (_FIELDS_SET, value.model_fields_set)]

@@ -139,24 +139,30 @@ async def record_with_context(
     recover: Recover | None = None,
 ) -> Record:
     """Also records what the user's code does to the context and adds to the usage."""
-    log, own = ContextLog.of(state.run, wrapper.context), copy.copy(wrapper)
+    log, captured = ContextLog.of(state.run, wrapper.context, function)
+    own = copy.copy(wrapper)
     log.threads.watch(key, own)
-    lost = LostChanges(state.run, key, function, log, "the context")
+    wrapped = getattr(function, "__wrapped__", None)
+    if captured.roots and wrapped and not inspect.iscoroutinefunction(wrapped):
+        log.threads.watch_captured(key)
+    lost = LostChanges(state.run, key, function, log)
     own.usage = usage = _CallUsage(wrapper.usage)
 
     async def watched(work: Awaitable[Record | None]) -> Any:
         if outcome := await log.watch(work, changes):
             if changes:
-                outcome["context"] = list(map(list, changes))
+                outcome["context"] = [
+                    list(c) for c in changes if not c.is_captured() or c.is_data()
+                ]
                 outcome["threads"] = log.threads.beside(key)
-            outcome |= log.surroundings(changes) | lost.evidence([])
+            outcome |= log.surroundings(changes) | lost.evidence(changes)
             if usage.added != Usage():
                 outcome["usage"] = USAGE.dump_python(usage.added, mode="json")
         return outcome
 
     recover_watched = (lambda error: watched(recover(error))) if recover else None
     earlier = earlier_tries(state.run, state.run._live.key_space().prefix + key)
-    with log.call(_recorded_changes(state, key), earlier) as changes:
+    with log.call(_recorded_changes(state, key), earlier, captured) as changes:
         lost.begin()
         outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
         try:

@@ -19,9 +19,12 @@ from caxton.run.run import Run
 class ToolDeps:
     def __init__(self, run: Run, key: str, deps: object, function: object) -> None:
         self._run, self._key = run, run._live.key_space().prefix + key
-        self._log = None if deps is None else ContextLog.of(run, deps)
+        self._log: ContextLog | None = None
+        if deps is not None or function:
+            log, self._captured = ContextLog.of(run, deps, function)
+            self._log = log if deps is not None or self._captured.roots else None
         self._changes: list[Change] = []
-        self._lost = LostChanges(run, self._key, function, self._log, "deps")
+        self._lost = LostChanges(run, self._key, function, self._log)
 
     @contextmanager
     def call(self) -> Iterator[None]:
@@ -33,7 +36,8 @@ class ToolDeps:
         with suppress(LookupError, TypeError, ValueError):
             if not (entry := self._run._live.history.entries[self._key]).failure:
                 recorded = json.loads(entry.result)[DEPS_FIELD]["context"]
-        with self._log.call(recorded, earlier_tries(self._run, self._key)) as self._changes:
+        earlier = earlier_tries(self._run, self._key)
+        with self._log.call(recorded, earlier, self._captured) as self._changes:
             self._lost.begin()
             yield
 

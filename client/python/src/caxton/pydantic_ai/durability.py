@@ -27,9 +27,11 @@ from pydantic_ai.models import Model
 from pydantic_core import to_json
 
 from caxton import _codec
-from caxton._agent_owner import delaying_submitter, join_submitter, reject_if_unrecorded
+from caxton._agent_owner import _handler, delaying_submitter, join_submitter
 from caxton._approval_text import permits_for, shortened
+from caxton._engine.thread_hooks import starter
 from caxton._failures.causes import extended
+from caxton._log import log
 from caxton.charge import Charge
 from caxton.errors import FinalFailure, HandlerExit, PayloadError
 from caxton.pydantic_ai import _keys
@@ -102,7 +104,9 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
         self, ctx: RunContext[Any], *, handler: WrapRunHandler
     ) -> AgentRunResult[Any]:
         if self._current_run() is None:
-            reject_if_unrecorded(self.name)
+            # Not an error, because any task may await this thread's reply in an effect.
+            if _handler(starter()):
+                log.warning("a replay repeats agent '%s', unless an effect awaits it", self.name)
             return await handler()
         with delaying_submitter():
             token = _keys.agent_run.set(await _keys.begin(self.name, ctx))

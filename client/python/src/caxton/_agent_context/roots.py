@@ -1,0 +1,85 @@
+"""Chooses the data that a tool captures and the pass has created, to record it with the context."""
+
+import dis
+from collections import deque
+from functools import cache
+from types import CodeType, FunctionType
+from typing import Any, NamedTuple
+
+from caxton._agent_context.captured import (
+    ELSEWHERE,
+    Part,
+    _is_record,
+    hidden_in,
+    is_framework,
+    reachable,
+)
+from caxton._agent_context.changes import containers
+from caxton._agent_context.lifetime import exempted, lasting_among
+from caxton._agent_context.values import _BUFFERS, _leaf, freeze
+from caxton._engine.invocation import Invocation
+
+_MUTABLE = (dict, list, set, deque, *_BUFFERS)
+
+
+class Captured(NamedTuple):
+    roots: dict[str, object]
+    # What a replay must leave alone within them, as `freeze` expects it.
+    skip: frozenset[object]
+
+
+def captured_by(
+    live: Invocation, starts: list[tuple[str, object]], recorded: frozenset[int]
+) -> Captured:
+    parts = reachable(live, starts, recorded)
+    found = _chosen(live, parts, recorded)
+    # The search is slow, so it covers each object once.
+    checked: dict[int, object] = vars(live).setdefault("lifetime_checked", {})
+    values = [p.value for p in parts.values() if p.content is not ELSEWHERE]
+    values = [*found.roots.values(), *(each for each in values if _is_mutable(live, each))]
+    if found.roots and (new := [each for each in values if id(each) not in checked]):
+        checked.update({id(each): each for each in new})
+        if lasting_among(live, new):
+            return _chosen(live, reachable(live, starts, recorded), recorded)
+    return found
+
+
+def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) -> Captured:
+    data, assigned = set(recorded), set()
+    hidden: set[object] = set(exempted(live))
+    for name, (holder, value, content, _) in parts.items():
+        if content is ELSEWHERE:
+            continue
+        if type(value) is FunctionType:
+            cells = zip(value.__code__.co_freevars, value.__closure__ or (), strict=True)
+            assigned |= {id(cell) for k, cell in cells if k in _assigned(value.__code__)}
+        elif _is_mutable(live, value) and not is_framework(type(holder)):
+            data.add(id(value))
+            hidden.update((id(value), each) for each in hidden_in(name, value))
+    others = (p.value for p in parts.values() if id(p.value) not in data)
+    skip = frozenset(hidden | {id(each) for each in others if not _is_constant(each)})
+    roots: dict[str, object] = {}
+    covered = set(recorded)
+    for name, part in parts.items():
+        for label, each, wanted in (f"{name}=", part.holder, assigned), (name, part.value, data):
+            if id(each) in wanted and id(each) not in covered:
+                inside = {id(v) for _, v in containers(each, freeze(each, skip=skip))}
+                covered |= inside
+                roots |= {label: each} if inside else {}
+    return Captured(roots, skip)
+
+
+def _is_mutable(live: Invocation, value: Any) -> bool:
+    return isinstance(value, _MUTABLE) or (_is_record(live, value) and not _is_constant(value))
+
+
+def _is_constant(value: Any) -> bool:
+    if isinstance(value, tuple | frozenset):
+        return all(map(_is_constant, value))
+    return value is None or (not isinstance(value, _BUFFERS) and bool(_leaf(value, "")))
+
+
+@cache
+def _assigned(code: CodeType) -> set[str]:
+    names = {each.argval for each in dis.get_instructions(code) if each.opname == "STORE_DEREF"}
+    return names.union(*(_assigned(each) for each in code.co_consts if type(each) is CodeType))
