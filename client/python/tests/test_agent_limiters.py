@@ -122,7 +122,6 @@ def test_an_agent_in_a_pool_finishes_although_nothing_awaits_it(app):
         assert "work" in jobs[-1].result(20).output
 
 
-@pytest.mark.parametrize("echo", ["pydantic_ai"], indirect=True)
 def test_an_effect_may_await_the_consumer_that_another_task_started(app, echo):
     jobs, pool = Queue(), ThreadPoolExecutor(1)
 
@@ -144,19 +143,19 @@ def test_an_effect_may_await_the_consumer_that_another_task_started(app, echo):
 
 
 @pytest.mark.parametrize("echo", ["openai_agents"], indirect=True)
-def test_a_consumer_in_a_pool_fails_the_task_that_started_it(app, echo):
+def test_a_consumer_in_a_pool_fails_the_task_that_takes_its_reply(app, echo):
     jobs, pool = Queue(), ThreadPoolExecutor(1)
 
     def consume():
-        for _ in range(2):
+        for _ in range(1):
             name, reply = jobs.get(timeout=20)
             reply.set_result(echo.ask_sync(name))
 
     @app.task
     def serve(run, name: str) -> str:
+        if name == "bob":
+            return pool.submit(consume).result() or name
         jobs.put((name, reply := Future()))
-        if name == "ann":
-            pool.submit(consume).result()
         return reply.result(20)
 
     with pool, app.worker():

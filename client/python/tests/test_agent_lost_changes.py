@@ -2,6 +2,8 @@
 
 import asyncio
 import threading
+import time
+import weakref
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import cache, partial
@@ -17,6 +19,7 @@ from test_agent_restarts import adapter as adapter
 from test_pydantic_ai import durable, scripted
 
 from caxton import RunFailed, pydantic_ai, unrecorded
+from caxton._agent_context import lifetime
 
 pytestmark = pytest.mark.long
 
@@ -274,6 +277,68 @@ def test_agents_in_threads_share_captured_data(app, has_deps):
     with app.worker():
         job.submit_sync().result_sync(20)
     assert results == [list(range(8))] * 2
+
+
+@pytest.mark.parametrize("writes", [False, True])
+def test_a_change_that_the_handler_makes_later_in_a_replay_is_made_once(app, adapter, writes):
+    async def body(_, is_replay):
+        rows, started = [], unrecorded(asyncio.Event())
+
+        async def write():
+            rows.append("task")
+
+        async def look(n: int):
+            started.set()
+            while not rows:
+                await asyncio.sleep(0.01)
+            if writes:
+                await asyncio.gather(write())
+                await asyncio.to_thread(lambda: time.sleep(0.02) or rows.append("thread"))
+
+        agent = asyncio.create_task(adapter.fan_out(look, [1]))
+        await (agent if is_replay else started.wait())
+        rows.append("handler")
+        await agent
+        return sorted(rows)
+
+    assert passes(app, body) == [["handler", *["task", "thread"] * writes]] * 2
+
+
+def test_objects_that_cannot_be_inspected_lose_no_result(app, adapter):
+    class Settings:
+        __slots__ = ("unset",)
+
+        def __getattr__(self, name):
+            return {}[name]
+
+    async def body(*_):
+        owners = unrecorded([Desk()])
+        rows = [weakref.proxy(owners[0]), weakref.proxy(Desk()), Settings()]
+
+        async def note(n: int):
+            owners.clear()
+            rows.append(n / 2)
+
+        await adapter.fan_out(note, [1])
+        return rows[3:]
+
+    assert passes(app, body) == [[0.5]] * 2
+
+
+def test_a_tool_that_only_reads_causes_no_search_of_globals(app, adapter, monkeypatch):
+    visited = []
+    monkeypatch.setattr(lifetime, "_referents", lambda _, each: visited.append(each) or [])
+
+    async def body(*_):
+        rows = [{"n": 1}]
+
+        async def look(n: int):
+            return len(rows)
+
+        await adapter.fan_out(look, [1])
+
+    passes(app, body)
+    assert not visited
 
 
 def test_unrecorded_needs_an_object():

@@ -1,13 +1,16 @@
 """Finds the task that an agent run belongs to, if tasks share a thread pool or a queue."""
 
 import asyncio
+import gc
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
-from contextvars import Context, ContextVar
+from contextvars import Context, ContextVar, copy_context
+from functools import partial
 from queue import Queue, SimpleQueue
 from traceback import walk_stack
+from typing import Any
 
 from caxton._agent_callers import _GETS, _PUTS, _uses, received_futures
 from caxton._agent_context.lifetime import is_own, outlives
@@ -56,17 +59,32 @@ def delaying_submitter() -> Iterator[None]:
 
 
 def reject_if_unrecorded(name: str) -> None:
-    """Fails the task that started a shared consumer. Ending the consumer would strand others."""
+    """Fails the task that takes a shared consumer's reply, unless a step or effect records it."""
     if not (context := _handler(starter())) or not (live := context[current_invocation]):
         return
     if not _serves_others(live):
         log.warning("a replay repeats agent '%s', because release 0.2.0 began this run", name)
-    elif not live.root.running:  # A step that awaits the reply records it.
-        problem = (
-            f"a replay would repeat agent '{name}', because it runs in a shared queue's consumer. "
-            "Submit each run to a ThreadPoolExecutor, or await the reply in run.effect"
-        )
-        live.fail(FinalFailure(problem))
+        return
+    problem = (
+        f"a replay would repeat agent '{name}', because it runs in a shared queue's consumer. "
+        "Submit each run to a ThreadPoolExecutor, or await the reply in run.effect"
+    )
+    if not (replies := [each for each in received_futures(Future) if not each.done()]):
+        log.warning(problem)
+    for reply in replies:
+        # The receiver may be waiting in result() already, which then calls this method.
+        reply._Future__get_result = partial(_receive, reply, reply._Future__get_result, problem)
+
+
+def _receive(reply: Any, result: Callable[[], object], problem: str) -> object:
+    # The callback of asyncio.wrap_future leads to the tasks that await the reply.
+    cells = [c for each in reply._done_callbacks for c in getattr(each, "__closure__", None) or ()]
+    wrappers = [each for each in gc.get_referents(*cells) if type(each) is asyncio.Future]
+    waiting = [context for each in wrappers for _, context in each._callbacks or ()]
+    for context in waiting or [copy_context() if current_invocation.get() else starter()]:
+        if context and _handler(context) and (live := context[current_invocation]):
+            live.fail(FinalFailure(problem))
+    return result()
 
 
 def _serves_others(live: Invocation) -> bool:

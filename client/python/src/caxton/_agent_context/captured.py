@@ -14,12 +14,11 @@ from types import CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, NamedTuple
 
 from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by
-from caxton._agent_context.values import _attributes, _is_agent, _leaf, freeze
+from caxton._agent_context.values import _attributes, _is_agent, _leaf, freeze, is_proxy
 from caxton._engine.invocation import Invocation
-from caxton.errors import PayloadError
 
 _COLLECTIONS = (list, tuple, set, frozenset, deque)
-_SCALARS = (str, int, float, bool, bytes, type(None))
+_SCALARS = {str, int, float, bool, bytes, type(None)}
 # The public attributes that lead from a sub-agent to the functions of its tools.
 _TO_TOOLS = (
     *("tools", "toolsets", "handoffs", "wrapped"),
@@ -38,8 +37,14 @@ class Part(NamedTuple):
 
 
 def reachable(
-    live: Invocation, roots: list[tuple[str, object]], recorded: frozenset[int]
+    live: Invocation,
+    roots: list[tuple[str, object]],
+    recorded: frozenset[int],
+    contents: bool = True,
 ) -> dict[str, Part]:
+    """Without `contents`, lists only objects and variables, which is much faster."""
+    if all(each is None for _, each in roots):
+        return {}
     seen = {*recorded, *exempted(live), *lasting(live), *map(id, named_by(live.handler))}
     parts: dict[str, Part] = {}
     uses: Counter[str] = Counter()
@@ -59,30 +64,42 @@ def reachable(
             parts[name] = Part(holder, value, ELSEWHERE, 0)
             continue
         members: list[tuple[str, object]] = []
-        if type(value) not in _SCALARS:
-            seen.add(id(value))
-            members = list(_members(live, name, value))
-        parts[name] = Part(holder, value, *_state(live, value, members))
-        found += ((k, value, v) for k, v in members)
+        state: tuple[object, float] = None, 0
+        # An object that cannot be inspected, such as a dead proxy, counts as a client.
+        with suppress(Exception):
+            if type(value) not in _SCALARS:
+                seen.add(id(value))
+                members = list(_members(live, name, value))
+            state = _state(live, value, members) if contents else state
+        parts[name] = Part(holder, value, *state)
+        found += ((k, value, v) for k, v in members if contents or type(v) not in _SCALARS)
     return parts
+
+
+def captures_nothing(tool: object) -> bool:
+    if type(tool) is not FunctionType or tool.__closure__ or vars(tool):
+        return False
+    defaults = *(tool.__defaults__ or ()), *(tool.__kwdefaults__ or {}).values()
+    return all(type(each) in _SCALARS for each in defaults)
 
 
 def is_client(live: Invocation, value: Any) -> bool:
     """A tool may open a client on first use, which a later tool then does again."""
     cls: Any = type(value)
-    if id(value) in exempted(live):
+    if id(value) in exempted(live) or is_proxy(value):
         return True
     if cls in _SCALARS or isinstance(value, (dict, *_COLLECTIONS)):
         return False
     compares_by_identity = cls.__eq__ is object.__eq__
     if not is_own(live, cls.__module__):
         return compares_by_identity and not _leaf(value, "")
-    with suppress(PayloadError, RecursionError):
+    methods = (k[0] != "_" and type(v) is FunctionType for k, v in vars(cls).items())
+    if not compares_by_identity and not any(methods):
+        return False
+    with suppress(Exception):
         freeze(value, strict=True)
         return False
-    return compares_by_identity or any(
-        name[0] != "_" and type(each) is FunctionType for name, each in vars(cls).items()
-    )
+    return True
 
 
 def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> tuple[object, float]:
@@ -114,17 +131,19 @@ def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> t
 
 
 def _is_record(live: Invocation, value: object) -> bool:
-    cls = type(value)
+    cls: Any = type(value)
     return cls is SimpleNamespace or (is_own(live, cls.__module__) and not _is_agent(cls))
 
 
-def is_framework(cls: type) -> bool:
+def is_framework(cls: Any) -> bool:
     return _is_agent(cls) or cls.__module__.startswith(("agents.", "pydantic_ai."))
 
 
 def hidden_in(name: str, value: object) -> list[str]:
     """What a client keeps privately, such as a token, it fetches again."""
     attributes = _attributes(value)
+    if all(k[0] != "_" for k, _ in attributes):
+        return []
     connected = any(hasattr(type(v), m) for _, v in attributes for m in ("close", "aclose"))
     return [k for k, _ in attributes if k[0] == "_" and connected and name != "self"]
 

@@ -14,7 +14,8 @@ Path = tuple[str, ...]
 class Change(NamedTuple):
     order: list[int]
     # False if it happened beside the call, in a thread or in a hook that a replay runs again.
-    own: bool
+    # None if no call can have made this change to captured data, which a replay so leaves out.
+    own: bool | None
     path: list[str]
     kind: str
     value: Any
@@ -29,6 +30,12 @@ class Change(NamedTuple):
 
     def is_captured(self) -> bool:
         return self.path[0].partition(" @")[0] not in ("context", "")
+
+    def is_among(self, others: list["Change"]) -> bool:
+        same = [c for c in others if (c.order[0], c.path) == (self.order[0], self.path)]
+        if self.is_captured() and all(each.kind == "append" for each in (self, *same)):
+            return all(any(item in each.value[2] for each in same) for item in self.value[2])
+        return bool(same)
 
     def check(self) -> None:
         """Raises a PayloadError if a replay could not make this change."""
@@ -123,6 +130,8 @@ def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, A
     else:
         return
     yield path, value
+    if list not in map(type, trees):
+        return
     for name, part, below in zip(names, parts, trees, strict=False):
         if isinstance(below, list):
             yield from containers(part, below, (*path, name))

@@ -14,8 +14,8 @@ import json
 import threading
 import types
 from collections.abc import Awaitable, Callable, Generator, Iterator
-from contextlib import contextmanager, nullcontext
-from contextvars import ContextVar
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from contextvars import Context, ContextVar
 from itertools import count, takewhile
 from typing import Any, TypeVar, cast
 from weakref import WeakValueDictionary
@@ -23,12 +23,15 @@ from weakref import WeakValueDictionary
 from caxton._agent_context import changes as _changes
 from caxton._agent_context.applied import applied_to, brought_by, remember
 from caxton._agent_context.changes import Change, Path
+from caxton._agent_context.lifetime import outlives
 from caxton._agent_context.objects import Objects
+from caxton._agent_context.origins import has_threads, surround_callbacks, thread_times
 from caxton._agent_context.restarts import Earlier
 from caxton._agent_context.roots import Captured, captured_by
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.thread_changes import ThreadChanges
 from caxton._agent_context.values import Roots, freeze, thaw
+from caxton._engine.invocation import current_invocation
 from caxton.run.run import Run
 
 _logs: WeakValueDictionary[int, ContextLog] = WeakValueDictionary()
@@ -48,7 +51,7 @@ def _locked(method: F) -> F:
 class ContextLog:
     def __init__(self, context: object, run: Run) -> None:
         self.threads = ThreadChanges()
-        self._run_id = run._live.history.run_id
+        self._live, self._run_id = run._live, run._live.history.run_id
         self._context, self._fence = Roots(context), run.fence
         # A captured object's slot is named after the first call of the pass that has it.
         self._slots: dict[int, tuple[str, object]] = vars(run._live).setdefault("slots", {})
@@ -72,6 +75,9 @@ class ContextLog:
         self._host: ContextLog | None = None
         self._hosted: dict[int, list[Change]] = {}
         self._running: set[int] = set()
+        self._threaded: set[int] = set()
+        # The times of the other threads when the handler's running step began.
+        self._step_began: dict[int, object] = {}
         # These calls continue although their callers were cancelled, as when a sibling fails.
         self._abandoned: set[int] = set()
         # The changes of unfinished calls that no record has yet, each with its call's key.
@@ -182,6 +188,7 @@ class ContextLog:
             del self._open[call], self._recorded[call], self._bound[call]
             self._hosted.pop(call, None)
             self._abandoned.discard(call)
+            self._threaded.discard(call)
             self._drafts = [each for each in self._drafts if each[0] != earlier.key]
             self._show()
 
@@ -195,17 +202,28 @@ class ContextLog:
         callers = [each.key for each in outer if each]
         drafts = [[k, list(each)] for k, each in self._drafts if k != key and each.is_data()]
         record: dict[str, Any] = {"callers": callers, "drafts": drafts} if changes else {}
-        record["roots"] = changes and self._bound[id(changes)]
+        record["roots"] = self.trim(changes) and self._bound[id(changes)]
         if self._host:
             hosted = self._hosted[id(changes)]
             if (around := self._host.surroundings(hosted)) or hosted:
-                record["host"] = {"context": [list(c) for c in hosted if c.is_data()], **around}
+                record["host"] = {
+                    "context": [list(c) for c in self._host.trim(hosted) if c.is_data()],
+                    **around,
+                }
         return {name: each for name, each in record.items() if each}
+
+    @_locked
+    def trim(self, changes: list[Change]) -> list[Change]:
+        """Returns the changes to record. The handler's matter only for the order of a call's."""
+        paths = {tuple(each.path) for each in self._changes if each.own is not None}
+        return [each for each in changes if each.own is not None or tuple(each.path) in paths]
 
     async def watch(self, work: Awaitable[Any], changes: list[Change]) -> Any:
         self._compare(own=False)
         if self._host and id(changes) in self._hosted:
             work = self._host.watch(work, self._hosted[id(changes)])
+        if len(vars(self._context)) > 1:
+            surround_callbacks(_guards)
         outer = _owners.get()
         _owners.set((*outer, (self, changes)))
         self._running.add(id(changes))
@@ -216,6 +234,26 @@ class ContextLog:
             if id(changes) in self._abandoned:  # Its record is built first.
                 asyncio.get_running_loop().call_soon(self._close, id(changes))
             _owners.set(outer)
+
+    @contextmanager
+    def _step(self) -> Iterator[None]:
+        """Separates a callback's changes from earlier ones. An error must not drop the callback."""
+        times = thread_times() if self._threaded and not self._callers() else None
+        with suppress(Exception):
+            Context().run(self._compare, own=False)
+        self._step_began[threading.get_ident()] = times
+        try:
+            yield
+        finally:
+            with suppress(Exception):
+                self._compare(own=False)
+            self._step_began.pop(threading.get_ident(), None)
+
+    def _is_handlers_turn(self) -> bool:
+        """Whether no call can have made the changes since the last comparison."""
+        if self._callers():
+            return False
+        return not self._threaded or self._step_began.get(threading.get_ident()) == thread_times()
 
     @_locked
     def restore(self, outcome: dict[str, Any], meanwhile: list[Change]) -> None:
@@ -243,25 +281,41 @@ class ContextLog:
             for each in changes
             # The variables of a skipped call do not exist.
             if each.path[0] in vars(self._context)
+            and each.own is not None
             and self._id(each) not in applied_to(self._target(each))
         ]
 
     def _restore(self, recorded: list[Any], meanwhile: list[Change]) -> None:
-        if not (changes := self._missing(recorded)):
+        handlers = [Change(*each) for each in recorded if each[1] is None]
+        if not (changes := self._missing(recorded)) and not handlers:
             return
         self._compare(own=False)
+        if not self._reorder(handlers, meanwhile) and not changes:
+            return
         # What a hook has done again in this pass is in the record already.
-        beside = [(each.order[0], each.path) for each in changes if not each.own]
-        redone = [each for each in meanwhile if (each.order[0], each.path) in beside]
+        apart = [each.path for each in handlers]
+        beside = [each for each in changes if not each.own and each.path not in apart]
+        redone = [each for each in meanwhile if each.is_among(beside)]
         for log in (self._changes, *self._open.values()):
             log[:] = [each for each in log if each not in redone]
-        if callers := self._callers():
+        if (callers := self._callers()) and changes:
             self._put_first(callers[-1], changes)
         for change in changes:
             self._add(change, callers)
         self._show(changed=True)
         for change in changes:
             self._remember(change)
+
+    def _reorder(self, recorded: list[Change], meanwhile: list[Change]) -> bool:
+        """Gives the changes that the handler has made again their original places."""
+        known = len(self._known)
+        for old in (each for each in recorded if tuple(each.order) not in self._known):
+            for new in meanwhile:
+                if new.order[1] == self._fence and new[1:5] == old[1:5]:
+                    new.order[:] = old.order
+                    self._known.add(tuple(old.order))
+                    break
+        return len(self._known) > known
 
     def _put_first(self, caller: list[Change], nested: list[Change]) -> None:
         """What a caller has prepared for its sub-agent precedes that agent's recorded changes."""
@@ -370,10 +424,13 @@ class ContextLog:
     def _compare(self, own: bool, foreign: frozenset[int] = frozenset(), call: int = 0) -> None:
         if host := self._host if self._open else None:
             host._compare(own=False)
+        if len(vars(self._context)) > 1 and self._callers() and has_threads():
+            self._threaded |= self._open.keys() & map(id, self._callers())
         if self._snapshot.is_current():
             return
         before, objects = self._seen, self._objects
         self._look()
+        by_handler = not own and self._is_handlers_turn()
         differences = _changes.differences(before, self._seen, [])
         found = {
             tuple(path): Change(self._now(), own, path, *_changes.describe(old, new), [])
@@ -396,6 +453,12 @@ class ContextLog:
             if host and not host._ids.isdisjoint(map(id, changed if in_place else changed[:1])):
                 self._add(change._replace(own=False), [])
                 continue
+            if change.is_captured():
+                target = changed[1] if in_place and changed[1] is not None else changed[0]
+                if not self._open or (not by_handler and outlives(self._live, target)):
+                    self._add(change._replace(own=None), [])
+                    continue
+                change = change._replace(own=None) if by_handler else change
             if call in self._earlier:
                 change = self._placed(change, call, pending)
                 # Showing a draft early must not discard a client.
@@ -459,6 +522,17 @@ class ContextLog:
         self._latest = max(self._latest, change.order[0])
         for changes in (self._changes, *owners):
             changes.append(change)
+
+
+def _guards(context: Context) -> list[AbstractContextManager[None]]:
+    live = context.get(current_invocation)
+    logs = [*getattr(live, "context_logs", {}).values()]
+    owners = [log for log, _ in context.get(_owners, ())]
+    return [
+        log._step()
+        for log in logs
+        if log._open and len(vars(log._context)) > 1 and (log._threaded or log in owners)
+    ]
 
 
 def _logs_of(run: Run) -> dict[int, ContextLog]:

@@ -63,13 +63,23 @@ def lasting(live: Invocation) -> dict[int, object]:
 
 
 def outlives(live: Invocation, value: object) -> bool:
-    return id(value) in lasting(live) or lasting_among(live, [value])
+    lasting_among(live, [value])
+    return id(value) in lasting(live)
+
+
+def defer(live: Invocation, values: list[object]) -> None:
+    """Adds the values to the next search, if one becomes necessary."""
+    vars(live).setdefault("lifetime_deferred", {}).update({id(each): each for each in values})
 
 
 def lasting_among(live: Invocation, values: list[object]) -> bool:
     """Notes the values that the handler's closure or a global of the application leads to."""
-    wanted = set(map(id, values))
-    missing = wanted - lasting(live).keys()
+    # The search is slow, so it covers each object once.
+    checked: dict[int, object] = vars(live).setdefault("lifetime_checked", {})
+    if all(id(each) in checked for each in values):
+        return False
+    values = [*values, *vars(live).pop("lifetime_deferred", {}).values()]
+    missing = set(wanted := set(map(id, values)))
     modules = [each for name, each in [*sys.modules.items()] if is_own(live, name)]
     found = [live.handler, *gc.get_referents(*modules)]
     seen = {id(sys.modules)}
@@ -82,6 +92,7 @@ def lasting_among(live: Invocation, values: list[object]) -> bool:
         if id(each) not in seen:
             seen.add(id(each))
             found += _referents(live, each)
+    checked.update({id(each): each for each in values})
     return missing != wanted
 
 

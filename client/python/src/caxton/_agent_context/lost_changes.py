@@ -12,6 +12,7 @@ from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lifetime import exempted, outlives
 from caxton._agent_context.rejection import rejection
 from caxton._agent_context.values import thaw
+from caxton._log import log
 from caxton.run.run import Run
 
 # For each variable. One lost part is enough to fail a replay.
@@ -30,6 +31,12 @@ class LostChanges:
     def evidence(self, changes: list[Change]) -> dict[str, Any]:
         """Returns what the call adds to its record, given its `changes` to the context."""
         self._has_run = True
+        try:
+            return self._evidence([each for each in changes if each.own is not None])
+        except Exception as error:  # The call is paid for, so its result must be recorded.
+            return {"unchecked": type(error).__name__}
+
+    def _evidence(self, changes: list[Change]) -> dict[str, Any]:
         changed = defaultdict(list)
         for name, part in self._parts().items():
             old = self._before.get(name)
@@ -48,6 +55,8 @@ class LostChanges:
     def check(self, record: dict[str, Any], meanwhile: list[Change]) -> None:
         if self._has_run:
             return
+        if "unchecked" in record:
+            log.warning("the changes of '%s' are unchecked: %s", self._key, record["unchecked"])
         parts = self._parts() if "captured" in record else {}
         for name, digest, grown, replaced in record.get("captured", ()):
             part, old = parts.get(name), self._before.get(name)

@@ -15,8 +15,9 @@ from caxton._agent_context.captured import (
     reachable,
 )
 from caxton._agent_context.changes import containers
-from caxton._agent_context.lifetime import exempted, lasting_among
-from caxton._agent_context.values import _BUFFERS, _leaf, freeze
+from caxton._agent_context.lifetime import defer, exempted, lasting_among
+from caxton._agent_context.snapshot import Snapshot
+from caxton._agent_context.values import _BUFFERS, _leaf, freeze, is_proxy
 from caxton._engine.invocation import Invocation
 
 _MUTABLE = (dict, list, set, deque, *_BUFFERS)
@@ -31,17 +32,24 @@ class Captured(NamedTuple):
 def captured_by(
     live: Invocation, starts: list[tuple[str, object]], recorded: frozenset[int]
 ) -> Captured:
-    parts = reachable(live, starts, recorded)
+    parts = reachable(live, starts, recorded, contents=False)
     found = _chosen(live, parts, recorded)
-    # The search is slow, so it covers each object once.
-    checked: dict[int, object] = vars(live).setdefault("lifetime_checked", {})
-    values = [p.value for p in parts.values() if p.content is not ELSEWHERE]
-    values = [*found.roots.values(), *(each for each in values if _is_mutable(live, each))]
-    if found.roots and (new := [each for each in values if id(each) not in checked]):
-        checked.update({id(each): each for each in new})
-        if lasting_among(live, new):
-            return _chosen(live, reachable(live, starts, recorded), recorded)
+    if found.roots:
+        values = [p.value for p in parts.values() if p.content is not ELSEWHERE]
+        values = [*found.roots.values(), *(each for each in values if _is_mutable(live, each))]
+        if not _will_restore(live):
+            defer(live, values)
+        elif lasting_among(live, values):
+            return _chosen(live, reachable(live, starts, recorded, contents=False), recorded)
     return found
+
+
+def _will_restore(live: Invocation) -> bool:
+    """Restoring rewrites the captured data, which other tasks must then not be using."""
+    if "will_restore" not in vars(live):
+        entries = [*live.history.entries.values()]
+        vars(live)["will_restore"] = any(b'"roots"' in each.result for each in entries)
+    return bool(vars(live)["will_restore"])
 
 
 def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) -> Captured:
@@ -63,17 +71,23 @@ def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) 
     for name, part in parts.items():
         for label, each, wanted in (f"{name}=", part.holder, assigned), (name, part.value, data):
             if id(each) in wanted and id(each) not in covered:
-                inside = {id(v) for _, v in containers(each, freeze(each, skip=skip))}
+                inside = {
+                    id(v) for _, v in containers(each, freeze(each, seen=Snapshot(), skip=skip))
+                }
                 covered |= inside
                 roots |= {label: each} if inside else {}
     return Captured(roots, skip)
 
 
 def _is_mutable(live: Invocation, value: Any) -> bool:
-    return isinstance(value, _MUTABLE) or (_is_record(live, value) and not _is_constant(value))
+    return issubclass(type(value), _MUTABLE) or (
+        _is_record(live, value) and not _is_constant(value)
+    )
 
 
 def _is_constant(value: Any) -> bool:
+    if is_proxy(value):
+        return False
     if isinstance(value, tuple | frozenset):
         return all(map(_is_constant, value))
     return value is None or (not isinstance(value, _BUFFERS) and bool(_leaf(value, "")))

@@ -10,6 +10,14 @@ from typing import Any
 from pydantic import BaseModel
 
 
+def own_dict(value: object) -> Any:
+    """Bypasses `__getattr__`, which may raise anything."""
+    try:
+        return object.__getattribute__(value, "__dict__")
+    except (AttributeError, TypeError):
+        return None
+
+
 class Snapshot:
     """Each part is added before it is frozen, so a thread's change in between is noticed."""
 
@@ -22,6 +30,8 @@ class Snapshot:
         # For the parts whose content has no identity.
         self.checks: list[Callable[[], bool]] = []
         self.opaque: list[Any] = []
+        # The frozen form of each dictionary of scalars, which many rows may share.
+        self.flat: dict[int, Any] = {}
 
     def add(self, value: Any) -> None:
         if isinstance(value, dict | list | set | deque):
@@ -31,10 +41,10 @@ class Snapshot:
                 self._sizes.append(len(items))
                 self._items += items
         elif value is not None:
-            self.add(getattr(value, "__dict__", None))
+            self.add(own_dict(value))
             self._objects.append(value)
             self._slots += gc.get_referents(value)
-            if isinstance(value, BaseModel):
+            if BaseModel in type(value).__mro__:
                 self.add(value.__pydantic_extra__)
                 self.add(value.__pydantic_private__)
 

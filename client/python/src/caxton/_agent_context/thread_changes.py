@@ -37,9 +37,9 @@ class ThreadChanges:
 
     def finish(self, key: str, outcome: dict[str, Any]) -> None:
         self._users -= {key, f"+{key}"}
-        changes = [Change(*each) for each in outcome.get("context", ())]
+        changes = [Change(*each) for each in outcome.get("context", ()) if each[1] is not None]
         for other in outcome.get("threads", ()):
-            self._suspected.setdefault(other, []).extend(each for each in changes if not each.own)
+            self._suspected.setdefault(other, []).extend(c for c in changes if c.own is False)
         captured = filter(Change.is_captured, self._suspected.pop(f"+{key}", ()))
         for earlier in (*self._suspected.pop(key, ()), *captured):
             if any(_repeats(each, earlier) for each in changes):

@@ -7,24 +7,26 @@ import json
 import sys
 import zlib
 from collections import Counter, OrderedDict, defaultdict, deque
+from contextlib import suppress
 from dataclasses import is_dataclass
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from fractions import Fraction
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 from io import BytesIO, StringIO
 from pathlib import Path, PurePosixPath, PureWindowsPath
 from pkgutil import resolve_name
 from types import CellType, FunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
+from weakref import ProxyTypes
 from zoneinfo import ZoneInfo
 
 from pydantic import AnyUrl, BaseModel, TypeAdapter
 from pydantic_core import MultiHostUrl, Url
 
-from caxton._agent_context.snapshot import Snapshot
+from caxton._agent_context.snapshot import Snapshot, own_dict
 from caxton._failures import causes, classes
 from caxton._failures.responses import message_of
 from caxton.errors import PayloadError
@@ -76,10 +78,14 @@ def freeze(
     if cls is Roots:
         roots = [*vars(value).items()]
         return ["object", name, {k: freeze(v, (), False, seen, value.skips[k]) for k, v in roots}]
-    if id(value) in skip:
+    if id(value) in skip or (is_proxy(value) and not strict and (skip or _is_dead(value))):
         if seen:
             seen.opaque.append(value)
         return ["opaque", name, id(value)]
+    if strict and is_proxy(value) and _is_dead(value):
+        raise PayloadError(f"a value of type {name} is not plain data")
+    if seen and id(value) in seen.flat:
+        return seen.flat[id(value)]
     if cls not in (dict, list) and (leaf := _leaf(value, name)):
         if seen and leaf[0] in ("buffer", "error"):
             seen.checks.append(lambda: _leaf(value, name) == leaf)
@@ -88,10 +94,15 @@ def freeze(
         if seen and isinstance(value, (dict, list, set, deque)):
             seen.add(value)
         # A subclass with attributes is more than its items.
-        bare = isinstance(value, (dict, *_SEQUENCES)) and not getattr(value, "__dict__", None)
+        bare = isinstance(value, (dict, *_SEQUENCES)) and not own_dict(value)
         if bare and isinstance(value, _SEQUENCES):
             inner += () if isinstance(value, list | deque) else (_FIXED,)
-            items = [freeze(each, inner, strict, seen, skip) for each in list(value)]
+            # Captured vectors are large. JSON keeps a fraction exactly, and none equals an int.
+            plain = float if skip and cls is list else None
+            items = [
+                v if type(v) is plain and v % 1 > 0 else freeze(v, inner, strict, seen, skip)
+                for v in list(value)
+            ]
             if isinstance(value, deque) and value.maxlen is not None:
                 name += f"|{value.maxlen}"
             return [
@@ -108,8 +119,10 @@ def freeze(
                 name += "|?"
             elif isinstance(value, defaultdict) and value.default_factory:
                 name += f"|{_factory_name(value.default_factory)}"
+            if seen and bare and all(type(v) in _SCALARS for _, v in pairs):
+                seen.flat[id(value)] = ["dict", name, content]
             return ["dict", name, content]
-        declared = is_dataclass(cls) or isinstance(value, BaseModel | SimpleNamespace | CellType)
+        declared = is_dataclass(cls) or issubclass(cls, BaseModel | SimpleNamespace | CellType)
         if (declared or _is_ordinary(value)) and not _is_agent(cls):
             if seen:
                 seen.add(value)
@@ -136,8 +149,28 @@ def freeze(
     return ["opaque", name, id(value)]
 
 
+def is_proxy(value: object) -> bool:
+    return type(value) in ProxyTypes
+
+
+def _is_dead(proxy: object) -> bool:
+    try:
+        return not proxy.__class__
+    except ReferenceError:
+        return True
+
+
+@lru_cache(maxsize=1024)
+def _may_be_leaf(cls: Any) -> bool:
+    return issubclass(
+        cls, (*_SCALARS, *_TEXTS, *_PRINTED, *_BUFFERS, Enum, AnyUrl, range, BaseException)
+    )
+
+
 def _leaf(value: Any, name: str) -> Any:
-    cls = type(value)
+    cls: Any = type(value)
+    if not _may_be_leaf(cls):
+        return None
     if cls in (float, bytes):
         return [cls.__name__, "", value.hex()]
     if cls is datetime:
@@ -256,7 +289,7 @@ def _factory(name: str) -> Any:
 
 def assign(owner: Any, name: str, value: Any) -> None:
     """Bypasses validators, which have seen the value already."""
-    if isinstance(owner, BaseModel) and name not in (_FIELDS_SET, *type(owner).model_fields):
+    if issubclass(type(owner), BaseModel) and name not in (_FIELDS_SET, *type(owner).model_fields):
         others = owner.__pydantic_private__ if name[0] == "_" else owner.__pydantic_extra__
         if (
             name[0] == "_"
@@ -278,7 +311,8 @@ def unpack(text: str) -> Any:
     return json.loads(zlib.decompress(base64.b64decode(text)))
 
 
-def _is_agent(cls: type) -> bool:
+@lru_cache(maxsize=1024)
+def _is_agent(cls: Any) -> bool:
     """The frameworks declare their agents as dataclasses, although they are not data."""
     return any(
         base.__name__ in ("Agent", "AbstractAgent")
@@ -290,18 +324,21 @@ def _is_agent(cls: type) -> bool:
 def _is_ordinary(value: Any) -> bool:
     modules = {cls.__module__.partition(".")[0] for cls in type(value).__mro__[:-1]}
     foreign = (modules - {"abc", "typing"}) & sys.stdlib_module_names
-    has_attributes = hasattr(value, "__dict__") or hasattr(type(value), "__slots__")
+    has_attributes = own_dict(value) is not None or hasattr(type(value), "__slots__")
     return has_attributes and not foreign and "caxton" not in modules
 
 
 def _attributes(value: Any) -> list[tuple[str, Any]]:
     if type(value) is CellType:
         return [("cell_contents", each) for each in gc.get_referents(value)]
-    if isinstance(value, BaseModel):
+    if BaseModel in type(value).__mro__:
         private = (value.__pydantic_private__ or {}).items()
         return [*BaseModel.__iter__(value), *private, (_FIELDS_SET, value.model_fields_set)]
     slotted = [cls for cls in type(value).__mro__ if "__slots__" in vars(cls)]
     members = [each for cls in slotted for each in vars(cls).items()]
-    slots = [name for name, member in members if isinstance(member, MemberDescriptorType)]
-    filled = [(name, getattr(value, name)) for name in slots if hasattr(value, name)]
-    return [*getattr(value, "__dict__", {}).items(), *filled]
+    filled = []
+    for name, member in members:
+        if isinstance(member, MemberDescriptorType):
+            with suppress(AttributeError):
+                filled.append((name, member.__get__(value)))
+    return [*(own_dict(value) or {}).items(), *filled]

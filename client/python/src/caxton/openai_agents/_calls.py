@@ -11,6 +11,7 @@ from typing import Any
 from agents import RunContextWrapper, Usage
 from pydantic import TypeAdapter
 
+from caxton._agent_context.captured import captures_nothing, is_framework
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lost_changes import LostChanges
@@ -139,6 +140,8 @@ async def record_with_context(
     recover: Recover | None = None,
 ) -> Record:
     """Also records what the user's code does to the context and adds to the usage."""
+    if not inspect.isfunction(function) and captures_nothing(getattr(function, "__wrapped__", 0)):
+        function = None if is_framework(type(function)) else function
     log, captured = ContextLog.of(state.run, wrapper.context, function)
     own = copy.copy(wrapper)
     log.threads.watch(key, own)
@@ -152,7 +155,7 @@ async def record_with_context(
         if outcome := await log.watch(work, changes):
             if changes:
                 outcome["context"] = [
-                    list(c) for c in changes if not c.is_captured() or c.is_data()
+                    list(c) for c in log.trim(changes) if not c.is_captured() or c.is_data()
                 ]
                 outcome["threads"] = log.threads.beside(key)
             outcome |= log.surroundings(changes) | lost.evidence(changes)

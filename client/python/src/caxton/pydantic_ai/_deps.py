@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
+from caxton._agent_context.captured import captures_nothing
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lost_changes import LostChanges
@@ -20,6 +21,7 @@ class ToolDeps:
     def __init__(self, run: Run, key: str, deps: object, function: object) -> None:
         self._run, self._key = run, run._live.key_space().prefix + key
         self._log: ContextLog | None = None
+        function = None if captures_nothing(function) else function
         if deps is not None or function:
             log, self._captured = ContextLog.of(run, deps, function)
             self._log = log if deps is not None or self._captured.roots else None
@@ -49,7 +51,8 @@ class ToolDeps:
         return await self._log.watch(work, self._changes)
 
     def added_to(self, record: Any) -> Any:
-        changes = [list(each) for each in self._changes if each.is_data()]
+        kept = self._log.trim(self._changes) if self._log else []
+        changes = [list(each) for each in kept if each.is_data()]
         around = self._log.surroundings(self._changes) if self._log else {}
         around |= self._lost.evidence(self._changes)
         if not (changes or around):

@@ -1,0 +1,61 @@
+"""Shows which code ran when captured data changed: a tool's tasks, a thread or the handler."""
+
+import asyncio
+import sys
+import threading
+import time
+from collections.abc import Callable
+from contextlib import AbstractContextManager, ExitStack, suppress
+from contextvars import Context, copy_context
+from typing import Any
+
+from caxton._engine.loop_hooks import current_activity
+
+
+def surround_callbacks(guards: Callable[[Context], list[AbstractContextManager[None]]]) -> None:
+    """Runs each callback of the loop, such as a step of a task, in the guards for its context."""
+    loop: Any = asyncio.get_running_loop()
+    if hasattr(loop, "_caxton_surrounded"):
+        return
+
+    def guarded(callback: Any, context: Context | None) -> Any:
+        if not (needed := guards(copy_context() if context is None else context)):
+            return callback
+
+        def run(*args: Any) -> None:
+            with ExitStack() as stack:
+                for each in needed:
+                    stack.enter_context(each)
+                callback(*args)
+
+        # The engine tells tasks and deadlines by these.
+        vars(run)["__self__"] = getattr(callback, "__self__", None)
+        run.__name__ = getattr(callback, "__name__", "")
+        return run
+
+    soon, later, loop._caxton_surrounded = loop.call_soon, loop.call_later, True
+    loop.call_soon = lambda callback, *args, context=None: soon(
+        guarded(callback, context), *args, context=context
+    )
+    loop.call_later = lambda delay, callback, *args, context=None: later(
+        delay, guarded(callback, context), *args, context=context
+    )
+
+
+def has_threads() -> bool:
+    """Whether a thread may be working for the running call."""
+    if (activity := current_activity.get()) and (activity.jobs or activity.started):
+        return True
+    # AnyIO reuses its threads without an executor.
+    return any(each not in getattr(each, "idle_workers", [each]) for each in threading.enumerate())
+
+
+def thread_times() -> object:
+    """Two results are equal only if no other thread has run in between."""
+    if sys.platform == "linux" and time.thread_time_ns() < time.thread_time_ns():
+        others = {each.native_id or 0 for each in threading.enumerate()}
+        others.discard(threading.get_native_id())
+        # This is the thread's CPU clock. pthread_getcpuclockid may crash if the thread has ended.
+        with suppress(OSError):
+            return {each: time.clock_gettime_ns(~each << 3 | 6) for each in others}
+    return object()
