@@ -80,6 +80,7 @@ def _receive(reply: Any, result: Callable[[], object], problem: str) -> object:
     # The callback of asyncio.wrap_future leads to the tasks that await the reply.
     cells = [c for each in reply._done_callbacks for c in getattr(each, "__closure__", None) or ()]
     wrappers = [each for each in gc.get_referents(*cells) if type(each) is asyncio.Future]
+    waiting: list[Context | None]
     waiting = [context for each in wrappers for _, context in each._callbacks or ()]
     for context in waiting or [copy_context() if current_invocation.get() else starter()]:
         if context and _handler(context) and (live := context[current_invocation]):

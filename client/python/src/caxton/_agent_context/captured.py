@@ -45,7 +45,8 @@ def reachable(
     """Without `contents`, lists only objects and variables, which is much faster."""
     if all(each is None for _, each in roots):
         return {}
-    seen = {*recorded, *exempted(live), *lasting(live), *map(id, named_by(live.handler))}
+    seen = {*recorded, *exempted(live), *map(id, named_by(live.handler))}
+    seen.update(lasting(live) if contents else ())
     parts: dict[str, Part] = {}
     uses: Counter[str] = Counter()
     found: list[tuple[str, Any, Any]] = [(name, each, each) for name, each in roots]
@@ -72,8 +73,18 @@ def reachable(
                 members = list(_members(live, name, value))
             state = _state(live, value, members) if contents else state
         parts[name] = Part(holder, value, *state)
+        if not contents and type(value) in (list, dict):
+            members = [each for each in members if not _is_row(live, each[1])]
         found += ((k, value, v) for k, v in members if contents or type(v) not in _SCALARS)
     return parts
+
+
+def _is_row(live: Invocation, value: Any) -> bool:
+    """A dataclass of scalars leads nowhere, and is recorded with its collection."""
+    cls: Any = type(value)
+    if not hasattr(cls, "__dataclass_fields__") or not is_own(live, cls.__module__):
+        return False
+    return _SCALARS.issuperset([type(each) for _, each in _attributes(value)])
 
 
 def captures_nothing(tool: object) -> bool:

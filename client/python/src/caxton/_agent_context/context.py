@@ -23,7 +23,7 @@ from weakref import WeakValueDictionary
 from caxton._agent_context import changes as _changes
 from caxton._agent_context.applied import applied_to, brought_by, remember
 from caxton._agent_context.changes import Change, Path
-from caxton._agent_context.lifetime import outlives
+from caxton._agent_context.lifetime import defer, outlives
 from caxton._agent_context.objects import Objects
 from caxton._agent_context.origins import has_threads, surround_callbacks, thread_times
 from caxton._agent_context.restarts import Earlier
@@ -446,6 +446,8 @@ class ContextLog:
                 outer.names.append([below, name])
             elif objects.get(place) is not value:
                 replaced.append(Change(self._now(), own, [*place], "replace", None, [[[], name]]))
+        if len(vars(self._context)) > 1:
+            defer(self._live, [*self._objects.values()])
         pending = self._pending(call)
         for change in (*found.values(), *replaced):
             changed = self._target(change), self._objects.get(tuple(change.path))

@@ -72,14 +72,14 @@ def defer(live: Invocation, values: list[object]) -> None:
     vars(live).setdefault("lifetime_deferred", {}).update({id(each): each for each in values})
 
 
-def lasting_among(live: Invocation, values: list[object]) -> bool:
+def lasting_among(live: Invocation, values: list[object]) -> None:
     """Notes the values that the handler's closure or a global of the application leads to."""
     # The search is slow, so it covers each object once.
     checked: dict[int, object] = vars(live).setdefault("lifetime_checked", {})
     if all(id(each) in checked for each in values):
-        return False
+        return
     values = [*values, *vars(live).pop("lifetime_deferred", {}).values()]
-    missing = set(wanted := set(map(id, values)))
+    missing = set(map(id, values))
     modules = [each for name, each in [*sys.modules.items()] if is_own(live, name)]
     found = [live.handler, *gc.get_referents(*modules)]
     seen = {id(sys.modules)}
@@ -93,7 +93,6 @@ def lasting_among(live: Invocation, values: list[object]) -> bool:
             seen.add(id(each))
             found += _referents(live, each)
     checked.update({id(each): each for each in values})
-    return missing != wanted
 
 
 def _referents(live: Invocation, value: Any) -> list[Any]:

@@ -12,7 +12,6 @@ from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lifetime import exempted, outlives
 from caxton._agent_context.rejection import rejection
 from caxton._agent_context.values import thaw
-from caxton._log import log
 from caxton.run.run import Run
 
 # For each variable. One lost part is enough to fail a replay.
@@ -56,7 +55,8 @@ class LostChanges:
         if self._has_run:
             return
         if "unchecked" in record:
-            log.warning("the changes of '%s' are unchecked: %s", self._key, record["unchecked"])
+            tool = getattr(self._tool, "__wrapped__", self._tool)
+            self._reject(f"an object that raises {record['unchecked']} when it is read", tool)
         parts = self._parts() if "captured" in record else {}
         for name, digest, grown, replaced in record.get("captured", ()):
             part, old = parts.get(name), self._before.get(name)

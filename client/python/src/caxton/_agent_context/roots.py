@@ -15,7 +15,7 @@ from caxton._agent_context.captured import (
     reachable,
 )
 from caxton._agent_context.changes import containers
-from caxton._agent_context.lifetime import defer, exempted, lasting_among
+from caxton._agent_context.lifetime import defer, exempted, lasting, lasting_among
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.values import _BUFFERS, _leaf, freeze, is_proxy
 from caxton._engine.invocation import Invocation
@@ -39,9 +39,10 @@ def captured_by(
         values = [*found.roots.values(), *(each for each in values if _is_mutable(live, each))]
         if not _will_restore(live):
             defer(live, values)
-        elif lasting_among(live, values):
-            return _chosen(live, reachable(live, starts, recorded, contents=False), recorded)
-    return found
+        else:
+            lasting_among(live, values)
+    # Lasting data stays among the roots, which must not depend on whether a pass has searched.
+    return found._replace(skip=found.skip.union(lasting(live).keys() - recorded))
 
 
 def _will_restore(live: Invocation) -> bool:

@@ -71,7 +71,7 @@ def freeze(
 
     `skip` has the ids of further opaque parts, and an `(id, name)` for each attribute to omit.
     """
-    cls = type(value)
+    cls: Any = type(value)
     if value is None or cls in (str, int, bool):
         return value
     name, inner = classes.name_of(cls), (*outer, id(value))
@@ -289,7 +289,7 @@ def _factory(name: str) -> Any:
 
 def assign(owner: Any, name: str, value: Any) -> None:
     """Bypasses validators, which have seen the value already."""
-    if issubclass(type(owner), BaseModel) and name not in (_FIELDS_SET, *type(owner).model_fields):
+    if isinstance(owner, BaseModel) and name not in (_FIELDS_SET, *type(owner).model_fields):
         others = owner.__pydantic_private__ if name[0] == "_" else owner.__pydantic_extra__
         if (
             name[0] == "_"
@@ -328,17 +328,21 @@ def _is_ordinary(value: Any) -> bool:
     return has_attributes and not foreign and "caxton" not in modules
 
 
+@lru_cache(maxsize=1024)
+def _slots(cls: Any) -> list[tuple[str, Any]]:
+    members = (m for base in cls.__mro__ if "__slots__" in vars(base) for m in vars(base).items())
+    return [each for each in members if isinstance(each[1], MemberDescriptorType)]
+
+
 def _attributes(value: Any) -> list[tuple[str, Any]]:
     if type(value) is CellType:
         return [("cell_contents", each) for each in gc.get_referents(value)]
     if BaseModel in type(value).__mro__:
         private = (value.__pydantic_private__ or {}).items()
         return [*BaseModel.__iter__(value), *private, (_FIELDS_SET, value.model_fields_set)]
-    slotted = [cls for cls in type(value).__mro__ if "__slots__" in vars(cls)]
-    members = [each for cls in slotted for each in vars(cls).items()]
     filled = []
-    for name, member in members:
-        if isinstance(member, MemberDescriptorType):
-            with suppress(AttributeError):
-                filled.append((name, member.__get__(value)))
+    cls: Any = type(value)
+    for name, member in _slots(cls):
+        with suppress(AttributeError):
+            filled.append((name, member.__get__(value)))
     return [*(own_dict(value) or {}).items(), *filled]
