@@ -25,7 +25,7 @@ from caxton._agent_context.applied import applied_to, brought_by, remember
 from caxton._agent_context.changes import Change, Path
 from caxton._agent_context.lifetime import defer, outlives
 from caxton._agent_context.objects import Objects
-from caxton._agent_context.origins import has_threads, surround_callbacks, thread_times
+from caxton._agent_context.origins import has_threads, surround_callbacks
 from caxton._agent_context.restarts import Earlier
 from caxton._agent_context.roots import Captured, captured_by
 from caxton._agent_context.snapshot import Snapshot
@@ -76,8 +76,6 @@ class ContextLog:
         self._hosted: dict[int, list[Change]] = {}
         self._running: set[int] = set()
         self._threaded: set[int] = set()
-        # The times of the other threads when the handler's running step began.
-        self._step_began: dict[int, object] = {}
         # These calls continue although their callers were cancelled, as when a sibling fails.
         self._abandoned: set[int] = set()
         # The changes of unfinished calls that no record has yet, each with its call's key.
@@ -238,22 +236,13 @@ class ContextLog:
     @contextmanager
     def _step(self) -> Iterator[None]:
         """Separates a callback's changes from earlier ones. An error must not drop the callback."""
-        times = thread_times() if self._threaded and not self._callers() else None
         with suppress(Exception):
             Context().run(self._compare, own=False)
-        self._step_began[threading.get_ident()] = times
         try:
             yield
         finally:
             with suppress(Exception):
                 self._compare(own=False)
-            self._step_began.pop(threading.get_ident(), None)
-
-    def _is_handlers_turn(self) -> bool:
-        """Whether no call can have made the changes since the last comparison."""
-        if self._callers():
-            return False
-        return not self._threaded or self._step_began.get(threading.get_ident()) == thread_times()
 
     @_locked
     def restore(self, outcome: dict[str, Any], meanwhile: list[Change]) -> None:
@@ -430,7 +419,7 @@ class ContextLog:
             return
         before, objects = self._seen, self._objects
         self._look()
-        by_handler = not own and self._is_handlers_turn()
+        by_handler = not (own or self._callers() or self._threaded)
         differences = _changes.differences(before, self._seen, [])
         found = {
             tuple(path): Change(self._now(), own, path, *_changes.describe(old, new), [])
@@ -531,9 +520,7 @@ def _guards(context: Context) -> list[AbstractContextManager[None]]:
     logs = [*getattr(live, "context_logs", {}).values()]
     owners = [log for log, _ in context.get(_owners, ())]
     return [
-        log._step()
-        for log in logs
-        if log._open and len(vars(log._context)) > 1 and (log._threaded or log in owners)
+        log._step() for log in logs if log._open and len(vars(log._context)) > 1 and log in owners
     ]
 
 

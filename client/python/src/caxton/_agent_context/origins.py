@@ -1,11 +1,9 @@
 """Shows which code ran when captured data changed: a tool's tasks, a thread or the handler."""
 
 import asyncio
-import sys
 import threading
-import time
 from collections.abc import Callable
-from contextlib import AbstractContextManager, ExitStack, suppress
+from contextlib import AbstractContextManager, ExitStack
 from contextvars import Context, copy_context
 from typing import Any
 
@@ -48,14 +46,3 @@ def has_threads() -> bool:
         return True
     # AnyIO reuses its threads without an executor.
     return any(each not in getattr(each, "idle_workers", [each]) for each in threading.enumerate())
-
-
-def thread_times() -> object:
-    """Two results are equal only if no other thread has run in between."""
-    if sys.platform == "linux" and time.thread_time_ns() < time.thread_time_ns():
-        others = {each.native_id or 0 for each in threading.enumerate()}
-        others.discard(threading.get_native_id())
-        # This is the thread's CPU clock. pthread_getcpuclockid may crash if the thread has ended.
-        with suppress(OSError):
-            return {each: time.clock_gettime_ns(~each << 3 | 6) for each in others}
-    return object()
