@@ -5,6 +5,7 @@ import threading
 import time
 import weakref
 from concurrent.futures import ThreadPoolExecutor
+from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cache, partial
 from io import StringIO
@@ -239,19 +240,46 @@ def test_a_dataclass_is_restored_without_its_clients_token(app, adapter):
             best: object = None
 
         tally, client = Tally([]), Desk()
-        client.socket, client._token, client.calls = StringIO(), None, 0
+        client.socket, client._token, client._tokens = StringIO(), None, 0
+        client._expires_at = 0
 
         async def note(n: int):
-            client._token, client.calls = "secret", client.calls + 1
+            client._token, client._tokens = "secret", client._tokens + 1
+            client._expires_at = 9
             tally.rows.append((n, [n]))
             tally.best = Tally([n])
 
         for n in (1, 2):
             await adapter.fan_out(note, [n])
-        return [tally.rows, tally.best.rows, client.calls, client._token]
+        return [tally.rows, tally.best.rows, client._tokens, client._token, client._expires_at]
 
     rows = [(1, [1]), (2, [2])]
-    assert passes(app, body) == [[rows, [2], 2, token] for token in ("secret", None)]
+    assert passes(app, body) == [[rows, [2], 2, *login] for login in (("secret", 9), (None, 0))]
+
+
+CART, CARTS, SESSIONS, TOTALS, LEDGERS = ContextVar("cart"), {}, {}, {}, {}
+
+
+def test_what_the_handler_puts_into_globals_is_restored_unlike_a_cache(app, adapter):
+    async def body(_, is_replay):
+        key = f"pass {is_replay}"
+        LEDGERS.clear()
+        if key not in LEDGERS:
+            LEDGERS[key] = []
+        CART.set([])
+        cart = CARTS[key] = []
+        SESSIONS[key], TOTALS[key] = [], 0
+
+        async def note(n: int):
+            for each in (CART.get(), cart, SESSIONS[key], LEDGERS[key]):
+                each.append(n)
+            TOTALS[key] += n
+
+        for n in (1, 2):
+            await adapter.fan_out(note, [n])
+        return [CART.get(), cart, SESSIONS[key], TOTALS[key], LEDGERS[key]]
+
+    assert passes(app, body) == [[*[[1, 2]] * 3, 3, paid] for paid in ([1, 2], [])]
 
 
 @pytest.mark.parametrize("has_deps", [False, True])

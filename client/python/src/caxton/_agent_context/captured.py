@@ -2,6 +2,7 @@
 
 import asyncio
 import queue
+import re
 import threading
 import zlib
 from collections import Counter, deque
@@ -13,9 +14,9 @@ from itertools import count
 from types import CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, NamedTuple
 
-from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by
-from caxton._agent_context.values import _attributes, _is_agent, _leaf, freeze, is_proxy
-from caxton._engine.invocation import Invocation
+from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by, prepared
+from caxton._agent_context.values import Entry, _attributes, _is_agent, _leaf, freeze, is_proxy
+from caxton._engine.invocation import Invocation, current_invocation
 
 _COLLECTIONS = (list, tuple, set, frozenset, deque)
 _SCALARS = {str, int, float, bool, bytes, type(None)}
@@ -23,6 +24,14 @@ _SCALARS = {str, int, float, bool, bytes, type(None)}
 _TO_TOOLS = (
     *("tools", "toolsets", "handoffs", "wrapped"),
     *("function", "__wrapped__", "on_invoke_tool"),
+)
+_CREDENTIAL = re.compile(
+    r"(?!.*(page|next|continuation)_)"
+    r"((.*_)?(token|secret|password|credentials?|(api|access|secret|private|signing)_?key)|_key)",
+    re.IGNORECASE,
+)
+_LOGIN_STATE = re.compile(
+    r"(.*token)?_(expir|exp$|valid_until|logged_in|authenticated|(auth_)?headers)"
 )
 # The content of a value that is recorded, exempt, lasting or listed under another name.
 ELSEWHERE = ...
@@ -47,6 +56,7 @@ def reachable(
         return {}
     seen = {*recorded, *exempted(live), *map(id, named_by(live.handler))}
     seen.update(lasting(live) if contents else ())
+    seen.update(map(id, prepared(live).registries.values()))
     parts: dict[str, Part] = {}
     uses: Counter[str] = Counter()
     found: list[tuple[str, Any, Any]] = [(name, each, each) for name, each in roots]
@@ -90,8 +100,16 @@ def _is_row(live: Invocation, value: Any) -> bool:
 def captures_nothing(tool: object) -> bool:
     if type(tool) is not FunctionType or tool.__closure__ or vars(tool):
         return False
+    if (live := current_invocation.get()) and any(prepared(live, maker_of(tool))[:2]):
+        return False
     defaults = *(tool.__defaults__ or ()), *(tool.__kwdefaults__ or {}).values()
     return all(type(each) in _SCALARS for each in defaults)
+
+
+def maker_of(function: FunctionType) -> object:
+    """Returns the global function that defines an inner function."""
+    outer, is_inner, _ = function.__qualname__.partition(".<locals>")
+    return function.__globals__.get(outer) if is_inner else None
 
 
 def is_client(live: Invocation, value: Any) -> bool:
@@ -131,8 +149,9 @@ def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> t
         return value.done(), 0
     if isinstance(value, dict) or _is_record(live, value):
         names = [k for k, v in members if v is not None and not is_client(live, v)]
-        # Opening a connection hides an object's private attributes.
-        names = [k for k in names if isinstance(value, dict) or k.rpartition(".")[2][:1] != "_"]
+        # Opening a connection hides an object's credentials.
+        login = () if isinstance(value, dict) else _login_of(value)
+        names = [k for k in names if k.rpartition(".")[2] not in login]
         return names, len(names)
     if type(value) is count:
         return repr(value), 0
@@ -143,20 +162,25 @@ def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> t
 
 def _is_record(live: Invocation, value: object) -> bool:
     cls: Any = type(value)
-    return cls is SimpleNamespace or (is_own(live, cls.__module__) and not _is_agent(cls))
+    return cls in (SimpleNamespace, Entry) or (is_own(live, cls.__module__) and not _is_agent(cls))
 
 
 def is_framework(cls: Any) -> bool:
     return _is_agent(cls) or cls.__module__.startswith(("agents.", "pydantic_ai."))
 
 
-def hidden_in(name: str, value: object) -> list[str]:
-    """What a client keeps privately, such as a token, it fetches again."""
+def hidden_in(value: object) -> list[str]:
+    """The wrapper of a client fetches its credentials again, so they stay out of the history."""
+    clients = (hasattr(type(v), m) for _, v in _attributes(value) for m in ("close", "aclose"))
+    return _login_of(value) if any(clients) else []
+
+
+def _login_of(value: object) -> list[str]:
     attributes = _attributes(value)
-    if all(k[0] != "_" for k, _ in attributes):
-        return []
-    connected = any(hasattr(type(v), m) for _, v in attributes for m in ("close", "aclose"))
-    return [k for k, _ in attributes if k[0] == "_" and connected and name != "self"]
+    texts = (k for k, v in attributes if type(v) in (str, bytes, type(None)))
+    names = [k for k in texts if _CREDENTIAL.fullmatch(k)]
+    # With a restored expiry time, the wrapper would use a token that it does not have.
+    return names and names + [k for k, _ in attributes if _LOGIN_STATE.match(k)]
 
 
 def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, object]]:
@@ -178,7 +202,7 @@ def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, obj
         yield from zip(parameters[::-1], (value.__defaults__ or ())[::-1], strict=False)
         yield from (value.__kwdefaults__ or {}).items()
     elif _is_record(live, value) and not isinstance(value, type):
-        hidden = hidden_in(name, value)
+        hidden = hidden_in(value)
         yield from ((f"{name}.{k}", v) for k, v in _attributes(value) if k not in hidden)
     elif cls is FunctionType or is_framework(cls):
         for attribute in _TO_TOOLS:

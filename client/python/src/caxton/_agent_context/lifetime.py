@@ -1,13 +1,16 @@
 """Tells the data that a pass of a handler has created from the data that outlives the pass."""
 
 import asyncio
+import dis
 import gc
 import sys
 import threading
 import types
-from contextvars import Context
+from collections.abc import Iterator
+from contextvars import Context, ContextVar
 from functools import cache
-from typing import Any, TypeVar
+from inspect import getattr_static
+from typing import Any, NamedTuple, TypeVar, cast
 
 from caxton._engine.invocation import Invocation, current_invocation
 
@@ -82,7 +85,7 @@ def lasting_among(live: Invocation, values: list[object]) -> None:
     missing = set(map(id, values))
     modules = [each for name, each in [*sys.modules.items()] if is_own(live, name)]
     found = [live.handler, *gc.get_referents(*modules)]
-    seen = {id(sys.modules)}
+    seen = {id(sys.modules), *map(id, prepared(live).registries.values())}
     for each in found:
         if id(each) in missing:
             missing.remove(id(each))
@@ -107,3 +110,85 @@ def _referents(live: Invocation, value: Any) -> list[Any]:
     if str(cls.__module__).startswith("caxton.") and cls.__name__ != "Agent":
         return []
     return gc.get_referents(value)
+
+
+class Prepared(NamedTuple):
+    """The lasting places that a handler fills in each pass, by their names in its code."""
+
+    variables: dict[str, ContextVar[Any]]
+    registries: dict[str, dict[Any, Any]]
+    functions: set[object]
+
+
+def prepared(live: Invocation, function: Any = None) -> Prepared:
+    """Reads the handler, the `function` and the application's functions that they call."""
+    found: Prepared = vars(live).setdefault("prepared", Prepared({}, {}, set()))
+    with vars(live).setdefault("context_lock", threading.RLock()):
+        for each in (pending := [live.handler, function]):
+            each = each.__func__ if type(each) is types.MethodType else each
+            if issubclass(type(each), type):
+                pending += map(vars(each).get, ("__init__", "__enter__", "__aenter__"))
+            if type(each) is not types.FunctionType or each in found.functions:
+                continue
+            found.functions.add(each)
+            pending.append(vars(each).get("__wrapped__"))
+            if not is_own(live, each.__globals__.get("__name__")):
+                continue
+            cells = zip(each.__code__.co_freevars, each.__closure__ or (), strict=True)
+            scope = each.__globals__ | {k: v for k, cell in cells for v in gc.get_referents(cell)}
+            for path, use in _uses(each.__code__):
+                value, name = scope.get(path[0]), f"{each.__name__}:{'.'.join(path)}"
+                for attribute in path[1:]:
+                    value = getattr_static(value, attribute, None)
+                if use == "call":
+                    pending.append(value)
+                elif use == "set" and type(value) is ContextVar:
+                    found.variables[name] = value
+                elif use == "store" and issubclass(type(value), dict):
+                    found.registries[name] = cast("dict[Any, Any]", value)
+        return Prepared({**found.variables}, {**found.registries}, found.functions)
+
+
+@cache
+def _uses(code: types.CodeType) -> list[tuple[tuple[str, ...], str]]:
+    """Finds `name(...)`, `name.set(...)` and `name[variable] = ...`, where names may have dots."""
+    uses: list[tuple[tuple[str, ...], str]] = []
+    paths: dict[object, tuple[str, ...]] = {}
+    read: set[tuple[str, ...]] = set()
+    op = ""
+    for each, start in _with_starts(code):
+        last, op = op, each.opname
+        if op in ("LOAD_GLOBAL", "LOAD_DEREF") and each.argval not in code.co_cellvars:
+            paths[start] = (each.argval,)
+        elif start not in paths:
+            continue
+        elif op in ("LOAD_ATTR", "LOAD_METHOD"):
+            paths[start] += (each.argval,)
+        elif op.startswith(("CALL", "BINARY", "STORE_SUBSCR")):
+            path = paths.pop(start)
+            if op.startswith("CALL"):
+                uses.append((path[:-1], "set") if path[1:][-1:] == ("set",) else (path, "call"))
+            # Code that looks before it stores fills a cache, and all runs share a constant key.
+            elif op == "STORE_SUBSCR" and last not in ("LOAD_CONST", "LOAD_SMALL_INT"):
+                uses += [] if path in {*read, *paths.values()} else [(path, "store")]
+            read.add(path[:-1] if path[-1] == "get" else path)
+    # An inner function may be a tool, whose stores a replay does not repeat.
+    inner = (use for each in code.co_consts if type(each) is types.CodeType for use in _uses(each))
+    return uses + [each for each in inner if each[1] == "set"]
+
+
+def _with_starts(code: types.CodeType) -> Iterator[tuple[dis.Instruction, object]]:
+    """Pairs each instruction with the place where its expression starts."""
+    if sys.version_info >= (3, 11):
+        yield from ((i, i.positions and i.positions[::2]) for i in dis.get_instructions(code))
+        return
+    # Python 3.10 has no columns, so this follows which instruction pushed each operand.
+    stack, jumps = [-1], dict[int, list[int]]()
+    for each in dis.get_instructions(code):
+        size = len(before := jumps.get(each.offset, stack))
+        grown = before + [each.offset] * code.co_stacksize
+        if each.opcode in (*dis.hasjrel, *dis.hasjabs):
+            jumps[each.argval] = grown[: size + dis.stack_effect(each.opcode, each.arg, jump=True)]
+        stack = grown[: size + dis.stack_effect(each.opcode, each.arg, jump=False)]
+        operand = {"STORE_SUBSCR": before[-2:-1], "LOAD_METHOD": before[-1:]}
+        yield each, tuple(operand.get(each.opname, stack[-1:]))

@@ -5,6 +5,7 @@ from collections import deque
 from functools import cache
 from types import CodeType, FunctionType
 from typing import Any, NamedTuple
+from uuid import UUID
 
 from caxton._agent_context.captured import (
     ELSEWHERE,
@@ -12,12 +13,13 @@ from caxton._agent_context.captured import (
     _is_record,
     hidden_in,
     is_framework,
+    maker_of,
     reachable,
 )
 from caxton._agent_context.changes import containers
-from caxton._agent_context.lifetime import defer, exempted, lasting, lasting_among
+from caxton._agent_context.lifetime import defer, exempted, lasting, lasting_among, prepared
 from caxton._agent_context.snapshot import Snapshot
-from caxton._agent_context.values import _BUFFERS, _leaf, freeze, is_proxy
+from caxton._agent_context.values import _BUFFERS, Entry, _attributes, _leaf, freeze, is_proxy
 from caxton._engine.invocation import Invocation
 
 _MUTABLE = (dict, list, set, deque, *_BUFFERS)
@@ -33,6 +35,13 @@ def captured_by(
     live: Invocation, starts: list[tuple[str, object]], recorded: frozenset[int]
 ) -> Captured:
     parts = reachable(live, starts, recorded, contents=False)
+    for part in parts.values():
+        if type(part.value) is FunctionType:
+            prepared(live, maker_of(part.value))
+    if variables := [(k, v.get(None)) for k, v in prepared(live).variables.items()]:
+        parts = reachable(live, starts := starts + variables, recorded, contents=False)
+    if entries := _entries(live, parts, recorded):
+        parts = reachable(live, starts + entries, recorded, contents=False)
     found = _chosen(live, parts, recorded)
     if found.roots:
         values = [p.value for p in parts.values() if p.content is not ELSEWHERE]
@@ -43,6 +52,35 @@ def captured_by(
             lasting_among(live, values)
     # Lasting data stays among the roots, which must not depend on whether a pass has searched.
     return found._replace(skip=found.skip.union(lasting(live).keys() - recorded))
+
+
+def _entries(
+    live: Invocation, parts: dict[str, Part], recorded: frozenset[int]
+) -> list[tuple[str, object]]:
+    """Returns the items of the handler's registries whose keys the tool has."""
+    if not (registries := prepared(live).registries):
+        return []
+    keys: dict[str, Any] = {"<run>": live.history.run_id}
+    keys |= {k: p.value for k, p in parts.items() if p.content is not ELSEWHERE}
+    for log in [*vars(live).get("context_logs", {}).values()]:
+        if id(context := log._context.context) in recorded:
+            keys["<context>"] = context
+        elif type(context) in (str, int, UUID):
+            keys[repr(context)] = context
+    for name, value in [*keys.items()]:
+        if type(value) is dict or _is_record(live, value):
+            fields = [*value.items()] if type(value) is dict else _attributes(value)
+            keys |= {f"{name}.{k}": v for k, v in fields}
+    reached = recorded | {id(p.value) for p in parts.values() if _is_mutable(live, p.value)}
+    known = vars(live).setdefault("registry_entries", {})
+    # A key may differ between passes, so an item is named after the variable that holds its key.
+    return [
+        (f"{name}[{source}]", known.setdefault((id(registry), key), Entry(registry, key)))
+        for name, registry in registries.items()
+        for source, key in keys.items()
+        if type(key) in (str, int, UUID) and id(registry) not in exempted(live)
+        if key in registry and id(registry.get(key)) not in reached
+    ]
 
 
 def _will_restore(live: Invocation) -> bool:
@@ -56,7 +94,7 @@ def _will_restore(live: Invocation) -> bool:
 def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) -> Captured:
     data, assigned = set(recorded), set()
     hidden: set[object] = set(exempted(live))
-    for name, (holder, value, content, _) in parts.items():
+    for holder, value, content, _ in parts.values():
         if content is ELSEWHERE:
             continue
         if type(value) is FunctionType:
@@ -64,7 +102,7 @@ def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) 
             assigned |= {id(cell) for k, cell in cells if k in _assigned(value.__code__)}
         elif _is_mutable(live, value) and not is_framework(type(holder)):
             data.add(id(value))
-            hidden.update((id(value), each) for each in hidden_in(name, value))
+            hidden.update((id(value), each) for each in hidden_in(value))
     others = (p.value for p in parts.values() if id(p.value) not in data)
     skip = frozenset(hidden | {id(each) for each in others if not _is_constant(each)})
     roots: dict[str, object] = {}

@@ -60,6 +60,25 @@ class Roots:
         self.skips: dict[str, frozenset[object]] = {"context": frozenset()}
 
 
+class Entry:
+    """Presents one run's item of a dictionary that many runs share as the attribute `value`."""
+
+    def __init__(self, registry: dict[Any, Any], key: object) -> None:
+        self.registry, self.key = registry, key
+
+    @property
+    def value(self) -> Any:
+        return self.registry.get(self.key, ...)
+
+    @value.setter
+    def value(self, value: object) -> None:
+        self.registry[self.key] = value
+
+    @value.deleter
+    def value(self) -> None:
+        self.registry.pop(self.key, None)
+
+
 def freeze(
     value: Any,
     outer: tuple[int, ...] = (),
@@ -123,6 +142,10 @@ def freeze(
                 seen.flat[id(value)] = ["dict", name, content]
             return ["dict", name, content]
         declared = is_dataclass(cls) or issubclass(cls, BaseModel | SimpleNamespace | CellType)
+        if cls is Entry:
+            declared, item = True, value.value
+            if seen:
+                seen.checks.append(lambda: value.value is item)
         if (declared or _is_ordinary(value)) and not _is_agent(cls):
             if seen:
                 seen.add(value)
@@ -335,6 +358,8 @@ def _slots(cls: Any) -> list[tuple[str, Any]]:
 
 
 def _attributes(value: Any) -> list[tuple[str, Any]]:
+    if type(value) is Entry:
+        return [] if (item := value.value) is ... else [("value", item)]
     if type(value) is CellType:
         return [("cell_contents", each) for each in gc.get_referents(value)]
     if BaseModel in type(value).__mro__:
