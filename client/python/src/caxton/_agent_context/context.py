@@ -12,10 +12,12 @@ from __future__ import annotations
 import asyncio
 import json
 import threading
+import time
 import types
 from collections.abc import Awaitable, Callable, Generator, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import Context, ContextVar
+from functools import partial
 from itertools import count, takewhile
 from typing import Any, TypeVar, cast
 from weakref import WeakValueDictionary
@@ -23,15 +25,16 @@ from weakref import WeakValueDictionary
 from caxton._agent_context import changes as _changes
 from caxton._agent_context.applied import applied_to, brought_by, remember
 from caxton._agent_context.changes import Change, Path
-from caxton._agent_context.lifetime import defer, outlives
+from caxton._agent_context.lifetime import defer, is_own, outlives
 from caxton._agent_context.objects import Objects
-from caxton._agent_context.origins import has_threads, surround_callbacks
+from caxton._agent_context.origins import has_threads, surround_callbacks, surround_jobs
 from caxton._agent_context.restarts import Earlier
 from caxton._agent_context.roots import Captured, captured_by
 from caxton._agent_context.snapshot import Snapshot
-from caxton._agent_context.thread_changes import ThreadChanges
+from caxton._agent_context.thread_changes import Job, reaches
 from caxton._agent_context.values import Roots, freeze, thaw
 from caxton._engine.invocation import current_invocation
+from caxton._engine.thread_hooks import starter
 from caxton.run.run import Run
 
 _logs: WeakValueDictionary[int, ContextLog] = WeakValueDictionary()
@@ -50,7 +53,12 @@ def _locked(method: F) -> F:
 
 class ContextLog:
     def __init__(self, context: object, run: Run) -> None:
-        self.threads = ThreadChanges()
+        # The call of each thread that can change data now, or could since the last comparison.
+        self._busy: dict[int, tuple[ContextLog, str]] = vars(run._live).setdefault("busy", {})
+        self._were_busy: set[tuple[int, ContextLog, str]] = set()
+        # For each unfinished call, a place that it may have changed without a record of its own.
+        self._suspects: dict[str, str] = {}
+        self._steps: list[int] = vars(run._live).setdefault("context_steps", [])
         self._live, self._run_id = run._live, run._live.history.run_id
         self._context, self._fence = Roots(context), run.fence
         # A captured object's slot is named after the first call of the pass that has it.
@@ -187,6 +195,8 @@ class ContextLog:
             self._hosted.pop(call, None)
             self._abandoned.discard(call)
             self._threaded.discard(call)
+            for log in [*self._peers.values()]:
+                log._suspects.pop(earlier.key, None)
             self._drafts = [each for each in self._drafts if each[0] != earlier.key]
             self._show()
 
@@ -200,6 +210,11 @@ class ContextLog:
         callers = [each.key for each in outer if each]
         drafts = [[k, list(each)] for k, each in self._drafts if k != key and each.is_data()]
         record: dict[str, Any] = {"callers": callers, "drafts": drafts} if changes else {}
+        record["suspects"] = changes and [
+            [other, place, self._fence]
+            for other, place in self._suspects.items()
+            if other not in (key, *callers)
+        ]
         record["roots"] = self.trim(changes) and self._bound[id(changes)]
         if self._host:
             hosted = self._hosted[id(changes)]
@@ -222,6 +237,7 @@ class ContextLog:
             work = self._host.watch(work, self._hosted[id(changes)])
         if len(vars(self._context)) > 1:
             surround_callbacks(_guards)
+        surround_jobs(_watched_job)
         outer = _owners.get()
         _owners.set((*outer, (self, changes)))
         self._running.add(id(changes))
@@ -232,6 +248,45 @@ class ContextLog:
             if id(changes) in self._abandoned:  # Its record is built first.
                 asyncio.get_running_loop().call_soon(self._close, id(changes))
             _owners.set(outer)
+
+    def _leads_to_data(self, value: Any) -> bool:
+        # The application's code may find captured data through a global or a context variable.
+        if type(value) is types.FunctionType and len(vars(self._context)) > 1:
+            return is_own(self._live, value.__module__)
+        return id(value) in self._ids
+
+    def _report_thread(self, key: str, busy: bool) -> None:
+        """Compares before a thread's state changes. Skipping that only adds a suspect."""
+        thread, lock = threading.get_ident(), self._lock
+        logs = [each for each in [*self._peers.values()] if each._open and self.overlaps(each)]
+        needed = sum(len(each._open) for each in logs) > 1 and not asyncio._get_running_loop()
+        # A step keeps its own changes, but it may be waiting for this thread.
+        for _ in range(20 if needed and not lock._is_owned() else 0):
+            if lock.acquire(timeout=0.01):
+                try:
+                    if not self._steps:
+                        for log in logs:
+                            with suppress(Exception):
+                                Context().run(log._compare, own=False)
+                        break
+                finally:
+                    lock.release()
+            time.sleep(0.001)
+        else:
+            for log in () if busy else logs:
+                log._were_busy.add((thread, self, key))
+        if busy:
+            self._busy[thread] = self, key
+        else:
+            self._busy.pop(thread, None)
+
+    def _thread_owners(self, own: bool, earlier: set[tuple[int, ContextLog, str]]) -> set[str]:
+        threads = {(thread, *call) for thread, call in self._busy.copy().items()}
+        return {
+            key
+            for thread, log, key in threads | earlier | self._were_busy
+            if self.overlaps(log) and not (own and thread == threading.get_ident())
+        }
 
     @contextmanager
     def _step(self) -> Iterator[None]:
@@ -382,6 +437,8 @@ class ContextLog:
         error: BaseException | None = None
         while True:
             self._show(call)
+            with self._lock:
+                self._steps.append(call)
             drafts = len(self._drafts)
             try:
                 future = steps.send(None) if error is None else steps.throw(error)
@@ -393,7 +450,9 @@ class ContextLog:
                 del self._drafts[drafts:]
                 raise
             finally:
-                self._compare(own=True, call=call)
+                with self._lock:
+                    self._steps.remove(call)
+                    self._compare(own=True, call=call)
                 self._show()
             try:
                 error = yield future
@@ -415,11 +474,20 @@ class ContextLog:
             host._compare(own=False)
         if len(vars(self._context)) > 1 and self._callers() and has_threads():
             self._threaded |= self._open.keys() & map(id, self._callers())
+        were_busy = self._were_busy.copy()
+        self._were_busy -= were_busy
         if self._snapshot.is_current():
             return
         before, objects = self._seen, self._objects
         self._look()
-        by_handler = not (own or self._callers() or self._threaded)
+        suspects = self._thread_owners(own, were_busy)
+        if own and suspects:
+            callers = (self._earlier.get(id(each)) for each in self._callers())
+            keys = [each.key.rstrip("^") for each in callers if each]
+            # Another call's thread may have made the change during this step.
+            if not suspects.issubset(keys):
+                own, call, suspects = False, 0, suspects.union(keys[-1:])
+        by_handler = not (own or suspects or self._callers() or self._threaded)
         differences = _changes.differences(before, self._seen, [])
         found = {
             tuple(path): Change(self._now(), own, path, *_changes.describe(old, new), [])
@@ -458,6 +526,8 @@ class ContextLog:
             beside = [*self._open.values()] if foreign.isdisjoint(map(id, changed)) else []
             if beside and not own and self._is_shared(tuple(change.path), objects):
                 beside = []
+            if suspects and (own or beside) and change.is_data():
+                self._suspects |= dict.fromkeys(suspects, change.place())
             self._add(change, self._callers() if own else beside)
             self._remember(change)
         if found and self._open and not foreign:
@@ -513,6 +583,14 @@ class ContextLog:
         self._latest = max(self._latest, change.order[0])
         for changes in (self._changes, *owners):
             changes.append(change)
+
+
+def _watched_job(work: Callable[[], Any]) -> Callable[[], Any] | None:
+    for log, changes in reversed(_owners.get() or (starter() or Context()).get(_owners, ())):
+        if log._ids and (call := log._earlier.get(id(changes))):
+            job = Job(partial(log._report_thread, call.key.rstrip("^")))
+            return partial(job.run, work, reaches(work, log._leads_to_data))
+    return None
 
 
 def _guards(context: Context) -> list[AbstractContextManager[None]]:

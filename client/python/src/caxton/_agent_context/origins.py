@@ -3,9 +3,13 @@
 import asyncio
 import threading
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack
 from contextvars import Context, copy_context
+from functools import cache, partial
 from typing import Any
+
+from anyio._backends._asyncio import AsyncIOBackend
 
 from caxton._engine.loop_hooks import current_activity
 
@@ -38,6 +42,35 @@ def surround_callbacks(guards: Callable[[Context], list[AbstractContextManager[N
     loop.call_later = lambda delay, callback, *args, context=None: later(
         delay, guarded(callback, context), *args, context=context
     )
+
+
+@cache
+def surround_jobs(watched: Callable[[Callable[[], Any]], Callable[[], Any] | None]) -> None:
+    """Lets `watched` replace the work that is handed to a thread."""
+    pools: Any = ThreadPoolExecutor
+    threads: Any = threading.Thread
+    anyio: Any = AsyncIOBackend
+    plain_submit, plain_start = pools.submit, threads.start
+    plain_run = anyio.run_sync_in_worker_thread
+
+    def submit(pool: Any, function: Any, /, *args: Any, **options: Any) -> Any:
+        shares = type(pool).__name__ != "InterpreterPoolExecutor" and callable(function)
+        if shares and (job := watched(partial(function, *args, **options))):
+            return plain_submit(pool, job)
+        return plain_submit(pool, function, *args, **options)
+
+    def start(thread: Any) -> None:
+        module = getattr(getattr(thread, "_target", None) or thread, "__module__", None) or ""
+        pooled = module.startswith(("concurrent.", "anyio.", "caxton."))
+        if not pooled and (job := watched(thread.run)):
+            thread.run = job
+        plain_start(thread)
+
+    def run(function: Any, args: Any, *rest: Any, **options: Any) -> Any:
+        job = watched(partial(function, *args))
+        return plain_run(job or function, () if job else args, *rest, **options)
+
+    pools.submit, threads.start, anyio.run_sync_in_worker_thread = submit, start, staticmethod(run)
 
 
 def has_threads() -> bool:

@@ -1,73 +1,100 @@
-"""Rejects a run in which a thread may have made one change to the context twice.
+"""Shows which calls' threads may have changed shared data between two comparisons.
 
-Nothing shows which thread made a change, so each running call records it. If one call finishes
-and a crash interrupts the other, the change is restored and may also be made again.
+A thread counts from the moment that it has the data, except while it waits in a system call.
 """
 
+import gc
+import sys
 import threading
+import types
+from asyncio import AbstractEventLoop
+from collections.abc import Callable
+from contextvars import Context
 from functools import cache
 from typing import Any
 
-from caxton._agent_context.changes import Change
-from caxton._agent_context.rejection import rejection
+_WAITS = frozenset(
+    {"sleep", "select", "waitpid", "getaddrinfo", "poll.poll", "epoll.poll", "kqueue.control"}
+    | {"lock.acquire", "SimpleQueue.get", "BufferedReader.read", "TextIOWrapper.read"}
+    | {"socket.connect", "socket.recv", "socket.recv_into", "socket.send", "socket.sendall"}
+    | {"_SSLSocket.do_handshake", "_SSLSocket.read", "_SSLSocket.write"}
+)
+_NOT_DATA = (type, types.ModuleType, Context, AbstractEventLoop)
+# These bound the cost. Beyond them, a thread counts as having the data and as never waiting.
+_OBJECTS_MAX, _EVENTS_MAX, _EVENTS_PER_WAIT = 5_000, 200_000, 500
+_local = threading.local()
 
 
-class ThreadChanges:
-    def __init__(self) -> None:
-        # The unfinished calls that have used the context in a thread.
-        self._users: set[str] = set()
-        # For each of them, the changes in other calls' records that it may have made.
-        self._suspected: dict[str, list[Change]] = {}
+class Job:
+    """The work of a call in a thread. It calls `report` when it starts or stops counting."""
 
-    def watch(self, key: str, wrapper: Any) -> None:
-        loop_thread = threading.get_ident()
+    def __init__(self, report: Callable[[bool], None]) -> None:
+        self._report, self._events = report, 0
+        self._has_data = self._waits = False
 
-        def on_use() -> None:
-            if threading.get_ident() != loop_thread:
-                self._users.add(key)
+    def run(self, work: Callable[[], Any], has_data: bool) -> Any:
+        _local.job = self
+        try:
+            if has_data:
+                self.take_data()
+            return work()
+        finally:
+            _local.job = None
+            if sys.getprofile() == self._on_event:
+                sys.setprofile(None)
+            if self._has_data:
+                self._report(False)
 
-        wrapper.caxton_on_use, wrapper.__class__ = on_use, _observed(wrapper.__class__)
+    def take_data(self) -> None:
+        if not self._has_data:
+            self._has_data = True
+            self._report(True)
+            if sys.getprofile() is None:
+                sys.setprofile(self._on_event)
 
-    def watch_captured(self, key: str) -> None:
-        """Nothing shows when a thread uses captured data, so it counts from the start."""
-        self._users.add(f"+{key}")
-
-    def beside(self, key: str) -> list[str]:
-        return sorted(self._users - {key, f"+{key}"})
-
-    def finish(self, key: str, outcome: dict[str, Any]) -> None:
-        self._users -= {key, f"+{key}"}
-        changes = [Change(*each) for each in outcome.get("context", ()) if each[1] is not None]
-        for other in outcome.get("threads", ()):
-            self._suspected.setdefault(other, []).extend(c for c in changes if c.own is False)
-        captured = filter(Change.is_captured, self._suspected.pop(f"+{key}", ()))
-        for earlier in (*self._suspected.pop(key, ()), *captured):
-            if any(_repeats(each, earlier) for each in changes):
-                raise rejection(
-                    f"'{key}' was interrupted in a thread beside another call, and may have "
-                    f"changed '{earlier.place()}' twice. "
-                    "Define tools that change shared data with 'async def'"
-                )
+    def _on_event(self, _: object, event: str, function: Any) -> None:
+        self._events += 1
+        waits = event == "c_call" and getattr(function, "__qualname__", "") in _WAITS
+        if waits != self._waits:
+            self._waits, self._events = waits, self._events + _EVENTS_PER_WAIT
+            self._report(not waits)
+        if self._events > _EVENTS_MAX and not waits:
+            sys.setprofile(None)
 
 
-def _repeats(change: Change, earlier: Change) -> bool:
-    same_pass = change.order[1] == earlier.order[1]
-    if same_pass or change.path != earlier.path or change.kind not in ("add", "append", "write"):
-        return False
-    if change.kind == "write":
-        return earlier.kind == "write" and change.value[2][0] in earlier.value[2][0]
-    # The earlier change is a "set" if it created the list.
-    items = (
-        earlier.value[2] if isinstance(earlier.value, list) and earlier.value[0] == "items" else ()
+def reaches(work: object, is_data: Callable[[Any], bool]) -> bool:
+    """Whether a job starts with the data. A framework's wrapper reports when it hands it out."""
+    found: list[Any] = [work]
+    seen = set()
+    for each in found:
+        if id(each) in seen or issubclass(cls := type(each), _NOT_DATA):
+            continue
+        seen.add(id(each))
+        if is_data(each) or len(seen) > _OBJECTS_MAX:
+            return True
+        if _is_wrapper(cls):
+            each.__class__ = _observed(cls)
+        elif cls is types.FunctionType:
+            found += each.__closure__, each.__defaults__, each.__kwdefaults__
+        else:
+            found += gc.get_referents(each)
+    return False
+
+
+def _is_wrapper(cls: type) -> bool:
+    return any(
+        each.__name__ in ("RunContext", "RunContextWrapper")
+        and each.__module__.startswith(("pydantic_ai.", "agents."))
+        for each in cls.__mro__
     )
-    return change.kind == "add" or any(each in items for each in change.value[2])
 
 
 @cache
-def _observed(cls: Any) -> type:
+def _observed(cls: Any) -> Any:
     def get(self: Any, name: str) -> Any:
-        if name == "context" and (on_use := vars(self).get("caxton_on_use")):
-            on_use()
+        if name in ("context", "deps") and (job := getattr(_local, "job", None)):
+            job.take_data()
         return cls.__getattribute__(self, name)
 
-    return type(cls.__name__, (cls,), {"__getattribute__": get})
+    members = {"__getattribute__": get, "_caxton_observed": True}
+    return cls if hasattr(cls, "_caxton_observed") else type(cls.__name__, (cls,), members)

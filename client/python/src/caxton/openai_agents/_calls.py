@@ -15,7 +15,7 @@ from caxton._agent_context.captured import captures_nothing, is_framework
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lost_changes import LostChanges
-from caxton._agent_context.restarts import earlier_tries
+from caxton._agent_context.restarts import check_repeat, earlier_tries
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
@@ -144,10 +144,6 @@ async def record_with_context(
         function = None if is_framework(type(function)) else function
     log, captured = ContextLog.of(state.run, wrapper.context, function)
     own = copy.copy(wrapper)
-    log.threads.watch(key, own)
-    wrapped = getattr(function, "__wrapped__", None)
-    if captured.roots and wrapped and not inspect.iscoroutinefunction(wrapped):
-        log.threads.watch_captured(key)
     lost = LostChanges(state.run, key, function, log)
     own.usage = usage = _CallUsage(wrapper.usage)
 
@@ -157,17 +153,20 @@ async def record_with_context(
                 outcome["context"] = [
                     list(c) for c in log.trim(changes) if not c.is_captured() or c.is_data()
                 ]
-                outcome["threads"] = log.threads.beside(key)
             outcome |= log.surroundings(changes) | lost.evidence(changes)
             if usage.added != Usage():
                 outcome["usage"] = USAGE.dump_python(usage.added, mode="json")
         return outcome
 
+    async def call() -> Any:
+        check_repeat(state.run, earlier.key)
+        return await watched(body(own))
+
     recover_watched = (lambda error: watched(recover(error))) if recover else None
     earlier = earlier_tries(state.run, state.run._live.key_space().prefix + key)
     with log.call(_recorded_changes(state, key), earlier, captured) as changes:
         lost.begin()
-        outcome = await record(state, key, lambda: watched(body(own)), options, recover_watched)
+        outcome = await record(state, key, call, options, recover_watched)
         try:
             # The first pass restores nothing, but must fail if a replay would.
             for each in outcome.get("context", ()):
@@ -176,7 +175,6 @@ async def record_with_context(
         except PayloadError as error:
             advice = "Store only data there, and create clients before the agent runs"
             raise rejection(f"'{key}' changed the context, but {error}. {advice}") from None
-    log.threads.finish(key, outcome)
     lost.check(outcome, changes)
     if "usage" in outcome:
         wrapper.usage.add(USAGE.validate_python(outcome["usage"]))

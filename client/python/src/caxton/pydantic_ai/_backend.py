@@ -16,6 +16,7 @@ from pydantic_ai.durable_exec import (
     CacheIdentity,
     DurableOperation,
     DurableOperationId,
+    EventStreamHandlerId,
     JournalCallableOperationBackend,
     ModelCompactMessagesId,
     ModelRequestId,
@@ -63,7 +64,7 @@ def checked(options: Options | None) -> Options:
 
 
 class EffectBackend(JournalCallableOperationBackend[Options]):
-    def __init__(self, model: Options, tools: Options, metering: Metering) -> None:
+    def __init__(self, model: Options, tools: Options, metering: Metering, streams: bool) -> None:
         def for_tool(
             operation: DurableOperationId, tool: object, _: str
         ) -> Options | Literal[False]:
@@ -78,7 +79,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             model={**_RETRIED, **model}, event={}, capability={}, tool=tools, resolve_tool=for_tool
         )
         super().__init__(agent_name="", config=config)
-        self._metering = metering
+        self._metering, self._streams = metering, streams
 
     def bind(
         self, operation: DurableOperation[Any, Any, Any]
@@ -116,7 +117,11 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         model = operation_id.model_name if isinstance(operation_id, ModelRequestId) else None
         _keys.agent_run.get().keep_handled_failure(key)
         tool = context if is_tool else None
-        return await self._record(run, key, metered, config, tool, params, is_model, model)
+        # The handler receives a model's events inside the model call.
+        handles = self._streams and isinstance(operation_id, EventStreamHandlerId | ModelRequestId)
+        data = context.deps if context and (is_tool or handles) else None
+        deps = ToolDeps(run, key, data, _function_of(params) if tool else None, is_tool)
+        return await self._record(run, key, metered, config, tool, deps, is_model, model)
 
     async def _record(
         self,
@@ -125,23 +130,19 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         body: Callable[[], Awaitable[object]],
         config: Options,
         tool: RunContext[Any] | None,
-        params: Any,
+        deps: ToolDeps,
         is_model: bool,
         model: str | None,
     ) -> Any:
         """Runs `body` as an effect, with its changes to the usage and deps of a `tool`."""
         is_tool = tool is not None
         usage = ToolUsage(tool.usage if tool else RunUsage())
-        deps = ToolDeps(
-            run, key, tool.deps if tool else None, _function_of(params) if tool else None
-        )
-        in_thread = not getattr(getattr(params, "tool", None), "is_async", True)
 
         async def call_once(call: EffectCall) -> object:
             token = _call.set(call)
             try:
                 with usage.counting():
-                    payload = await deps.watch(body(), in_thread)
+                    payload = await deps.watch(body)
             finally:
                 _call.reset(token)
             return await split(run, deps.added_to(usage.added_to(payload)))

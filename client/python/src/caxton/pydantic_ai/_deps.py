@@ -1,9 +1,9 @@
-"""Records what a tool changes in `deps`, because a replay skips the tool."""
+"""Records what a tool or an event handler changes in `deps`, because a replay skips them."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Awaitable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
@@ -12,21 +12,23 @@ from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lost_changes import LostChanges
 from caxton._agent_context.rejection import rejection
-from caxton._agent_context.restarts import DEPS_FIELD, earlier_tries
+from caxton._agent_context.restarts import DEPS_FIELD, check_repeat, earlier_tries
 from caxton.errors import PayloadError
 from caxton.run.run import Run
 
 
 class ToolDeps:
-    def __init__(self, run: Run, key: str, deps: object, function: object) -> None:
+    def __init__(self, run: Run, key: str, deps: object, function: object, is_tool: bool) -> None:
         self._run, self._key = run, run._live.key_space().prefix + key
         self._log: ContextLog | None = None
         function = None if captures_nothing(function) else function
         if deps is not None or function:
             log, self._captured = ContextLog.of(run, deps, function)
             self._log = log if deps is not None or self._captured.roots else None
+        self._is_tool = is_tool
         self._changes: list[Change] = []
-        self._lost = LostChanges(run, self._key, function, self._log)
+        # An event handler may feed a queue or a socket in deps, which a replay need not do.
+        self._lost = LostChanges(run, self._key, function, self._log if is_tool else None)
 
     @contextmanager
     def call(self) -> Iterator[None]:
@@ -43,22 +45,22 @@ class ToolDeps:
             self._lost.begin()
             yield
 
-    async def watch(self, work: Awaitable[object], in_thread: bool) -> object:
+    async def watch(self, work: Callable[[], Awaitable[object]]) -> object:
+        check_repeat(self._run, self._key)
         if not self._log:
-            return await work
-        if in_thread:
-            self._log.threads._users.add(self._key)
-        return await self._log.watch(work, self._changes)
+            return await work()
+        return await self._log.watch(work(), self._changes)
 
     def added_to(self, record: Any) -> Any:
         kept = self._log.trim(self._changes) if self._log else []
         changes = [list(each) for each in kept if each.is_data()]
         around = self._log.surroundings(self._changes) if self._log else {}
-        around |= self._lost.evidence(self._changes)
+        around |= self._lost.evidence(self._changes) if self._is_tool else {}
         if not (changes or around):
             return record
-        threads = self._log.threads.beside(self._key) if self._log else []
-        outcome = {"context": changes, "threads": threads, **around}
+        outcome: dict[str, Any] = {"context": changes, **around}
+        if not isinstance(record, dict):
+            record, outcome["bare"] = {"value": record}, True
         return {**record, DEPS_FIELD: outcome}
 
     def restore(self, record: Any) -> Any:
@@ -69,6 +71,5 @@ class ToolDeps:
                 self._log.restore(outcome, self._changes)
             except PayloadError as error:
                 raise rejection(f"'{self._key}' changed deps, but {error}") from None
-            self._log.threads.finish(self._key, outcome)
         self._lost.check(outcome, self._changes)
-        return record
+        return record["value"] if "bare" in outcome else record

@@ -77,7 +77,12 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
     ) -> None:
         super().__init__(name=name, models=models, event_stream_handler=event_stream_handler)
         metering = Metering([charges] if isinstance(charges, Charge) else charges, units or {})
-        self._backend = EffectBackend(checked(model_options), checked(tool_options), metering)
+        self._backend = EffectBackend(
+            checked(model_options),
+            checked(tool_options),
+            metering,
+            event_stream_handler is not None,
+        )
         self._approval_options = approval_options
 
     @property

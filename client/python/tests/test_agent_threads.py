@@ -1,0 +1,91 @@
+"""Changes that threads and event handlers make to shared data are neither lost nor repeated."""
+
+import asyncio
+import re
+import threading
+
+import pytest
+
+pytest.importorskip("pydantic_ai")
+pytest.importorskip("agents")
+
+from pydantic_ai import Agent
+from pydantic_ai.models.test import TestModel as Model
+from pydantic_ai_passes import passes
+from test_agent_restarts import adapter  # noqa: F401
+from waiting import until
+
+from caxton import RetryAfter, RunFailed
+from caxton._protocol import pb
+from caxton.pydantic_ai import CaxtonDurability
+
+pytestmark = pytest.mark.long
+
+
+@pytest.mark.parametrize("early", [False, True])
+@pytest.mark.parametrize("is_async", [False, True])
+def test_an_interrupted_thread(app, adapter, monkeypatch, early, is_async):  # noqa: F811
+    both, calls = threading.Barrier(2, timeout=20), []
+    release = threading.Event()
+
+    @app.task
+    async def job(run) -> list[int]:
+        def note(n: int):
+            if first := adapter.current_call().number == 1:
+                both.wait()
+            else:
+                calls.append(n)
+            if early:
+                seen.add(n)
+            if first:
+                both.wait()
+            if first and n:
+                release.wait(20)
+                raise RetryAfter(0)
+            until(lambda: not first or (release._cond._waiters and len(run._live.busy) == 1))
+            seen.add(n)
+
+        async def offload(n: int):
+            await asyncio.to_thread(note, n)
+
+        def interrupt():
+            entries = run._live.history.entries.values()
+            done = pb.EFFECT_STATE_DONE
+            until(lambda: any(e.state == done and b'"context"' in e.result for e in [*entries]))
+            release.set()
+
+        seen = set()
+        threading.Thread(target=interrupt).start()
+        await adapter.fan_out(offload if is_async else note, range(2), {"seen": seen})
+        return sorted(seen)
+
+    with app.worker(cached_runs=0):
+        handle = job.submit_sync()
+        if early:
+            with pytest.raises(RunFailed, match="twice") as failure:
+                handle.result_sync(20)
+            assert not calls
+            monkeypatch.setenv(*re.search(r"(CAXTON_\w+)=(\w+)", str(failure.value)).groups())
+            handle.resume_sync()
+        assert handle.result_sync(20) == [0, 1]
+    assert calls == [1]
+
+
+def test_a_replay_restores_the_changes_of_an_event_handler(app):
+    async def note(context, events):
+        async for event in events:
+            context.deps.append(event.event_kind)
+
+    async def look() -> str:
+        return "found"
+
+    durability = CaxtonDurability(event_stream_handler=note)
+    agent = Agent(Model(), name="clerk", tools=[look], capabilities=[durability])
+
+    async def body(*_):
+        await agent.run("go", deps=(kinds := []))
+        return kinds
+
+    first, replayed = passes(app, body)
+    assert first == replayed
+    assert {"part_start", "function_tool_result"} <= set(first)
