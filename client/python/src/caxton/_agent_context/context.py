@@ -27,7 +27,7 @@ from caxton._agent_context.applied import applied_to, brought_by, remember
 from caxton._agent_context.changes import Change, Path
 from caxton._agent_context.lifetime import defer, is_own, outlives
 from caxton._agent_context.objects import Objects
-from caxton._agent_context.origins import has_threads, surround_callbacks, surround_jobs
+from caxton._agent_context.origins import surround_callbacks, surround_jobs
 from caxton._agent_context.restarts import Earlier
 from caxton._agent_context.roots import Captured, captured_by
 from caxton._agent_context.snapshot import Snapshot
@@ -83,7 +83,8 @@ class ContextLog:
         self._host: ContextLog | None = None
         self._hosted: dict[int, list[Change]] = {}
         self._running: set[int] = set()
-        self._threaded: set[int] = set()
+        # The keys of the unfinished calls that have had the data in a thread.
+        self._threaded: set[str] = set()
         # These calls continue although their callers were cancelled, as when a sibling fails.
         self._abandoned: set[int] = set()
         # The changes of unfinished calls that no record has yet, each with its call's key.
@@ -194,7 +195,7 @@ class ContextLog:
             del self._open[call], self._recorded[call], self._bound[call]
             self._hosted.pop(call, None)
             self._abandoned.discard(call)
-            self._threaded.discard(call)
+            self._threaded.discard(earlier.key)
             for log in [*self._peers.values()]:
                 log._suspects.pop(earlier.key, None)
             self._drafts = [each for each in self._drafts if each[0] != earlier.key]
@@ -210,10 +211,10 @@ class ContextLog:
         callers = [each.key for each in outer if each]
         drafts = [[k, list(each)] for k, each in self._drafts if k != key and each.is_data()]
         record: dict[str, Any] = {"callers": callers, "drafts": drafts} if changes else {}
-        record["suspects"] = changes and [
+        record["suspects"] = [
             [other, place, self._fence]
             for other, place in self._suspects.items()
-            if other not in (key, *callers)
+            if changes and other not in (key, *callers)
         ]
         record["roots"] = self.trim(changes) and self._bound[id(changes)]
         if self._host:
@@ -251,9 +252,9 @@ class ContextLog:
 
     def _leads_to_data(self, value: Any) -> bool:
         # The application's code may find captured data through a global or a context variable.
-        if type(value) is types.FunctionType and len(vars(self._context)) > 1:
-            return is_own(self._live, value.__module__)
-        return id(value) in self._ids
+        code = value if type(value) is types.FunctionType else type(value)
+        finds = callable(value) and len(vars(self._context)) > 1
+        return id(value) in self._ids or (finds and is_own(self._live, str(code.__module__)))
 
     def _report_thread(self, key: str, busy: bool) -> None:
         """Compares before a thread's state changes. Skipping that only adds a suspect."""
@@ -277,6 +278,7 @@ class ContextLog:
                 log._were_busy.add((thread, self, key))
         if busy:
             self._busy[thread] = self, key
+            self._threaded.add(key)
         else:
             self._busy.pop(thread, None)
 
@@ -291,6 +293,7 @@ class ContextLog:
     @contextmanager
     def _step(self) -> Iterator[None]:
         """Separates a callback's changes from earlier ones. An error must not drop the callback."""
+        self._steps.append(0)
         with suppress(Exception):
             Context().run(self._compare, own=False)
         try:
@@ -298,6 +301,7 @@ class ContextLog:
         finally:
             with suppress(Exception):
                 self._compare(own=False)
+            self._steps.remove(0)
 
     @_locked
     def restore(self, outcome: dict[str, Any], meanwhile: list[Change]) -> None:
@@ -367,7 +371,7 @@ class ContextLog:
             return
         first = min(nested).order
         # Drafts cover neither threads nor the records in an object store.
-        in_thread = any(map(earlier.key.endswith, self.threads._users))
+        in_thread = earlier.key in self._threaded
         for each in caller if in_thread or not earlier.nested else ():
             is_late = each.order[1] == self._fence and each.order > first
             if is_late and (each.own or in_thread):
@@ -472,8 +476,6 @@ class ContextLog:
     def _compare(self, own: bool, foreign: frozenset[int] = frozenset(), call: int = 0) -> None:
         if host := self._host if self._open else None:
             host._compare(own=False)
-        if len(vars(self._context)) > 1 and self._callers() and has_threads():
-            self._threaded |= self._open.keys() & map(id, self._callers())
         were_busy = self._were_busy.copy()
         self._were_busy -= were_busy
         if self._snapshot.is_current():
@@ -487,7 +489,7 @@ class ContextLog:
             # Another call's thread may have made the change during this step.
             if not suspects.issubset(keys):
                 own, call, suspects = False, 0, suspects.union(keys[-1:])
-        by_handler = not (own or suspects or self._callers() or self._threaded)
+        by_handler = not (own or suspects or self._callers())
         differences = _changes.differences(before, self._seen, [])
         found = {
             tuple(path): Change(self._now(), own, path, *_changes.describe(old, new), [])

@@ -11,8 +11,6 @@ from typing import Any
 
 from anyio._backends._asyncio import AsyncIOBackend
 
-from caxton._engine.loop_hooks import current_activity
-
 
 def surround_callbacks(guards: Callable[[Context], list[AbstractContextManager[None]]]) -> None:
     """Runs each callback of the loop, such as a step of a task, in the guards for its context."""
@@ -71,11 +69,3 @@ def surround_jobs(watched: Callable[[Callable[[], Any]], Callable[[], Any] | Non
         return plain_run(job or function, () if job else args, *rest, **options)
 
     pools.submit, threads.start, anyio.run_sync_in_worker_thread = submit, start, staticmethod(run)
-
-
-def has_threads() -> bool:
-    """Whether a thread may be working for the running call."""
-    if (activity := current_activity.get()) and (activity.jobs or activity.started):
-        return True
-    # AnyIO reuses its threads without an executor.
-    return any(each not in getattr(each, "idle_workers", [each]) for each in threading.enumerate())
