@@ -49,6 +49,8 @@ def is_own(live: Invocation, module: str | None) -> bool:
 @cache
 def _is_library(module: str) -> bool:
     loaded = sys.modules.get(module)
+    if loaded is not None and not issubclass(type(loaded), types.ModuleType):
+        return True  # CFFI, for example, registers other objects.
     path = object.__getattribute__(loaded, "__dict__").get("__file__") if loaded else None
     return module.partition(".")[0] in sys.stdlib_module_names or "-packages" in (path or "")
 
