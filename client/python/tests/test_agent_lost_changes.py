@@ -372,3 +372,43 @@ def test_a_tool_that_only_reads_causes_no_search_of_globals(app, adapter, monkey
 def test_unrecorded_needs_an_object():
     with pytest.raises(TypeError, match="holds this value"):
         unrecorded(0)
+
+
+class Line:
+    def __init__(self, owner):
+        self._owner = owner
+
+
+@pytest.mark.parametrize("holds", ["parent", "client"])
+def test_an_object_in_a_list_is_never_dropped_as_a_client(app, adapter, holds):
+    async def body(*_):
+        order = Line(None)
+        order.lines = []
+
+        async def add(n: int):
+            order.lines.append(Line(order if holds == "parent" else threading.Lock()))
+
+        await adapter.fan_out(add, [1, 2])
+        return [each._owner is order for each in order.lines]
+
+    if holds == "parent":
+        assert passes(app, body) == [[True, True]] * 2
+    else:
+        with pytest.raises(RunFailed, match="restore"):
+            passes(app, body)
+
+
+def test_another_customers_item_is_not_restored(app, adapter):
+    async def body(*_):
+        customer, recipient = "ann", "bob"
+        CARTS[customer] = []
+        CARTS["bob"] = []
+
+        async def add(n: int):
+            CARTS[customer].append(n)
+            CARTS[recipient].append(n)
+
+        await adapter.fan_out(add, [1])
+        return [CARTS["ann"], CARTS["bob"]]
+
+    assert passes(app, body) == [[[1], [1]], [[1], []]]

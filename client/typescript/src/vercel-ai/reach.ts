@@ -37,11 +37,11 @@ export function reachOf({ run, contexts }: Conversation, execute: unknown, tools
         value instanceof Map
           ? value.get(key)
           : Object.getOwnPropertyDescriptor(value, key as string)?.value;
-      if (
-        read() !== undefined &&
-        fills((handlers ??= namedBy([run.live.handler], [...tools, ...code])))
-      )
-        add(`${name}[${label}]`, read, fills(named));
+      if (read() === undefined) continue;
+handlers ??= namedBy([run.live.handler], [...tools, ...code]);
+// Any other value could be the key of another customer's entry.
+const stores = handlers.filter((each) => key === run.id || each.keys.includes(label.split(" ").at(-1)!));
+if (fills(stores)) add(`${name}[${label}]`, read, fills(named));
     }
   }
   return { variables, arrows, lasting, classes };

@@ -9,6 +9,8 @@ import { isExempt, isUnrecorded } from "./unrecorded.js";
 /** The folder of this package, or the bundle that it shares with the application. */
 const SDK = String(import.meta.url).replace(/vercel-ai\/surroundings\.js$/, "");
 
+const STORE = /([\w$]+)(?:\.set\(|\[)\s*(?:[\w$]+\.)*([\w$]+)\s*(?:,|\]\s*=(?!=))/g;
+
 interface Named {
   name: string;
   value: object;
@@ -17,6 +19,8 @@ interface Named {
   assigns: boolean;
   /** The code sets one of its entries. */
   fills: boolean;
+  /** The last names in the expressions of the keys that the code sets. */
+  keys: string[];
   /** The functions and classes that the code may call through it. */
   code: unknown[];
 }
@@ -47,6 +51,7 @@ function namedIn(code: unknown, source: string): Named[] {
       lasts: isUnrecorded(value) || (scope === scopes.at(-1) && isModule(scope!)),
       assigns: assigns && !names[0],
       fills: names[0] === "set" || indexed.includes(name),
+keys: [...sourceOf(code).matchAll(STORE)].flatMap(([, map, key]) => (map === name ? key! : [])),
       code: [
         value,
         ...prototypesOf(value).map((each) => each.constructor),

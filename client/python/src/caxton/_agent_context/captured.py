@@ -15,6 +15,7 @@ from types import CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, NamedTuple
 
 from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by, prepared
+from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.values import Entry, _attributes, _is_agent, _leaf, freeze, is_proxy
 from caxton._engine.invocation import Invocation, current_invocation
 
@@ -126,9 +127,16 @@ def is_client(live: Invocation, value: Any) -> bool:
     if not compares_by_identity and not any(methods):
         return False
     with suppress(Exception):
-        freeze(value, strict=True)
+        freeze(value, strict=True, seen=Snapshot())
         return False
     return True
+
+
+def is_item(live: Invocation, value: object) -> bool:
+    """The application's own objects in a list are results, even if they hold a client."""
+    if id(value) in exempted(live):
+        return False
+    return is_own(live, type(value).__module__) or not is_client(live, value)
 
 
 def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> tuple[object, float]:
@@ -137,7 +145,7 @@ def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> t
     if leaf := _leaf(value, ""):
         return leaf, 0
     if isinstance(value, _COLLECTIONS):
-        items = [v if type(v) in _SCALARS else ... for v in [*value] if not is_client(live, v)]
+        items = [v if type(v) in _SCALARS else ... for v in [*value] if is_item(live, v)]
         return sorted(items, key=repr) if isinstance(value, set) else items, len(items)
     if isinstance(value, asyncio.Queue | queue.Queue | queue.SimpleQueue):
         # A consumer that has taken an item meanwhile waits on another future.

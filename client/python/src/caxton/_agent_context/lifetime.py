@@ -120,11 +120,15 @@ class Prepared(NamedTuple):
     variables: dict[str, ContextVar[Any]]
     registries: dict[str, dict[Any, Any]]
     functions: set[object]
+    # The ids of the registries, each with the last name in the expression of its key.
+    keys: set[tuple[int, str]]
+    # The ids of the dictionaries whose items may come from other runs.
+    caches: set[int]
 
 
 def prepared(live: Invocation, function: Any = None) -> Prepared:
     """Reads the handler, the `function` and the application's functions that they call."""
-    found: Prepared = vars(live).setdefault("prepared", Prepared({}, {}, set()))
+    found: Prepared = vars(live).setdefault("prepared", Prepared({}, {}, set(), set(), set()))
     with vars(live).setdefault("context_lock", threading.RLock()):
         for each in (pending := [live.handler, function]):
             each = each.__func__ if type(each) is types.MethodType else each
@@ -146,9 +150,13 @@ def prepared(live: Invocation, function: Any = None) -> Prepared:
                     pending.append(value)
                 elif use == "set" and type(value) is ContextVar:
                     found.variables[name] = value
-                elif use == "store" and issubclass(type(value), dict):
+                elif use == "read":
+                    found.caches.add(id(value))
+                elif use.startswith("store ") and issubclass(type(value), dict):
                     found.registries[name] = cast("dict[Any, Any]", value)
-        return Prepared({**found.variables}, {**found.registries}, found.functions)
+                    found.keys.add((id(value), use.removeprefix("store ")))
+        registries = {k: v for k, v in found.registries.items() if id(v) not in found.caches}
+        return found._replace(variables={**found.variables}, registries=registries)
 
 
 @cache
@@ -157,9 +165,11 @@ def _uses(code: types.CodeType) -> list[tuple[tuple[str, ...], str]]:
     uses: list[tuple[tuple[str, ...], str]] = []
     paths: dict[object, tuple[str, ...]] = {}
     read: set[tuple[str, ...]] = set()
-    op = ""
+    op = name = ""
     for each, start in _with_starts(code):
-        last, op = op, each.opname
+        last, key, op = op, name, each.opname
+        # Since Python 3.13, one instruction can load two variables.
+        name = str(each.argval[-1] if "FAST_LOAD" in op or "BORROW_LOAD" in op else each.argval)
         if op in ("LOAD_GLOBAL", "LOAD_DEREF") and each.argval not in code.co_cellvars:
             paths[start] = (each.argval,)
         elif start not in paths:
@@ -172,8 +182,11 @@ def _uses(code: types.CodeType) -> list[tuple[tuple[str, ...], str]]:
                 uses.append((path[:-1], "set") if path[1:][-1:] == ("set",) else (path, "call"))
             # Code that looks before it stores fills a cache, and all runs share a constant key.
             elif op == "STORE_SUBSCR" and last not in ("LOAD_CONST", "LOAD_SMALL_INT"):
-                uses += [] if path in {*read, *paths.values()} else [(path, "store")]
-            read.add(path[:-1] if path[-1] == "get" else path)
+                uses += [] if path in {*read, *paths.values()} else [(path, f"store {key}")]
+            if path[1:][-1:] in (("get",), ("setdefault",)):
+                path = path[:-1]
+                uses += [] if path in read else [(path, "read")]
+            read.add(path)
     # An inner function may be a tool, whose stores a replay does not repeat.
     inner = (use for each in code.co_consts if type(each) is types.CodeType for use in _uses(each))
     return uses + [each for each in inner if each[1] == "set"]

@@ -6,7 +6,7 @@ import re
 from collections import defaultdict
 from typing import Any
 
-from caxton._agent_context.captured import ELSEWHERE, Part, is_client, reachable
+from caxton._agent_context.captured import ELSEWHERE, Part, is_client, is_item, reachable
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lifetime import exempted, outlives
@@ -101,8 +101,9 @@ class LostChanges:
         elif change.path:
             value = getattr(value, change.path[-1], None)
         if isinstance(value, dict | list | tuple | set) and id(value) not in exempted(self._live):
-            members = value.values() if isinstance(value, dict) else value
-            return not all(is_client(self._live, each) for each in [*members])
+            if isinstance(value, dict):
+                return not all(is_client(self._live, each) for each in [*value.values()])
+            return any(is_item(self._live, each) for each in [*value])
         return value is not None and not is_client(self._live, value)
 
 

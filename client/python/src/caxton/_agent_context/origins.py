@@ -33,12 +33,18 @@ def surround_callbacks(guards: Callable[[Context], list[AbstractContextManager[N
         run.__name__ = getattr(callback, "__name__", "")
         return run
 
-    soon, later, loop._caxton_surrounded = loop.call_soon, loop.call_later, True
+    # asyncio builds call_later on call_at, and uvloop does the reverse.
+    timer = "call_at" if isinstance(loop, asyncio.BaseEventLoop) else "call_later"
+    soon, later, loop._caxton_surrounded = loop.call_soon, getattr(loop, timer), True
     loop.call_soon = lambda callback, *args, context=None: soon(
         guarded(callback, context), *args, context=context
     )
-    loop.call_later = lambda delay, callback, *args, context=None: later(
-        delay, guarded(callback, context), *args, context=context
+    setattr(
+        loop,
+        timer,
+        lambda time, callback, *args, context=None: later(
+            time, guarded(callback, context), *args, context=context
+        ),
     )
 
 
@@ -57,11 +63,15 @@ def surround_jobs(watched: Callable[[Callable[[], Any]], Callable[[], Any] | Non
             return plain_submit(pool, job)
         return plain_submit(pool, function, *args, **options)
 
+    def once(thread: Any, job: Callable[[], Any]) -> None:
+        del thread.run  # A finished thread must not retain the run.
+        job()
+
     def start(thread: Any) -> None:
         module = getattr(getattr(thread, "_target", None) or thread, "__module__", None) or ""
         pooled = module.startswith(("concurrent.", "anyio.", "caxton."))
         if not pooled and (job := watched(thread.run)):
-            thread.run = job
+            thread.run = partial(once, thread, job)
         plain_start(thread)
 
     def run(function: Any, args: Any, *rest: Any, **options: Any) -> Any:

@@ -60,7 +60,7 @@ def _entries(
     """Returns the items of the handler's registries whose keys the tool has."""
     if not (registries := prepared(live).registries):
         return []
-    keys: dict[str, Any] = {"<run>": live.history.run_id}
+    keys: dict[str, Any] = {"<run>": live.grant.task_id}
     keys |= {k: p.value for k, p in parts.items() if p.content is not ELSEWHERE}
     for log in [*vars(live).get("context_logs", {}).values()]:
         if id(context := log._context.context) in recorded:
@@ -72,6 +72,7 @@ def _entries(
             fields = [*value.items()] if type(value) is dict else _attributes(value)
             keys |= {f"{name}.{k}": v for k, v in fields}
     reached = recorded | {id(p.value) for p in parts.values() if _is_mutable(live, p.value)}
+    stores = prepared(live).keys
     known = vars(live).setdefault("registry_entries", {})
     # A key may differ between passes, so an item is named after the variable that holds its key.
     return [
@@ -79,6 +80,9 @@ def _entries(
         for name, registry in registries.items()
         for source, key in keys.items()
         if type(key) in (str, int, UUID) and id(registry) not in exempted(live)
+        # Any other value could be the key of another customer's item.
+        if source == "<run>"
+        or (id(registry), source.rpartition(".")[2].partition("#")[0]) in stores
         if key in registry and id(registry.get(key)) not in reached
     ]
 

@@ -73,7 +73,10 @@ def reaches(work: object, is_data: Callable[[Any], bool]) -> bool:
         if is_data(each) or len(seen) > _OBJECTS_MAX:
             return True
         if _is_wrapper(cls):
-            each.__class__ = _observed(each.__class__)
+            try:
+                each.__class__ = _observed(each.__class__)
+            except (AttributeError, TypeError):
+                return True
         elif cls is types.FunctionType:
             found += each.__closure__, each.__defaults__, each.__kwdefaults__
         else:

@@ -163,10 +163,10 @@ def freeze(
                 ]
             except PayloadError:
                 pass
-    if strict:
-        raise PayloadError(f"a value of type {name} is not plain data")
     if seen and id(value) in outer and _FIXED not in outer:
         return ["parent", name, len(outer) - outer.index(id(value))]
+    if strict:
+        raise PayloadError(f"a value of type {name} is not plain data")
     if seen:
         seen.opaque.append(value)
     return ["opaque", name, id(value)]
