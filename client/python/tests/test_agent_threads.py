@@ -89,3 +89,19 @@ def test_a_replay_restores_the_changes_of_an_event_handler(app):
     first, replayed = passes(app, body)
     assert first == replayed
     assert {"part_start", "function_tool_result"} <= set(first)
+
+
+def test_a_replay_restores_what_an_event_handler_captures(app):
+    async def body(*_):
+        kinds = []
+
+        async def note(_, events):
+            kinds.extend([event.event_kind async for event in events])
+
+        durability = CaxtonDurability(event_stream_handler=note)
+        await Agent(Model(), name="clerk", capabilities=[durability]).run("go")
+        return kinds
+
+    first, replayed = passes(app, body)
+    assert first == replayed
+    assert "part_start" in first

@@ -38,10 +38,12 @@ export function reachOf({ run, contexts }: Conversation, execute: unknown, tools
           ? value.get(key)
           : Object.getOwnPropertyDescriptor(value, key as string)?.value;
       if (read() === undefined) continue;
-handlers ??= namedBy([run.live.handler], [...tools, ...code]);
-// Any other value could be the key of another customer's entry.
-const stores = handlers.filter((each) => key === run.id || each.keys.includes(label.split(" ").at(-1)!));
-if (fills(stores)) add(`${name}[${label}]`, read, fills(named));
+      handlers ??= namedBy([run.live.handler], [...tools, ...code]);
+      // Any other value could be the key of another customer's entry.
+      const stores = handlers.filter(
+        (each) => key === run.id || each.keys.includes(label.split(" ").at(-1)!),
+      );
+      if (fills(stores)) add(`${name}[${label}]`, read, fills(named));
     }
   }
   return { variables, arrows, lasting, classes };

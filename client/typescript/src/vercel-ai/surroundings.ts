@@ -51,7 +51,7 @@ function namedIn(code: unknown, source: string): Named[] {
       lasts: isUnrecorded(value) || (scope === scopes.at(-1) && isModule(scope!)),
       assigns: assigns && !names[0],
       fills: names[0] === "set" || indexed.includes(name),
-keys: [...sourceOf(code).matchAll(STORE)].flatMap(([, map, key]) => (map === name ? key! : [])),
+      keys: [...source.matchAll(STORE)].flatMap(([, map, key]) => (map === name ? key! : [])),
       code: [
         value,
         ...prototypesOf(value).map((each) => each.constructor),

@@ -64,7 +64,9 @@ def checked(options: Options | None) -> Options:
 
 
 class EffectBackend(JournalCallableOperationBackend[Options]):
-    def __init__(self, model: Options, tools: Options, metering: Metering, streams: bool) -> None:
+    def __init__(
+        self, model: Options, tools: Options, metering: Metering, on_events: object
+    ) -> None:
         def for_tool(
             operation: DurableOperationId, tool: object, _: str
         ) -> Options | Literal[False]:
@@ -79,7 +81,7 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
             model={**_RETRIED, **model}, event={}, capability={}, tool=tools, resolve_tool=for_tool
         )
         super().__init__(agent_name="", config=config)
-        self._metering, self._streams = metering, streams
+        self._metering, self._on_events = metering, on_events
 
     def bind(
         self, operation: DurableOperation[Any, Any, Any]
@@ -118,9 +120,12 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         _keys.agent_run.get().keep_handled_failure(key)
         tool = context if is_tool else None
         # The handler receives a model's events inside the model call.
-        handles = self._streams and isinstance(operation_id, EventStreamHandlerId | ModelRequestId)
+        handles = self._on_events and isinstance(
+            operation_id, EventStreamHandlerId | ModelRequestId
+        )
         data = context.deps if context and (is_tool or handles) else None
-        deps = ToolDeps(run, key, data, _function_of(params) if tool else None, is_tool)
+        code = _function_of(params) if tool else self._on_events if handles else None
+        deps = ToolDeps(run, key, data, code, is_tool)
         return await self._record(run, key, metered, config, tool, deps, is_model, model)
 
     async def _record(

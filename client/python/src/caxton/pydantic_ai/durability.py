@@ -81,7 +81,7 @@ class CaxtonDurability(BaseDurabilityCapability[Any]):
             checked(model_options),
             checked(tool_options),
             metering,
-            event_stream_handler is not None,
+            event_stream_handler,
         )
         self._approval_options = approval_options
 
