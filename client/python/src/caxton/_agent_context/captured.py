@@ -10,13 +10,12 @@ from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
-from itertools import count
+from itertools import count, islice
 from types import CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, NamedTuple
 
 from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by, prepared
-from caxton._agent_context.snapshot import Snapshot
-from caxton._agent_context.values import Entry, _attributes, _is_agent, _leaf, freeze, is_proxy
+from caxton._agent_context.values import Entry, _attributes, _is_agent, _leaf, is_proxy
 from caxton._engine.invocation import Invocation, current_invocation
 
 _COLLECTIONS = (list, tuple, set, frozenset, deque)
@@ -34,6 +33,8 @@ _CREDENTIAL = re.compile(
 _LOGIN_STATE = re.compile(
     r"(.*token)?_(expir|exp$|valid_until|logged_in|authenticated|(auth_)?headers)"
 )
+# A client has its connection among its nearest parts.
+_CLIENT_PARTS_MAX = 100
 # The content of a value that is recorded, exempt, lasting or listed under another name.
 ELSEWHERE = ...
 
@@ -120,16 +121,33 @@ def is_client(live: Invocation, value: Any) -> bool:
         return True
     if cls in _SCALARS or isinstance(value, (dict, *_COLLECTIONS)):
         return False
-    compares_by_identity = cls.__eq__ is object.__eq__
+    compares_by_identity = _has_no_equality(cls)
     if not is_own(live, cls.__module__):
         return compares_by_identity and not _leaf(value, "")
     methods = (k[0] != "_" and type(v) is FunctionType for k, v in vars(cls).items())
     if not compares_by_identity and not any(methods):
         return False
-    with suppress(Exception):
-        freeze(value, strict=True, seen=Snapshot())
-        return False
-    return True
+    # Only a part that is not data makes it a client, however large the rest is.
+    known: set[int] = set()
+    for each in islice(parts := [value], _CLIENT_PARTS_MAX):
+        if type(each) in _SCALARS or id(each) in known:
+            continue
+        known.add(id(each))
+        if is_proxy(each):
+            return True
+        if isinstance(each, (dict, *_COLLECTIONS)):
+            parts += [*each.values()] if isinstance(each, dict) else [*each]
+        elif _leaf(each, ""):
+            continue
+        elif _is_record(live, each):
+            parts += (member for _, member in _attributes(each))
+        elif _has_no_equality(type(each)):
+            return True
+    return False
+
+
+def _has_no_equality(cls: Any) -> bool:
+    return cls.__eq__ is object.__eq__
 
 
 def is_item(live: Invocation, value: object) -> bool:

@@ -52,17 +52,31 @@ class Change(NamedTuple):
         return True
 
 
+def are_same(old: Any, new: Any) -> bool:
+    """Equality alone ignores the order of a dictionary's keys, and takes True for 1."""
+    return old is new or (old == new and repr(old) == repr(new))
+
+
+def _is_reordered(old: Any, new: Any) -> bool:
+    return old[0] == "dict" and [key for key in old[2] | new[2] if key in new[2]] != [*new[2]]
+
+
 def differences(old: Any, new: Any, path: list[str]) -> Iterator[tuple[list[str], Any, Any]]:
-    if kind_of(old) in ("dict", "object") and kind_of(new) and old[:2] == new[:2]:
+    if (
+        kind_of(old) in ("dict", "object")
+        and kind_of(new)
+        and old[:2] == new[:2]
+        and not _is_reordered(old, new)
+    ):
         for key in {**old[2], **new[2]}:
             yield from differences(at(old, [key]), at(new, [key]), [*path, key])
-    elif old != new or type(old) is not type(new):
+    elif not are_same(old, new):
         yield path, old, new
 
 
 def describe(old: Any, new: Any) -> tuple[str, Any]:
     if kind_of(old) == kind_of(new) == "items" and old[1] == new[1]:
-        if new[2][: len(old[2])] == old[2]:
+        if are_same(new[2][: len(old[2])], old[2]):
             return "append", [*new[:2], new[2][len(old[2]) :]]
         if new[1] == "builtins:set" and all(each in new[2] for each in old[2]):
             return "append", [*new[:2], [each for each in new[2] if each not in old[2]]]
@@ -106,6 +120,13 @@ def at(tree: Any, path: list[str]) -> Any:
     return tree
 
 
+def subtree(tree: Any, path: Path) -> Any:
+    """Follows a path from `containers`, which may lead through lists."""
+    for key in path:
+        tree = tree[2][int(key) if tree[0] == "items" else key]
+    return tree
+
+
 def replaced(tree: Any, path: list[str], value: Any) -> Any:
     if not path:
         return value
@@ -121,7 +142,7 @@ def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, A
     if kind_of(tree) == "buffer" or (kind_of(tree) == "items" and isinstance(value, set)):
         yield path, value
         return
-    if kind_of(tree) == "items" and isinstance(value, list | deque):
+    if kind_of(tree) == "items" and isinstance(value, list | deque | tuple):
         names, trees, parts = map(str, range(len(tree[2]))), tree[2], [*value]
     elif kind_of(tree) == "dict" and isinstance(value, dict):
         names, trees, parts = tree[2], tree[2].values(), [*value.values()]
@@ -129,7 +150,8 @@ def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, A
         names, trees, parts = tree[2], tree[2].values(), [getattr(value, k, 0) for k in tree[2]]
     else:
         return
-    yield path, value
+    if not isinstance(value, tuple):
+        yield path, value
     if list not in map(type, trees):
         return
     for name, part, below in zip(names, parts, trees, strict=False):

@@ -32,7 +32,8 @@ from caxton._agent_context.restarts import Earlier
 from caxton._agent_context.roots import Captured, captured_by
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.thread_changes import Job, reaches
-from caxton._agent_context.values import Roots, freeze, thaw
+from caxton._agent_context.unlinked import SLOT, Unlinked
+from caxton._agent_context.values import Roots, freeze, freeze_graph, thaw
 from caxton._engine.invocation import current_invocation
 from caxton._engine.thread_hooks import starter
 from caxton.run.run import Run
@@ -75,6 +76,7 @@ class ContextLog:
         self._base = Objects(self._seen, self._objects)
         # What has happened since the base, which may arrive out of order in a replay.
         self._changes: list[Change] = []
+        self._unlinked = Unlinked()
         self._known: set[tuple[int, ...]] = set()
         self._open: dict[int, list[Change]] = {}
         self._recorded: dict[int, list[Any]] = {}
@@ -108,7 +110,7 @@ class ContextLog:
         self._compare(own=False)
         ids, opaque = self._ids, self._snapshot.opaque
         if len(vars(self._context)) > 1:
-            tree = freeze(context, seen=(seen := Snapshot()))
+            tree = freeze_graph(context, seen := Snapshot())
             ids, opaque = (
                 frozenset(id(v) for _, v in _changes.containers(context, tree)),
                 seen.opaque,
@@ -177,7 +179,7 @@ class ContextLog:
         slots = self._bind(earlier.key, captured) if captured else {}
         if self._abandoned.issuperset(self._open) and not self._callers():
             self._base, self._changes, self._epoch = Objects(self._seen, self._objects), [], 0
-            self._latest = 0
+            self._latest, self._unlinked = 0, Unlinked()
             outer = (log for log, call in reversed(_owners.get()) if id(call) in log._open)
             self._host = next(filter(self.overlaps, outer), None)
         changes: list[Change] = []
@@ -328,7 +330,7 @@ class ContextLog:
             self._detached(each)
             for each in changes
             # The variables of a skipped call do not exist.
-            if each.path[0] in vars(self._context)
+            if (each.path[0] in vars(self._context) or each.path[0].startswith(SLOT))
             and each.own is not None
             and self._id(each) not in applied_to(self._target(each))
         ]
@@ -478,7 +480,7 @@ class ContextLog:
             host._compare(own=False)
         were_busy = self._were_busy.copy()
         self._were_busy -= were_busy
-        if self._snapshot.is_current():
+        if self._snapshot.is_current() and self._unlinked.is_current():
             return
         before, objects = self._seen, self._objects
         self._look()
@@ -490,6 +492,7 @@ class ContextLog:
             if not suspects.issubset(keys):
                 own, call, suspects = False, 0, suspects.union(keys[-1:])
         by_handler = not (own or suspects or self._callers())
+        self._follow_unlinked(before, objects, by_handler)
         differences = _changes.differences(before, self._seen, [])
         found = {
             tuple(path): Change(self._now(), own, path, *_changes.describe(old, new), [])
@@ -534,6 +537,26 @@ class ContextLog:
             self._remember(change)
         if found and self._open and not foreign:
             self._tell_peers()
+
+    def _follow_unlinked(self, before: Any, objects: dict[Path, Any], by_handler: bool) -> None:
+        skips = self._context.skips
+        gone = {path: value for path, value in objects.items() if id(value) not in self._ids}
+        if gone and self._open and not by_handler:
+            # A replay goes from the base to the final state, which omits all their changes so far.
+            originals = self._base.originals()
+            for path, value in gone.items():
+                old = originals.get(id(value)) or _changes.subtree(before, path)
+                self._unlinked.add(value, old, skips.get(path[0], frozenset()))
+        changed = self._unlinked.take_changed(self._ids)
+        defer(self._live, [value for value, _ in changed])
+        adopted = Snapshot()
+        for value, skip in changed if self._open and not by_handler else ():
+            if id(value) not in adopted.ids and not outlives(self._live, value):
+                slot = f"{SLOT}{self._fence}.{next(self._numbers)}"
+                skips[slot], vars(self._context)[slot] = skip, value
+                freeze_graph(value, adopted, skip)
+        if adopted.ids:
+            self._look()
 
     def _is_shared(self, path: Path, before: dict[Path, Any]) -> bool:
         """Whether the path leads into an object that another task has, and may have changed."""

@@ -2,10 +2,23 @@
 
 import json
 from collections import deque
+from itertools import repeat
+from operator import is_
 from typing import Any
 
-from caxton._agent_context.changes import MISSING, Change, Path, applied, at, kind_of, replaced
-from caxton._agent_context.values import assign, freeze, refilled, thaw
+from caxton._agent_context.changes import (
+    MISSING,
+    Change,
+    Path,
+    applied,
+    at,
+    containers,
+    kind_of,
+    replaced,
+    subtree,
+)
+from caxton._agent_context.values import assign, freeze, freeze_graph, refilled, thaw
+from caxton.errors import PayloadError
 
 
 class Objects:
@@ -23,6 +36,11 @@ class Objects:
         """Adds a root to the base."""
         self._base = replaced(self._base, [slot], at(tree, [slot]))
         self._places |= {p: self.name(v, "/".join(p)) for p, v in objects.items() if p[0] == slot}
+
+    def originals(self) -> dict[int, Any]:
+        """Returns the frozen form that each object had in the base."""
+        places = self._places.items()
+        return {id(self.named[name]): subtree(self._base, path) for path, name in places}
 
     def name(self, value: Any, new_name: str, own: bool = True) -> str:
         if id(value) not in self._names:
@@ -55,7 +73,11 @@ class Objects:
         self._wanted, self._used = places, set(places.values())
         self._done: dict[int, Any] = {}
         self._parents: dict[Path, Any] = {}
-        self._patched(context, freeze(context), tree, ())
+        old = freeze(context)
+        self._frozen = {
+            id(each): (each, subtree(old, path)) for path, each in containers(context, old)
+        }
+        self._patched(context, old, tree, ())
 
     def _patched(self, current: Any, old: Any, new: Any, path: Path) -> Any:
         if kind_of(new) == "parent":
@@ -65,23 +87,36 @@ class Objects:
         same = old == new and type(old) is type(new)
         if kind_of(new) not in ("items", "dict", "object", "buffer"):
             return current if same else thaw(new)
+        if new[0] == "items" and issubclass(cls := _class_of(current, old, new), tuple):
+            return self._tuple(cls, current, old, new, path)
         name = self._wanted.get(path)
         spare = id(current) in self._beside and self._names[id(current)] not in self._used
         target = current if name is None else self.named.get(name, current if spare else None)
-        if same and isinstance(current, tuple | frozenset):
+        if same and isinstance(current, frozenset):
             return current
         if id(target) in self._done:
             # Another path has led to the same object. A cycle looks different from each path.
             done = self._done[id(target)]
             return target if done == new or _has_cycle(done) or _has_cycle(new) else thaw(new)
-        old = old if target is current else freeze(target)
+        old = self._frozen[id(target)][1] if id(target) in self._frozen else freeze_graph(target)
         if not kind_of(old) or old[:2] != new[:2] or isinstance(target, tuple | frozenset):
             target, old = thaw(new), new
+            if isinstance(target, dict | set | frozenset):
+                _check_keys(target)
         if name is not None and name not in self.named:
             self._names[id(target)], self.named[name] = name, target
         self._done[id(target)], self._parents[path] = new, target
         self._fill(target, old[2], new, path)
         return target
+
+    def _tuple(self, cls: Any, current: Any, old: Any, new: Any, path: Path) -> Any:
+        """Its members may be objects that other code holds."""
+        fits = type(current) is cls and kind_of(old) == "items" and len(current) == len(new[2])
+        before = zip(current, old[2], strict=True) if fits else repeat((None, MISSING))
+        items = [
+            self._patched(*next(before), each, (*path, str(n))) for n, each in enumerate(new[2])
+        ]
+        return current if fits and all(map(is_, items, current)) else tuple.__new__(cls, items)
 
     def _fill(self, target: Any, old: Any, tree: Any, path: Path) -> None:
         """Changes `target` in place, because other code may refer to it."""
@@ -102,7 +137,7 @@ class Objects:
                 del target[keys[name]]
             reordered = list(old) != list(new)[: len(old)]
             for name, after in new.items():
-                key = keys[name] if name in keys else thaw(json.loads(name))
+                key = keys[name] if name in keys else _check_keys([thaw(json.loads(name))])[0]
                 part = target.get(key)
                 value = self._patched(part, old.get(name, MISSING), after, (*path, name))
                 if reordered:
@@ -120,7 +155,22 @@ class Objects:
                     target.append(self._patched(None, MISSING, after, place))
         elif isinstance(target, set) and old != new:
             target.clear()
-            target.update(thaw(tree))
+            target.update(_check_keys(thaw(tree)))
+
+
+def _class_of(current: Any, old: Any, new: Any) -> type:
+    return type(current if kind_of(old) and old[:2] == new[:2] else thaw([*new[:2], []]))
+
+
+def _check_keys(keys: Any) -> Any:
+    """The handler could not find the copy of a key that is compared by identity."""
+    for key in keys:
+        if kind_of(frozen := freeze_graph(key)) in ("object", "items") and thaw(frozen) != key:
+            raise PayloadError(
+                f"a set or dictionary with a {type(key).__name__} as a key cannot be restored. "
+                "Use its id as the key"
+            )
+    return keys
 
 
 def _has_cycle(tree: Any) -> bool:

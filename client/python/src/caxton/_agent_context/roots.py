@@ -19,7 +19,7 @@ from caxton._agent_context.captured import (
 from caxton._agent_context.changes import containers
 from caxton._agent_context.lifetime import defer, exempted, lasting, lasting_among, prepared
 from caxton._agent_context.snapshot import Snapshot
-from caxton._agent_context.values import _BUFFERS, Entry, _attributes, _leaf, freeze, is_proxy
+from caxton._agent_context.values import _BUFFERS, Entry, _attributes, _leaf, freeze_graph, is_proxy
 from caxton._engine.invocation import Invocation
 
 _MUTABLE = (dict, list, set, deque, *_BUFFERS)
@@ -114,9 +114,10 @@ def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) 
     for name, part in parts.items():
         for label, each, wanted in (f"{name}=", part.holder, assigned), (name, part.value, data):
             if id(each) in wanted and id(each) not in covered:
-                inside = {
-                    id(v) for _, v in containers(each, freeze(each, seen=Snapshot(), skip=skip))
-                }
+                tree = freeze_graph(each, seen := Snapshot(), skip)
+                inside = {id(v) for _, v in containers(each, tree)}
+                if seen.is_tangled:
+                    return Captured(roots, skip)
                 covered |= inside
                 roots |= {label: each} if inside else {}
     return Captured(roots, skip)

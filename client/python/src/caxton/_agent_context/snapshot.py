@@ -32,8 +32,12 @@ class Snapshot:
         self.opaque: list[Any] = []
         # The frozen form of each dictionary of scalars, which many rows may share.
         self.flat: dict[int, Any] = {}
+        self.ids: set[int] = set()
+        self.cycles = 0
+        self.is_tangled = False
 
     def add(self, value: Any) -> None:
+        self.ids.add(id(value))
         if isinstance(value, dict | list | set | deque):
             for view in (value, value.values()) if isinstance(value, dict) else (value,):
                 items = list(view)

@@ -47,6 +47,8 @@ _PURE = {"collections", *(cls.__name__ for cls in (*_SCALARS, *_SEQUENCES, *_MAP
 _FIELDS_SET = "__pydantic_fields_set__"
 # Marks a tuple or set, whose members cannot be linked to their parents afterwards.
 _FIXED = 0
+# A tree repeats an object for each path to it, and cycles can multiply the paths without limit.
+_CYCLES_MAX, _CYCLES_PER_OBJECT = 20_000, 4
 _adapter: Any = cache(TypeAdapter)
 
 
@@ -96,7 +98,11 @@ def freeze(
     name, inner = classes.name_of(cls), (*outer, id(value))
     if cls is Roots:
         roots = [*vars(value).items()]
-        return ["object", name, {k: freeze(v, (), False, seen, value.skips[k]) for k, v in roots}]
+        return [
+            "object",
+            name,
+            {k: freeze_graph(v, seen, value.skips.get(k, frozenset())) for k, v in roots},
+        ]
     if id(value) in skip or (is_proxy(value) and not strict and (skip or _is_dead(value))):
         if seen:
             seen.opaque.append(value)
@@ -164,12 +170,29 @@ def freeze(
             except PayloadError:
                 pass
     if seen and id(value) in outer and _FIXED not in outer:
+        seen.cycles += 1
+        if seen.cycles > _CYCLES_MAX + _CYCLES_PER_OBJECT * len(seen.ids):
+            raise RecursionError
         return ["parent", name, len(outer) - outer.index(id(value))]
     if strict:
         raise PayloadError(f"a value of type {name} is not plain data")
     if seen:
         seen.opaque.append(value)
     return ["opaque", name, id(value)]
+
+
+def freeze_graph(
+    value: Any, seen: Snapshot | None = None, skip: frozenset[object] = frozenset()
+) -> Any:
+    """Keeps cycles. A graph that is too deep or too dense is opaque as a whole."""
+    seen = seen or Snapshot()
+    seen.cycles = 0
+    try:
+        return freeze(value, seen=seen, skip=skip)
+    except RecursionError:
+        seen.is_tangled = True
+        seen.opaque.append(value)
+        return ["opaque", classes.name_of(type(value)), id(value)]
 
 
 def is_proxy(value: object) -> bool:
