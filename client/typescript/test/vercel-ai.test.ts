@@ -3,6 +3,7 @@ import "./vercel-ai/approvals.js";
 import "./vercel-ai/changes.js";
 import "./vercel-ai/decisions.js";
 import "./vercel-ai/failures.js";
+import "./vercel-ai/graphs.js";
 import "./vercel-ai/identity.js";
 import "./vercel-ai/limiters.js";
 import "./vercel-ai/opaque.js";

@@ -12,9 +12,9 @@ import type { Conversation } from "./conversation.js";
 import { isResolver, isUiWriter } from "./fingerprints.js";
 import { Opaque } from "./opaque.js";
 import { Origins } from "./origins.js";
-import { type Patch, PatchError, Patches } from "./patches.js";
+import { type Patch, PatchError, Patches, type View } from "./patches.js";
 import type { Reach } from "./reach.js";
-import { isFlat, locate, type Snapshot, snapshot } from "./snapshots.js";
+import { isFlat, locate, type Snapshot, snapshot, unsettle } from "./snapshots.js";
 import { isUnrecorded } from "./unrecorded.js";
 import { load, pack, store } from "./values.js";
 import { switchTo, Writer } from "./writers.js";
@@ -27,6 +27,8 @@ interface Pass {
   /** Orders the records, because parallel tools may be delivered in another order. */
   clock: number;
   open: Map<string, Writer>;
+  /** The calls that are running or being replayed, and the keys of the effects that contain them. */
+  views: Map<View, { key: string; outer: string }>;
   patches: Patches;
 }
 
@@ -55,7 +57,7 @@ export class Changes {
   readonly #before: Snapshot;
   readonly #read: () => Snapshot;
   readonly #opaque: Opaque;
-  readonly #origins: Origins;
+  readonly #view: View;
   #ran = false;
 
   constructor(
@@ -66,7 +68,13 @@ export class Changes {
   ) {
     const { live } = conversation.run;
     if (!passes.has(live))
-      passes.set(live, { id: Symbol(), clock: 0, open: new Map(), patches: new Patches() });
+      passes.set(live, {
+        id: Symbol(),
+        clock: 0,
+        open: new Map(),
+        views: new Map(),
+        patches: new Patches(),
+      });
     this.#pass = passes.get(live)!;
     this.#roots = new Map([["the context", [...conversation.contexts]]]);
     // Changes to the fields that the tool does not name are those of callbacks or other branches.
@@ -92,7 +100,9 @@ export class Changes {
       snapshot(this.#roots, (each) => this.#owns(each) && !isUiWriter(each), watched);
     this.#before = this.#read();
     // Later tools may change an object that this pass has found again.
-    this.#origins = new Origins(reach, this.#before, (found) => owners.delete(found));
+    const origins = new Origins(reach, this.#before, (found) => owners.delete(found));
+    this.#view = { before: this.#before, peers: new Map(), origins };
+    this.#join();
     this.#opaque = new Opaque(conversation, name, {
       roots: this.#roots,
       arrows: reach.arrows,
@@ -101,6 +111,19 @@ export class Changes {
       tick: this.#tick,
       warn: this.#warn,
     });
+  }
+
+  #join(): void {
+    const { prefix, owner } = this.conversation.run.live.scope();
+    const [key, outer] = [prefix + this.conversation.key(this.name), owner ? `${owner.key}/` : ""];
+    // A replay does not reach the calls inside another effect.
+    for (const [view, other] of this.#pass.views) {
+      if (key.startsWith(other.outer) && !key.startsWith(`${other.key}/`))
+        unsettle(this.#before, view.before);
+      if (key.startsWith(other.outer)) this.#view.peers.set(other.key, view.before);
+      if (other.key.startsWith(outer)) view.peers.set(key, this.#before);
+    }
+    this.#pass.views.set(this.#view, { key, outer });
   }
 
   readonly #warn = (path: string): void => {
@@ -137,7 +160,7 @@ export class Changes {
     this.#ran = true;
     // Every snapshot has the map of roots and the list of contexts.
     if (this.#before.size <= 2) return tool();
-    const writer = new Writer(run.live.scope(), this.#before, this.#read);
+    const writer = new Writer(run.live.scope(), this.#view, this.#read, this.#owns);
     for (const [other, rival] of pass.open)
       if (!own.startsWith(`${other}/`)) writer.hasRivals = rival.hasRivals = true;
     pass.open.set(own, writer);
@@ -153,11 +176,13 @@ export class Changes {
     } finally {
       writer.stop();
       pass.open.delete(own);
-      const others = [...pass.open.values()].map(({ before }) => before);
+      const others = [...pass.views.keys()]
+        .filter((each) => each !== this.#view)
+        .map(({ before }) => before);
       const time = this.#tick();
       const patches =
         attempt(() => {
-          const found = pass.patches.since(this.#before, time, this.#owns, others, this.#origins);
+          const found = pass.patches.since(this.#view, time, this.#owns, others, writer.met());
           writeJson(pack([...found.values()]), false);
           return found;
         }) ?? new Map<object, Patch>([[this.#roots, UNREADABLE]]);
@@ -183,6 +208,7 @@ export class Changes {
     const { conversation, name, tool } = this;
     const { run } = conversation;
     const { history } = run.live;
+    this.#pass.views.delete(this.#view);
     if (!this.#ran) this.#opaque.restore(tool);
     const entry = conversation.entry(name, `changes-${conversation.entry(name)?.tries}`);
     if (this.#ran || !entry || !history.settled(conversation.entry(name)!.key)) return;
@@ -205,7 +231,7 @@ export class Changes {
       try {
         if (interrupted && !isForeign)
           throw new PatchError("a parallel tool was interrupted after changing it");
-        this.#pass.patches.apply(this.#before, time, patch, this.#origins);
+        this.#pass.patches.apply(this.#view, time, patch);
       } catch (error) {
         if (!(error instanceof PatchError)) throw error;
         throw run.live.fail(

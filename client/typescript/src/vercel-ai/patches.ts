@@ -10,10 +10,24 @@ import {
   locate,
   setField,
   type Snapshot,
+  touch,
 } from "./snapshots.js";
 
-/** Objects that existed when the tool began have a path. Those that tools have made have an id. */
-type Reference = [path: unknown[]] | [id: string, kind: number | string, origin?: Origin];
+/**
+ * Objects that existed when the tool began have a path, which may be that of a parallel call. Those
+ * that tools have made have an id.
+ */
+type Reference =
+  | [path: unknown[], peer?: string | typeof UNSETTLED]
+  | [id: string, kind: number | string, origin?: Origin];
+
+/** The objects that the patches of one call can name. */
+export interface View {
+  before: Snapshot;
+  /** The data of parallel calls by their keys, because they may pass objects to this one. */
+  peers: Map<string, Snapshot>;
+  origins: Origins;
+}
 
 export interface Patch {
   /** Leads to the target, or to the object that a new target was put in. */
@@ -21,10 +35,11 @@ export interface Patch {
   target: Reference;
   /** An array among these keys and values is a reference. */
   fields: Field[];
-  /** The object is new, and has no other fields. */
+  /** The object is new to the tool, and has no other fields. */
   whole: boolean;
 }
 
+const UNSETTLED = 0;
 const KINDS: (new () => object)[] = [Array, Map, Set, Date, Object];
 
 export class PatchError extends Error {}
@@ -32,6 +47,9 @@ export class PatchError extends Error {}
 const fieldIn = (fields: Map<unknown, unknown> | undefined, key: unknown) =>
   fields?.has(key) ? [fields.get(key)] : [];
 const same = (a: unknown[], b?: unknown[]) => a.length === b?.length && Object.is(a[0], b[0]);
+
+const lenderOf = (peers: View["peers"], object: object) =>
+  [...peers].find(([, data]) => data.has(object) && !data.get(object)!.unsettled);
 
 /** Moves later items into the next gap, unless a patch has placed one of them. */
 function insert(list: unknown[], index: number, value: unknown[], placed: Map<unknown, unknown>) {
@@ -48,24 +66,37 @@ export class Patches {
   readonly #objects = new Map<string, object>();
   /** The module-level objects that stand for their recorded copies. */
   readonly #originals = new WeakSet<object>();
+  /** The time of the latest patch that set all of an object's fields. */
+  readonly #replaced = new WeakMap<object, number>();
   readonly #applied = new WeakMap<object, Map<unknown, { time: number; value: unknown[] }>>();
 
   /** A patch without fields stands for a change that is not plain data. New objects come first. */
   since(
-    before: Snapshot,
+    { before, peers, origins }: View,
     time: number,
     owns: (value: object) => boolean,
     rivals: Snapshot[],
-    origins: Origins,
+    met: Map<object, unknown[]>,
   ): Map<object, Patch> {
     const patches: [object, Patch][] = [];
     const targets = new Map<object, unknown[]>();
     for (const [target, { path }] of before) if (owns(target)) targets.set(target, path);
+    const lent = (object: object): Reference | undefined => {
+      if (this.#ids.has(object) || !owns(object)) return undefined;
+      const peer = lenderOf(peers, object);
+      return peer && [peer[1].get(object)!.path, peer[0]];
+    };
+    // The tool may have changed an object that its data no longer leads to.
+    for (const [object, home] of met)
+      if (!before.has(object) && (this.#ids.has(object) || lent(object))) targets.set(object, home);
     for (const [target, home] of targets) {
       const refer = (object: object): Reference => {
         const path = before.get(object)?.path;
-        if (path && !this.#ids.has(object)) return [path];
+        if (path && !this.#ids.has(object))
+          return before.get(object)!.unsettled ? (lent(object) ?? [path, UNSETTLED]) : [path];
         if (!path && !targets.has(object)) targets.set(object, home);
+        const borrowed = lent(object);
+        if (borrowed) return borrowed;
         if (!this.#ids.has(object)) this.#name(object, `${time}.${targets.size}`);
         const id = this.#ids.get(object)!;
         const kind = origins.classOf(object) ?? KINDS.findIndex((each) => object instanceof each);
@@ -74,11 +105,11 @@ export class Patches {
       };
       const old = before.get(target);
       const changed = differences(target, old);
-      if (old && !changed.length) continue;
       for (const seen of rivals.flatMap((rival) => rival.get(target) ?? []))
-        for (const [key] of changed) (seen.touched ??= new Set()).add(key);
+        touch(seen, target, changed);
+      if (old && !changed.length) continue;
       const fits =
-        !(!old && isDataInstance(target) && !origins.classOf(target)) &&
+        !(!old && !lent(target) && isDataInstance(target) && !origins.classOf(target)) &&
         changed
           .flat()
           .every((each) => fieldsOf(each) ?? (typeof each !== "symbol" && isData(each)));
@@ -90,22 +121,26 @@ export class Patches {
     return new Map(patches.reverse());
   }
 
-  apply(before: Snapshot, time: number, patch: Patch, origins: Origins): void {
+  apply(view: View, time: number, patch: Patch): void {
     if (!patch.whole && !patch.fields.length) throw new PatchError("it is not plain data");
-    const target = this.#resolve(before, patch.target, origins) as object;
+    const target = this.#resolve(view, patch.target) as object;
     if (patch.whole && this.#originals.has(target)) return;
+    if (time < (this.#replaced.get(target) ?? 0)) return;
+    if (patch.whole) this.#replaced.set(target, time);
     const applied =
       this.#applied.get(target) ?? new Map<unknown, { time: number; value: unknown[] }>();
     this.#applied.set(target, applied);
-    const [old, now] = [before.get(target)?.fields, fieldsOf(target)!];
+    const [old, now] = [view.before.get(target)?.fields, fieldsOf(target)!];
     const fields = new Map(patch.whole ? [...now.keys()].map((key) => [key, [] as unknown[]]) : []);
     for (const field of patch.fields) {
-      const [key, ...value] = field.map((each) => this.#resolve(before, each, origins));
+      const [key, ...value] = field.map((each) => this.#resolve(view, each));
       fields.delete(key);
       fields.set(key, value);
     }
     // Callbacks and concurrent code make their own changes again.
-    const added = [...now.keys()].filter((key) => !old?.has(key) && !applied.has(key));
+    const added = [...now.keys()].filter(
+      (key) => !patch.whole && !old?.has(key) && !applied.has(key),
+    );
     for (const [key, field] of fields) {
       const value = field.slice(0, 1);
       const last = applied.get(key);
@@ -135,7 +170,7 @@ export class Patches {
     return true;
   }
 
-  #resolve(before: Snapshot, value: unknown, origins: Origins): unknown {
+  #resolve({ before, peers, origins }: View, value: unknown): unknown {
     if (!Array.isArray(value)) return value;
     const [place, kind, origin] = value as Reference;
     if (typeof place === "string") {
@@ -147,7 +182,10 @@ export class Patches {
       if (!made) throw new PatchError(`the tool no longer uses the class ${kind}`);
       return this.#name(made, place);
     }
-    const found = locate(before, place);
+    const data = kind ? peers.get(kind as string) : before;
+    const found = (data && locate(data, place)) as object;
+    if (kind === UNSETTLED && (!before.get(found)?.unsettled || lenderOf(peers, found)))
+      throw new PatchError("it used an object that an unfinished tool had added");
     if (!fieldsOf(found)) throw new PatchError("its structure is now different");
     return found;
   }

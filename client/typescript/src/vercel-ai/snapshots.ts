@@ -7,6 +7,10 @@ interface Seen {
   fields: Map<unknown, unknown>;
   /** The fields that a parallel tool has recorded since, which may have changed back. */
   touched?: Set<unknown>;
+  /** Those that it recorded as deleted or appended, which may be back in their places. */
+  moved?: Set<unknown>;
+  /** Its path arose while a parallel tool ran, so a replay may lack it. */
+  unsettled?: boolean;
   /** The only fields that are watched. */
   only?: Set<unknown>;
 }
@@ -18,25 +22,28 @@ export type Field = [key: unknown, value?: unknown, appended?: true];
 
 const dataInstances = new WeakMap<object, boolean>();
 
+/** Returns the values of an instance that they alone can show to be data or a client. */
+function undecided(value: unknown): unknown[] | undefined {
+  if (Object.prototype.toString.call(value) !== "[object Object]" || isContainer(value)) return;
+  const instance = value as object;
+  if (dataInstances.has(instance)) return;
+  if (instance instanceof EventEmitter || "specificationVersion" in instance) return;
+  const fields = Object.values(Object.getOwnPropertyDescriptors(instance));
+  if (fields.length) return fields.map(({ value }): unknown => value);
+  dataInstances.set(instance, false);
+  return undefined;
+}
+
 /** Whether it is an instance of a class that, unlike a client, seems to exist for its data. */
 export function isDataInstance(value: unknown): value is object {
-  if (Object.prototype.toString.call(value) !== "[object Object]" || isContainer(value))
-    return false;
-  const instance = value as object;
-  if (!dataInstances.has(instance)) {
-    dataInstances.set(instance, false);
-    const fields = Object.entries(Object.getOwnPropertyDescriptors(instance));
-    const values = fields.map(([, { value }]): unknown => value);
-    const isClient = instance instanceof EventEmitter || "specificationVersion" in instance;
+  const values = undecided(value);
+  if (values) {
     const collects =
-      !fields.some(([name]) => name.startsWith("_")) &&
+      !Object.getOwnPropertyNames(value).some((name) => name.startsWith("_")) &&
       values.some((each) => [Array, Map, Set].some((type) => each instanceof type) && isData(each));
-    dataInstances.set(
-      instance,
-      !isClient && fields.length > 0 && (collects || values.every(isData)),
-    );
+    dataInstances.set(value as object, collects || isData(value));
   }
-  return dataInstances.get(instance)!;
+  return dataInstances.get(value as object) ?? false;
 }
 
 /** Makes an instance whose fields a patch will set. */
@@ -108,17 +115,45 @@ export function locate(before: Snapshot, path: unknown[]): unknown {
   }, before.keys().next().value);
 }
 
-export function flatten(root: unknown): unknown[] {
-  return [root, ...[...snapshot(root).values()].flatMap(({ fields }) => [...fields].flat())];
+/** Marks the objects whose paths have changed since an earlier snapshot. */
+export function unsettle(later: Snapshot, earlier: Snapshot): void {
+  for (const [holder, { path, fields, unsettled }] of later) {
+    const old = earlier.get(holder)?.fields;
+    if (!old && !unsettled) continue;
+    const entries = old?.entries();
+    for (const [key, value] of fields) {
+      const [former] = entries?.next().value ?? [];
+      if (!unsettled && old!.get(key) === value && (key !== Object(key) || key === former))
+        continue;
+      for (const seen of [key, value].flatMap((each) => later.get(each as object) ?? []))
+        seen.unsettled ||= seen.path.length > path.length;
+    }
+  }
 }
 
+/** Instances may refer to each other, so they are decided together. */
 export function isData(root: unknown): boolean {
-  return flatten(root).every(
-    (each) =>
-      each !== Object(each) ||
-      [URL, Uint8Array, Error].some((type) => each instanceof type) ||
-      fieldsOf(each),
-  );
+  const found = new Set([root]);
+  const instances: object[] = [];
+  for (const each of found) {
+    if (each !== Object(each) || [URL, Uint8Array, Error].some((type) => each instanceof type))
+      continue;
+    const values = undecided(each);
+    const fields = values ? [values] : fieldsOf(each);
+    if (!fields) return false;
+    if (values) instances.push(each as object);
+    for (const field of fields) for (const part of field) found.add(part);
+  }
+  for (const each of instances) dataInstances.set(each, true);
+  return true;
+}
+
+/** Notes what a parallel tool has recorded, so that the later record overrides all of it. */
+export function touch(seen: Seen, target: object, changed: Field[]): void {
+  for (const field of [...changed, ...differences(target, seen)]) {
+    (seen.touched ??= new Set()).add(field[0]);
+    if (field.length !== 2 && !Array.isArray(target)) (seen.moved ??= new Set()).add(field[0]);
+  }
 }
 
 export function differences(target: object, seen?: Seen): Field[] {
@@ -129,7 +164,7 @@ export function differences(target: object, seen?: Seen): Field[] {
     .map((key) => [key]);
   let place = 0;
   for (const [key, value] of now) {
-    if (place >= 0) place = keys.indexOf(key, place);
+    if (place >= 0) place = seen?.moved?.has(key) ? -1 : keys.indexOf(key, place);
     if (place < 0 && !Array.isArray(target)) found.push([key, value, true]);
     else if (place < 0 || seen?.touched?.has(key) || !Object.is(seen?.fields.get(key), value))
       found.push([key, value]);

@@ -2,7 +2,8 @@
 import { createHook, executionAsyncResource } from "node:async_hooks";
 import { current, type Scope } from "../engine/scope.js";
 import { attempt } from "../failure/responses.js";
-import { differences, type Snapshot } from "./snapshots.js";
+import type { View } from "./patches.js";
+import { differences, fieldsOf, isFlat, type Snapshot } from "./snapshots.js";
 
 /** A tool whose data needs more comparisons than this counts as having changed it. */
 const COMPARISONS_MAX = 1_000_000;
@@ -11,6 +12,7 @@ const watched = new Map<Scope, Writer>();
 const scopes = new WeakMap<object, Scope | undefined>();
 /** The tool whose code ran last, and its data at the time that it took over. */
 let active: { writer: Writer; data: Snapshot } | undefined;
+let latest: Writer | undefined;
 
 const hook = createHook({
   init: (_id, _type, _trigger, resource) => void scopes.set(resource, current.getStore()),
@@ -24,6 +26,11 @@ const hook = createHook({
 
 /** Attributes the changes that follow to this tool, or to none. */
 export function switchTo(next?: Writer): void {
+  // Only another tool can have passed it an object.
+  if (next && next !== latest) {
+    if (next.view.peers.size) attempt(() => next.look());
+    latest = next;
+  }
   if (active?.writer === next) return;
   if (active) {
     const { writer, data } = active;
@@ -38,13 +45,45 @@ export class Writer {
   hasWritten = false;
   /** A parallel tool may record its changes too. */
   hasRivals = false;
+  readonly before: Snapshot;
   #comparisons = 0;
+  #looks = 0;
+  readonly #met = new Map<object, unknown[]>();
 
   constructor(
     private readonly scope: Scope,
-    readonly before: Snapshot,
+    readonly view: View,
     private readonly snapshot: () => Snapshot,
-  ) {}
+    private readonly owns: (value: object) => boolean,
+  ) {
+    this.before = view.before;
+    for (const [object, { path }] of view.before) this.#met.set(object, path);
+  }
+
+  /** Notes the objects that the tool can reach now, because it may keep them. */
+  look(): void {
+    if (this.#looks > COMPARISONS_MAX) return;
+    for (const [object, home] of this.#met) {
+      const only = this.before.get(object)?.only;
+      for (const field of isFlat(object) ? [] : fieldsOf(object)!) {
+        this.#looks++;
+        if (only && !only.has(field[0])) continue;
+        for (const each of field as object[])
+          if (typeof each === "object" && !this.#met.has(each) && fieldsOf(each) && this.owns(each))
+            this.#met.set(each, home);
+      }
+    }
+  }
+
+  /** The objects that the tool may have reached, with the paths of those that led to them. */
+  met(): Map<object, unknown[]> {
+    if (this.#looks > COMPARISONS_MAX)
+      for (const data of this.view.peers.values())
+        for (const [object, { path }] of data)
+          if (path.length > Number(path[0] === "the context") && !this.#met.has(object))
+            this.#met.set(object, []);
+    return this.#met;
+  }
 
   read(): Snapshot {
     const data = attempt(this.snapshot) ?? this.before;
@@ -61,6 +100,7 @@ export class Writer {
 
   readonly stop = (): void => {
     switchTo();
+    latest = undefined;
     watched.delete(this.scope);
     if (!watched.size) hook.disable();
   };
