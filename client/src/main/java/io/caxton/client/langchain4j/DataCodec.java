@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -37,9 +40,24 @@ final class DataCodec {
   private final String application;
   private final IdentityHashMap<Object, String> ids = new IdentityHashMap<>();
   private final Map<String, Object> objects = new HashMap<>();
+  private final Function<Object, String> paths;
+  private final Predicate<Object> ambiguous;
+  private final Set<String> originals = new HashSet<>();
+  private final IdentityHashMap<Set<Object>, Collection<Object>> writtenSets =
+      new IdentityHashMap<>();
   private int nodes;
 
   DataCodec(String toolClass) {
+    this(toolClass, value -> null, value -> false);
+  }
+
+  /**
+   * @param paths gives the path of an object that existed before the call, or null
+   * @param ambiguous whether a replay could find another object at that path
+   */
+  DataCodec(String toolClass, Function<Object, String> paths, Predicate<Object> ambiguous) {
+    this.paths = paths;
+    this.ambiguous = ambiguous;
     application = domain(toolClass);
   }
 
@@ -82,9 +100,17 @@ final class DataCodec {
 
   /** Returns nothing unless all of the slots can be restored. */
   Optional<String> encode(Map<Object, Object> slots) {
+    return encode(slots, Integer.MAX_VALUE, Set.of());
+  }
+
+  Optional<String> encode(
+      Map<Object, Object> slots, int charactersMax, Set<Object> interchangeable) {
     var known = new IdentityHashMap<>(ids);
     try {
-      return Optional.of(PlainValues.encodeReadable(flatten(slots, 0)).orElseThrow());
+      return Optional.of(
+          PlainValues.encodeReadable(flatten(slots, 0, interchangeable))
+              .filter(text -> text.length() <= charactersMax)
+              .orElseThrow());
     } catch (ReflectiveOperationException | RuntimeException notData) {
       ids.clear();
       ids.putAll(known);
@@ -96,10 +122,91 @@ final class DataCodec {
     return build((List<?>) PlainValues.decode(text).orElseThrow(ClassNotFoundException::new));
   }
 
-  private List<Object> flatten(Map<Object, Object> slots, int depth)
+  /** The parts of the tools object that the text holds copies of. */
+  static List<String> copiedPaths(String text) {
+    return PlainValues.decode(text).stream()
+        .flatMap(DataCodec::copies)
+        .map(Node::id)
+        .filter(id -> id.startsWith(ObjectGraph.TOOLS))
+        .toList();
+  }
+
+  private static Stream<Node> copies(Object stored) {
+    if (stored instanceof Node node && !node.type().isEmpty()) {
+      return Stream.concat(Stream.of(node), copies(node.slots()));
+    }
+    return stored instanceof List<?> flat
+        ? flat.stream().flatMap(DataCodec::copies)
+        : Stream.empty();
+  }
+
+  void preferOriginal(String path) {
+    if (objects.containsKey(path)) {
+      originals.add(path);
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  void write(Object target, Map<Object, Object> slots) throws IllegalAccessException {
+    Slots.write(target, slots);
+    if (target instanceof Set) {
+      writtenSets.put((Set<Object>) target, slots.values());
+    }
+  }
+
+  /** A member may have entered its set before the fields behind its hash code were restored. */
+  void rehash() {
+    writtenSets.forEach(
+        (set, members) -> {
+          if (!set.containsAll(members)) {
+            set.clear();
+            set.addAll(members);
+          }
+        });
+  }
+
+  /** Whether the value is a library's object, or a new object with one in its fields. */
+  boolean isClient(Object value) {
+    return isClient(value, Collections.newSetFromMap(new IdentityHashMap<>()));
+  }
+
+  private boolean isClient(Object value, Set<Object> visited) {
+    if (PlainValues.isSingle(value)
+        || ids.containsKey(value)
+        || value instanceof Iterable
+        || value instanceof Map
+        || value.getClass().isArray()
+        || visited.size() > DEPTH_MAX
+        || !visited.add(value)) {
+      return false;
+    }
+    return slots(value)
+        .map(
+            own ->
+                isService(value.getClass(), own)
+                    || own.values().stream().anyMatch(part -> isClient(part, visited)))
+        .orElse(true);
+  }
+
+  /** A copy of a service would be cut off from the state that it shares with other threads. */
+  private boolean isService(Class<?> type, Map<Object, Object> slots) {
+    return isOwn(type)
+        && slots.values().stream()
+            .anyMatch(
+                field ->
+                    !PlainValues.isSingle(field)
+                        && !ids.containsKey(field)
+                        && THREAD_SAFE.matcher(field.getClass().getName()).lookingAt());
+  }
+
+  private List<Object> flatten(Map<Object, Object> slots, int depth, Set<Object> interchangeable)
       throws ReflectiveOperationException {
     List<Object> flat = new ArrayList<>();
     for (var slot : slots.entrySet()) {
+      if (ambiguous.test(slot.getKey())
+          || (ambiguous.test(slot.getValue()) && !interchangeable.contains(slot.getValue()))) {
+        throw new InstantiationException("a member of a set that has others like it");
+      }
       flat.add(node(slot.getKey(), depth));
       flat.add(node(slot.getValue(), depth));
     }
@@ -107,13 +214,7 @@ final class DataCodec {
   }
 
   private Object node(Object value, int depth) throws ReflectiveOperationException {
-    // A record of values may come from a shared cache, which a new process does not have.
-    boolean copied =
-        value instanceof Record
-            && slots(value)
-                .filter(own -> own.values().stream().allMatch(PlainValues::isSingle))
-                .isPresent();
-    if (ids.containsKey(value) && !copied) {
+    if (ids.containsKey(value) && !isValueRecord(value)) {
       return new Node(ids.get(value), "", List.of());
     }
     if (PlainValues.isSingle(value) || value instanceof byte[]) {
@@ -121,24 +222,25 @@ final class DataCodec {
     }
     Class<?> type = value.getClass();
     Map<Object, Object> slots = slots(value).orElseThrow();
-    // A copy of a service would be cut off from the state that it shares with other threads.
-    boolean service =
-        isOwn(type)
-            && slots.values().stream()
-                .anyMatch(
-                    field ->
-                        !PlainValues.isSingle(field)
-                            && !ids.containsKey(field)
-                            && THREAD_SAFE.matcher(field.getClass().getName()).lookingAt());
-    if (service || depth > DEPTH_MAX || losesOrder(value)) {
+    if (isService(type, slots) || depth > DEPTH_MAX || losesOrder(value)) {
       throw new InstantiationException(type.getName());
     }
     if (!type.isRecord() && !(value instanceof Optional)) {
       empty(type, 0);
     }
-    String id = "#" + nodes++;
+    String id =
+        Optional.ofNullable(ids.getOrDefault(value, paths.apply(value)))
+            .orElseGet(() -> "#" + nodes++);
     ids.put(value, id);
-    return new Node(id, type.getName(), flatten(slots, depth + 1));
+    return new Node(id, type.getName(), flatten(slots, depth + 1, Set.of()));
+  }
+
+  /** Such a record may come from a shared cache, which a new process does not have. */
+  private boolean isValueRecord(Object value) {
+    return value instanceof Record
+        && slots(value)
+            .filter(own -> own.values().stream().allMatch(PlainValues::isSingle))
+            .isPresent();
   }
 
   /** A wrapper hides the class of a sorted collection, but passes on its spliterator. */
@@ -168,6 +270,11 @@ final class DataCodec {
     if (node.type().isEmpty()) {
       return named(node.id());
     }
+    if (originals.contains(node.id()) && !isValueRecord(named(node.id()))) {
+      // Later changes may refer to the new objects in the copy.
+      build(node.slots());
+      return named(node.id());
+    }
     Class<?> type =
         Class.forName(node.type(), false, Thread.currentThread().getContextClassLoader());
     if (type.isRecord()) {
@@ -176,12 +283,23 @@ final class DataCodec {
           type.getDeclaredConstructor(
               parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
       constructor.setAccessible(true);
-      objects.put(node.id(), constructor.newInstance(build(node.slots()).values().toArray()));
+      Object copy = constructor.newInstance(build(node.slots()).values().toArray());
+      if (!isValueRecord(copy) || !copy.equals(objects.get(node.id()))) {
+        objects.put(node.id(), copy);
+      }
     } else if (type.equals(Optional.class)) {
       objects.put(node.id(), Optional.ofNullable(build(node.slots()).get(0)));
     } else {
       objects.put(node.id(), empty(type, node.slots().size() / 2));
-      Slots.write(named(node.id()), build(node.slots()));
+      if (isOwn(type) && !type.isArray()) {
+        // In a cycle, the object's hash code is needed before its other parts exist.
+        for (int i = 0; i < node.slots().size(); i += 2) {
+          if (!(node.slots().get(i + 1) instanceof Node)) {
+            Slots.write(named(node.id()), build(node.slots().subList(i, i + 2)));
+          }
+        }
+      }
+      write(named(node.id()), build(node.slots()));
     }
     return named(node.id());
   }

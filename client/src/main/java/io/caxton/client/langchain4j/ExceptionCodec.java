@@ -51,12 +51,11 @@ final class ExceptionCodec {
     }
   }
 
-  private record Stored(
-      Summary summary, String serialized, List<ParameterChanges.Change> changes) {}
+  private record Stored(Summary summary, String serialized, List<Change> changes) {}
 
   private ExceptionCodec() {}
 
-  static String encode(Exception thrown, List<ParameterChanges.Change> changes) {
+  static String encode(Exception thrown, List<Change> changes) {
     Map<Object, Object> fields =
         parse(Json.toJson(new Stored(Summary.of(thrown), PlainValues.encode(thrown), changes)));
     // Older clients reject a field that they do not know.
@@ -83,7 +82,7 @@ final class ExceptionCodec {
   }
 
   /** What a tool did to its invocation parameters before it threw. */
-  static List<ParameterChanges.Change> changes(String json) {
+  static List<Change> changes(String json) {
     return Objects.requireNonNullElse(stored(json).changes(), List.of());
   }
 

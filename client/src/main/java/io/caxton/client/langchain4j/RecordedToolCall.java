@@ -30,10 +30,7 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
 
   /** Older clients wrote {@code parameters} and {@code removed} instead of {@code changes}. */
   private record Stored(
-      String message,
-      Map<String, String> parameters,
-      List<String> removed,
-      List<ParameterChanges.Change> changes) {}
+      String message, Map<String, String> parameters, List<String> removed, List<Change> changes) {}
 
   private final Optional<Type> returnType;
   private final ParameterChanges parameters;
@@ -50,12 +47,12 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
 
   @Override
   String encodeException(Exception thrown) {
-    return ExceptionCodec.encode(thrown, parameters.find());
+    return ExceptionCodec.encode(thrown, new ChangeFinder(parameters).find());
   }
 
   @Override
   RuntimeException decodeException(String stored) {
-    parameters.repeat(ExceptionCodec.changes(stored));
+    new ChangeRestorer(parameters).repeat(ExceptionCodec.changes(stored));
     return super.decodeException(stored);
   }
 
@@ -68,7 +65,7 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
 
   @Override
   String encode(ToolExecutionResult result, EffectCall.Try effect) {
-    List<ParameterChanges.Change> changed = parameters.find();
+    List<Change> changed = new ChangeFinder(parameters).find();
     List<Content> contents = result.resultContents();
     boolean onlyContents = changed.isEmpty() && !result.isError() && result.attributes().isEmpty();
     if (onlyContents
@@ -98,8 +95,9 @@ final class RecordedToolCall extends RecordedCall<ToolExecutionResult> {
       return result(List.of(TextContent.from(text))).build();
     }
     Stored stored = Json.fromJson(text.substring(MARKER.length()), Stored.class);
-    parameters.repeat(stored.parameters(), stored.removed());
-    Optional.ofNullable(stored.changes()).ifPresent(parameters::repeat);
+    ChangeRestorer restorer = new ChangeRestorer(parameters);
+    restorer.repeat(stored.parameters(), stored.removed());
+    Optional.ofNullable(stored.changes()).ifPresent(restorer::repeat);
     ToolExecutionResultMessage message =
         (ToolExecutionResultMessage) ChatMessageDeserializer.messageFromJson(stored.message());
     return result(message.contents())

@@ -8,7 +8,9 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,7 +50,9 @@ final class Slots {
   static Map<Object, Object> ofFields(Object value) throws IllegalAccessException {
     Map<Object, Object> slots = new LinkedHashMap<>();
     for (var field : fields(value.getClass()).entrySet()) {
-      slots.put(field.getKey(), field.getValue().get(value));
+      if (!Modifier.isTransient(field.getValue().getModifiers())) {
+        slots.put(field.getKey(), field.getValue().get(value));
+      }
     }
     return slots;
   }
@@ -74,11 +78,32 @@ final class Slots {
           if (slot.getKey() instanceof Integer index) {
             Array.set(target, index, slot.getValue());
           } else {
-            fields(target.getClass()).get((String) slot.getKey()).set(target, slot.getValue());
+            Field field = fields(target.getClass()).get((String) slot.getKey());
+            // The field may have been declared transient since the change was stored.
+            if (!Modifier.isTransient(field.getModifiers())) {
+              field.set(target, slot.getValue());
+            }
           }
         }
       }
     }
+  }
+
+  /** Ignores the order, which a set need not keep between processes. */
+  static int checksum(Map<Object, Object> slots, Set<Object> keys) {
+    return keys.stream()
+        .map(slots::get)
+        .mapToInt(
+            value ->
+                value instanceof String || (value instanceof Number && PlainValues.isSingle(value))
+                    ? 31 * value.hashCode() + 1
+                    : 1)
+        .sum();
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  static boolean same(Object one, Object other) {
+    return one == other || (PlainValues.isSingle(one) && Objects.equals(one, other));
   }
 
   private static Map<String, Field> fields(Class<?> type) {

@@ -229,18 +229,83 @@ class LangChain4jParametersTest extends RunTestBase {
   }
 
   @Test
-  void shouldAllowACacheInAToolsObject() {
-    toolsObject = () -> new Caching(new ArrayList<>(), new StringBuilder());
+  void shouldSkipTransientFieldsAndALazyClient() {
+    var tools = new AtomicReference<Caching>();
+    toolsObject = () -> tools.updateAndGet(old -> new Caching());
 
-    assertThat(result(twice("add add", Map::of, parameters -> {}, parameters -> "done")))
+    assertThat(
+            result(
+                twice(
+                    "add add",
+                    Map::of,
+                    parameters -> {},
+                    parameters -> tools.get().count + " " + tools.get().paid)))
+        .isEqualTo("2 true");
+  }
+
+  @Test
+  void shouldRejectAFieldThatIsTooLarge() {
+    assertFieldRejected("x".repeat(300_000));
+  }
+
+  @Test
+  void shouldRejectAFieldThatGainedSomethingOtherThanData() {
+    assertFieldRejected(new Object());
+  }
+
+  private void assertFieldRejected(Object item) {
+    toolsObject = () -> new Collecting(new ArrayList<>(), () -> item);
+    String id = twice("add", Map::of, parameters -> {}, parameters -> "done");
+
+    assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("items", "transient");
+  }
+
+  @Test
+  void shouldCreateALazyClientAgain() {
+    toolsObject = Caching::new;
+
+    assertThat(result(twice("add, missing, add", Map::of, parameters -> {}, parameters -> "done")))
         .isEqualTo("done");
   }
 
-  record Caching(List<Object> clients, StringBuilder pages) {
+  @Test
+  void shouldRejectAFlagThatHidesAMissingClient() {
+    toolsObject = Caching::new;
+
+    assertThat(
+            ended(twice("add, missing, use", Map::of, parameters -> {}, parameters -> "done"))
+                .getFailuresList()
+                .getLast()
+                .getMessage())
+        .contains("Declare that flag transient");
+  }
+
+  record Collecting(List<Object> items, Supplier<Object> source) {
     @Tool
     void add() {
-      clients.add(new Object());
-      pages.append("x".repeat(1_100_000));
+      items.add(source.get());
+    }
+  }
+
+  static final class Caching {
+    final transient List<Object> cache = new ArrayList<>();
+    Session client;
+    boolean paid;
+    int count;
+
+    @Tool
+    void add() {
+      if (client == null) {
+        client = new Session(new Object());
+      }
+      cache.add(new Object());
+      paid = true;
+      count++;
+    }
+
+    @Tool
+    String use() {
+      return paid ? client.toString() : "closed";
     }
   }
 
@@ -306,7 +371,7 @@ class LangChain4jParametersTest extends RunTestBase {
       Supplier<Map<String, Object>> initial,
       Consumer<InvocationParameters> tool,
       Function<InvocationParameters, String> report) {
-    var model = new LangChain4jProgram(script);
+    var model = new LangChain4jProgram(script.split(", "));
     var passes = new AtomicInteger();
     agent(
         "q",
@@ -331,7 +396,7 @@ class LangChain4jParametersTest extends RunTestBase {
           }
           return bytes(report.apply(parameters));
         });
-    return submit(retried("q", 2));
+    return submit(retried("q", script.contains("missing") ? 3 : 2));
   }
 
   private void assertRejected(String id) {

@@ -1,0 +1,32 @@
+package io.caxton.client.langchain4j;
+
+import io.caxton.client.langchain4j.LostParameters.Kind;
+import java.util.List;
+
+/**
+ * One stored change to a parameter or an object.
+ *
+ * @param path names the object that was changed in place; empty if the parameter itself was set
+ * @param version counts the changes to the parameter or object
+ * @param check a checksum of the replaced values
+ * @param slots the new values; empty if they are not data
+ * @param removed the keys that a map lost
+ * @param loss null unless the parameter was set to something that is not data, or a flag was set
+ *     along with a client that is left out
+ * @param raced whether a concurrent tool may have made the change
+ * @param rivals the idempotency keys of those concurrent calls that had started
+ */
+record Change(
+    String parameter,
+    String path,
+    int version,
+    int check,
+    String slots,
+    String removed,
+    Kind loss,
+    boolean raced,
+    List<String> rivals) {
+  static Change of(Object parameter, int version, String slots, Kind loss) {
+    return new Change((String) parameter, "", version, 0, slots, "", loss, false, List.of());
+  }
+}
