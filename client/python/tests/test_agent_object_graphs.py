@@ -2,6 +2,7 @@
 
 import asyncio
 import random
+from types import SimpleNamespace
 
 import pytest
 
@@ -10,7 +11,8 @@ pytest.importorskip("pydantic_ai")
 from pydantic_ai_passes import passes
 from test_agent_restarts import adapter as adapter
 
-from caxton import RunFailed
+from caxton import RetryAfter, RunFailed, unrecorded
+from caxton._protocol import pb
 
 
 class Node:
@@ -43,7 +45,7 @@ def shape(*starts):
     ]
 
 
-async def mutate(seed, *starts):
+async def mutate(seed, *starts, pauses=True):
     rng = random.Random(seed)
     for _ in range(rng.randint(1, 3)):
         one, other = rng.choices(nodes_from(*starts), k=2)
@@ -61,7 +63,7 @@ async def mutate(seed, *starts):
             one.links.update([(key, one.links.pop(key)) for key in [*one.links][:1]])
         elif one.children:
             child = one.children.pop(0)
-            if rng.random() < 0.5:
+            if rng.random() < 0.5 and pauses:
                 await asyncio.sleep(0.001)
             child.parent, child.total = other if action == "move" else None, child.total + 10
             if child.parent:
@@ -99,7 +101,7 @@ def test_a_generated_graph_is_restored(app, adapter, seed):
 @pytest.mark.parametrize("kind", ["dense", "deep"])
 @pytest.mark.parametrize("place", ["context", "closure"])
 @pytest.mark.parametrize("changes", [False, True])
-def test_a_graph_that_is_too_complex_to_record_may_only_be_read(app, adapter, kind, place, changes):
+def test_a_complex_graph_is_restored_unless_it_is_too_deep(app, adapter, kind, place, changes):
     async def body(*_):
         nodes = [root := Node()]
         for _ in range(30 if kind == "dense" else 1000):
@@ -113,11 +115,11 @@ def test_a_graph_that_is_too_complex_to_record_may_only_be_read(app, adapter, ki
         await adapter.fan_out(look, [int(changes)], root if place == "context" else None)
         return root.total
 
-    if changes:
+    if changes and kind == "deep":
         with pytest.raises(RunFailed, match="restore"):
             passes(app, body)
     else:
-        assert passes(app, body) == [0, 0]
+        assert passes(app, body) == [changes] * 2
 
 
 @pytest.mark.long
@@ -141,3 +143,35 @@ def test_an_object_is_not_replaced_by_a_copy(app, adapter, holder):
     else:
         with pytest.raises(RunFailed, match="as a key"):
             passes(app, body)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(30))
+def test_an_interrupted_call_changes_a_generated_graph_once(app, adapter, seed):
+    expected = []
+
+    @app.task
+    async def job(run) -> list:
+        rng, held = random.Random(seed), [root := Node()]
+        for _ in range(5):
+            held.append(Node(rng.choice(held)))
+
+        def finished():
+            entries = [*run._live.history.entries.values()]
+            return sum("edit" in e.key and e.state == pb.EFFECT_STATE_DONE for e in entries)
+
+        async def edit(n: int):
+            root.total += 1  # A try that changed nothing may be repeated after the other calls.
+            await mutate(3 * seed + n, root, pauses=False)
+            if n == seed % 3 and adapter.current_call().number == 1:
+                while finished() < 2:
+                    await asyncio.sleep(0.01)
+                report.run()
+                raise RetryAfter(0)
+
+        report = unrecorded(SimpleNamespace(run=lambda: expected.append(shape(*held))))
+        await adapter.fan_out(edit, range(3), root)
+        return shape(*held)
+
+    with app.worker(cached_runs=0):
+        assert [job.call_sync(timeout=20)] == expected

@@ -1,7 +1,7 @@
 """Differences between frozen values, which can be applied to a value that has changed since."""
 
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from caxton._agent_context.values import freeze, thaw
@@ -61,7 +61,10 @@ def _is_reordered(old: Any, new: Any) -> bool:
     return old[0] == "dict" and [key for key in old[2] | new[2] if key in new[2]] != [*new[2]]
 
 
-def differences(old: Any, new: Any, path: list[str]) -> Iterator[tuple[list[str], Any, Any]]:
+def differences(
+    old: Any, new: Any, path: list[str], stays: Callable[[Path], bool]
+) -> Iterator[tuple[list[str], Any, Any]]:
+    """An object that `stays` at its index has its own changes, which so omit a parallel call's."""
     if (
         kind_of(old) in ("dict", "object")
         and kind_of(new)
@@ -69,9 +72,24 @@ def differences(old: Any, new: Any, path: list[str]) -> Iterator[tuple[list[str]
         and not _is_reordered(old, new)
     ):
         for key in {**old[2], **new[2]}:
-            yield from differences(at(old, [key]), at(new, [key]), [*path, key])
+            yield from differences(at(old, [key]), at(new, [key]), [*path, key], stays)
     elif not are_same(old, new):
-        yield path, old, new
+        if (rows := _changed_rows(old, new)) and all(stays((*path, str(n))) for n in rows):
+            for n in rows:
+                yield from differences(old[2][n], new[2][n], [*path, str(n)], stays)
+            old = [*old[:2], new[2][: len(old[2])]]
+        if not rows or not are_same(old, new):
+            yield path, old, new
+
+
+def _changed_rows(old: Any, new: Any) -> list[int]:
+    if kind_of(old) == kind_of(new) == "items" and old[1] == new[1] and len(old[2]) <= len(new[2]):
+        return [n for n, each in enumerate(old[2]) if not are_same(each, new[2][n])]
+    return []
+
+
+def _is_index(tree: Any, key: str) -> bool:
+    return kind_of(tree) == "items" and key.isdigit() and int(key) < len(tree[2])
 
 
 def describe(old: Any, new: Any) -> tuple[str, Any]:
@@ -114,22 +132,22 @@ def place_in(change: Change, place: Path, before: Any) -> list[str] | None:
     return [str(index), *below[1:]] if index >= 0 else None
 
 
-def at(tree: Any, path: list[str]) -> Any:
+def at(tree: Any, path: list[str] | Path) -> Any:
     for key in path:
+        if _is_index(tree, key):
+            tree = tree[2][int(key)]
+            continue
         tree = tree[2].get(key, MISSING) if kind_of(tree) in ("dict", "object") else MISSING
-    return tree
-
-
-def subtree(tree: Any, path: Path) -> Any:
-    """Follows a path from `containers`, which may lead through lists."""
-    for key in path:
-        tree = tree[2][int(key) if tree[0] == "items" else key]
     return tree
 
 
 def replaced(tree: Any, path: list[str], value: Any) -> Any:
     if not path:
         return value
+    if _is_index(tree, path[0]):
+        items = [*tree[2]]
+        items[int(path[0])] = replaced(items[int(path[0])], path[1:], value)
+        return [*tree[:2], items]
     if kind_of(tree) not in ("dict", "object"):
         # The call that created the parent has not been replayed.
         return replaced(freeze({}), path, value) if path[0].startswith('"') else tree
@@ -139,7 +157,9 @@ def replaced(tree: Any, path: list[str], value: Any) -> Any:
 
 def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:
     """Yields the objects that a replay could change in place."""
-    if kind_of(tree) == "buffer" or (kind_of(tree) == "items" and isinstance(value, set)):
+    if kind_of(tree) in ("buffer", "alias") or (
+        kind_of(tree) == "items" and isinstance(value, set)
+    ):
         yield path, value
         return
     if kind_of(tree) == "items" and isinstance(value, list | deque | tuple):

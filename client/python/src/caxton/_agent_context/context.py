@@ -493,7 +493,12 @@ class ContextLog:
                 own, call, suspects = False, 0, suspects.union(keys[-1:])
         by_handler = not (own or suspects or self._callers())
         self._follow_unlinked(before, objects, by_handler)
-        differences = _changes.differences(before, self._seen, [])
+
+        def stays(path: Path) -> bool:
+            value = self._objects.get(path)
+            return value is objects.get(path) and self._base.was_at(path, value)
+
+        differences = _changes.differences(before, self._seen, [], stays)
         found = {
             tuple(path): Change(self._now(), own, path, *_changes.describe(old, new), [])
             for path, old, new in differences
@@ -502,7 +507,7 @@ class ContextLog:
         for place, value in self._objects.items():
             name = self._base.name(value, f"#{self._fence}.{next(self._numbers)}", own)
             outer = next(
-                (found[place[:n]] for n in range(len(place) + 1) if place[:n] in found), None
+                (found[place[:n]] for n in range(len(place), -1, -1) if place[:n] in found), None
             )
             if outer and (below := _changes.place_in(outer, place, before)) is not None:
                 outer.names.append([below, name])
@@ -545,7 +550,7 @@ class ContextLog:
             # A replay goes from the base to the final state, which omits all their changes so far.
             originals = self._base.originals()
             for path, value in gone.items():
-                old = originals.get(id(value)) or _changes.subtree(before, path)
+                old = originals.get(id(value)) or _changes.at(before, path)
                 self._unlinked.add(value, old, skips.get(path[0], frozenset()))
         changed = self._unlinked.take_changed(self._ids)
         defer(self._live, [value for value, _ in changed])
@@ -591,9 +596,11 @@ class ContextLog:
                 value = (
                     value.get(thaw(json.loads(key)))
                     if isinstance(value, dict)
+                    else value[int(key)]
+                    if key.isdigit()
                     else getattr(value, key)
                 )
-            except (AttributeError, ValueError):
+            except (AttributeError, LookupError, TypeError, ValueError):
                 return object()
         return object() if value is None or isinstance(value, tuple | frozenset) else value
 

@@ -47,7 +47,7 @@ class LostChanges:
         omitted = [each for each in changes if not each.is_data() and self._brings_data(each)]
         record = {
             "captured": [each for parts in changed.values() for each in parts[:_NOTED_MAX]],
-            "omitted": [list(each._replace(value=None, names=())) for each in omitted],
+            "omitted": [list(each._replace(value=None, names=[])) for each in omitted],
         }
         return {name: each for name, each in record.items() if each}
 

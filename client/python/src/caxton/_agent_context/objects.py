@@ -15,7 +15,6 @@ from caxton._agent_context.changes import (
     containers,
     kind_of,
     replaced,
-    subtree,
 )
 from caxton._agent_context.values import assign, freeze, freeze_graph, refilled, thaw
 from caxton.errors import PayloadError
@@ -40,7 +39,10 @@ class Objects:
     def originals(self) -> dict[int, Any]:
         """Returns the frozen form that each object had in the base."""
         places = self._places.items()
-        return {id(self.named[name]): subtree(self._base, path) for path, name in places}
+        return _definitions(self._base, [(path, self.named[name]) for path, name in places])
+
+    def was_at(self, path: Path, value: object) -> bool:
+        return value is not None and self.named.get(self._places.get(path, "")) is value
 
     def name(self, value: Any, new_name: str, own: bool = True) -> str:
         if id(value) not in self._names:
@@ -74,14 +76,19 @@ class Objects:
         self._done: dict[int, Any] = {}
         self._parents: dict[Path, Any] = {}
         old = freeze(context)
-        self._frozen = {
-            id(each): (each, subtree(old, path)) for path, each in containers(context, old)
-        }
+        held = [*containers(context, old)]
+        self._frozen = _definitions(old, held)
         self._patched(context, old, tree, ())
 
     def _patched(self, current: Any, old: Any, new: Any, path: Path) -> Any:
         if kind_of(new) == "parent":
             return self._parents[path[: -new[2]]]
+        if kind_of(new) == "alias":
+            if self._wanted.get(path) not in self.named:
+                raise PayloadError(
+                    f"a link to a {new[1]} that another call made cannot be restored"
+                )
+            return self.named[self._wanted[path]]
         if kind_of(new) == "opaque" and new[2] == id(current):
             return current
         same = old == new and type(old) is type(new)
@@ -98,7 +105,7 @@ class Objects:
             # Another path has led to the same object. A cycle looks different from each path.
             done = self._done[id(target)]
             return target if done == new or _has_cycle(done) or _has_cycle(new) else thaw(new)
-        old = self._frozen[id(target)][1] if id(target) in self._frozen else freeze_graph(target)
+        old = self._frozen.get(id(target)) or freeze_graph(target)
         if not kind_of(old) or old[:2] != new[:2] or isinstance(target, tuple | frozenset):
             target, old = thaw(new), new
             if isinstance(target, dict | set | frozenset):
@@ -158,6 +165,10 @@ class Objects:
             target.update(_check_keys(thaw(tree)))
 
 
+def _definitions(tree: Any, objects: list[tuple[Path, Any]]) -> dict[int, Any]:
+    return {id(each): part for path, each in objects if (part := at(tree, path))[0] != "alias"}
+
+
 def _class_of(current: Any, old: Any, new: Any) -> type:
     return type(current if kind_of(old) and old[:2] == new[:2] else thaw([*new[:2], []]))
 
@@ -176,4 +187,4 @@ def _check_keys(keys: Any) -> Any:
 def _has_cycle(tree: Any) -> bool:
     if (kind := kind_of(tree)) in ("items", "dict", "object"):
         return any(map(_has_cycle, tree[2] if kind == "items" else tree[2].values()))
-    return kind == "parent"
+    return kind in ("parent", "alias")

@@ -34,6 +34,8 @@ class Snapshot:
         self.flat: dict[int, Any] = {}
         self.ids: set[int] = set()
         self.cycles = 0
+        # The objects that lead to a cycle. Each is frozen once, because its paths can be countless.
+        self.cyclic: set[int] = set()
         self.is_tangled = False
 
     def add(self, value: Any) -> None:

@@ -47,8 +47,9 @@ _PURE = {"collections", *(cls.__name__ for cls in (*_SCALARS, *_SEQUENCES, *_MAP
 _FIELDS_SET = "__pydantic_fields_set__"
 # Marks a tuple or set, whose members cannot be linked to their parents afterwards.
 _FIXED = 0
-# A tree repeats an object for each path to it, and cycles can multiply the paths without limit.
-_CYCLES_MAX, _CYCLES_PER_OBJECT = 20_000, 4
+# The members of a set or tuple are frozen once for each path to them.
+_CYCLES_MAX, _DEPTH_MAX = 2_000, 150
+_TANGLED = "tangled"
 _adapter: Any = cache(TypeAdapter)
 
 
@@ -115,6 +116,11 @@ def freeze(
         if seen and leaf[0] in ("buffer", "error"):
             seen.checks.append(lambda: _leaf(value, name) == leaf)
         return leaf
+    if seen and (len(outer) > _DEPTH_MAX or seen.cycles > _CYCLES_MAX + len(seen.ids)):
+        raise RecursionError
+    if seen and _FIXED not in outer and id(value) in seen.cyclic and id(value) not in outer:
+        seen.cyclic.update(outer)
+        return ["alias", name, None]
     if id(value) not in outer:
         if seen and isinstance(value, (dict, list, set, deque)):
             seen.add(value)
@@ -168,15 +174,16 @@ def freeze(
                     },
                 ]
             except PayloadError:
-                pass
+                if seen and id(value) in seen.cyclic:
+                    seen.cyclic.clear()
+                    seen.cycles += 1
     if seen and id(value) in outer and _FIXED not in outer:
-        seen.cycles += 1
-        if seen.cycles > _CYCLES_MAX + _CYCLES_PER_OBJECT * len(seen.ids):
-            raise RecursionError
+        seen.cyclic.update(outer)
         return ["parent", name, len(outer) - outer.index(id(value))]
     if strict:
         raise PayloadError(f"a value of type {name} is not plain data")
     if seen:
+        seen.cycles += id(value) in outer
         seen.opaque.append(value)
     return ["opaque", name, id(value)]
 
@@ -186,13 +193,13 @@ def freeze_graph(
 ) -> Any:
     """Keeps cycles. A graph that is too deep or too dense is opaque as a whole."""
     seen = seen or Snapshot()
-    seen.cycles = 0
+    seen.cycles, seen.cyclic = 0, set()
     try:
         return freeze(value, seen=seen, skip=skip)
     except RecursionError:
         seen.is_tangled = True
         seen.opaque.append(value)
-        return ["opaque", classes.name_of(type(value)), id(value)]
+        return ["opaque", f"{classes.name_of(type(value))}|{_TANGLED}", id(value)]
 
 
 def is_proxy(value: object) -> bool:
@@ -258,7 +265,12 @@ def thaw(data: Any) -> Any:
 
 def _thawed(kind: str, name: str, content: Any) -> Any:
     name, _, option = name.partition("|")
-    if kind == "parent":  # `Objects` adds the link.
+    if option == _TANGLED:
+        raise PayloadError(
+            f"a {name} with a chain of more than {_DEPTH_MAX} objects, or with many cycles through "
+            "sets or tuples, cannot be restored. Link its objects by id"
+        )
+    if kind in ("parent", "alias"):  # `Objects` adds the link.
         return None
     if kind == "error":
         return causes.rebuild(*content)

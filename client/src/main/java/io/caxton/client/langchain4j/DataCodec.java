@@ -3,6 +3,7 @@ package io.caxton.client.langchain4j;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -185,7 +186,17 @@ final class DataCodec {
             own ->
                 isService(value.getClass(), own)
                     || own.values().stream().anyMatch(part -> isClient(part, visited)))
-        .orElse(true);
+        .orElseGet(() -> !hasEquality(value.getClass()));
+  }
+
+  /** A library's values, such as the responses of its client, define what makes them equal. */
+  private static boolean hasEquality(Class<?> type) {
+    return !Proxy.isProxyClass(type)
+        && Stream.of(type.getMethods())
+            .anyMatch(
+                method ->
+                    method.getName().equals("equals")
+                        && !method.getDeclaringClass().equals(Object.class));
   }
 
   /** A copy of a service would be cut off from the state that it shares with other threads. */

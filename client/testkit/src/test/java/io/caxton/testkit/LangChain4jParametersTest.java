@@ -3,6 +3,7 @@ package io.caxton.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.langchain4j.agent.tool.Tool;
+import dev.langchain4j.data.message.UserMessage;
 import dev.langchain4j.invocation.InvocationParameters;
 import dev.langchain4j.service.AiServices;
 import io.caxton.client.agent.EffectPolicy;
@@ -251,6 +252,23 @@ class LangChain4jParametersTest extends RunTestBase {
   @Test
   void shouldRejectAFieldThatGainedSomethingOtherThanData() {
     assertFieldRejected(new Object());
+  }
+
+  @Test
+  void shouldNotTakeALibrarysValueForAClient() {
+    toolsObject = Remembering::new;
+    String id = twice("add", Map::of, parameters -> {}, parameters -> "done");
+
+    assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("transient");
+  }
+
+  static final class Remembering {
+    UserMessage last;
+
+    @Tool
+    void add() {
+      last = UserMessage.from("paid");
+    }
   }
 
   private void assertFieldRejected(Object item) {
