@@ -398,6 +398,10 @@ def test_an_object_in_a_list_is_never_dropped_as_a_client(app, adapter, holds):
             passes(app, body)
 
 
+def cart_of(customer):
+    return CARTS.get(customer)
+
+
 def test_another_customers_item_is_not_restored(app, adapter):
     async def body(*_):
         customer, recipient = "ann", "bob"
@@ -409,6 +413,6 @@ def test_another_customers_item_is_not_restored(app, adapter):
             CARTS[recipient].append(n)
 
         await adapter.fan_out(add, [1])
-        return [CARTS["ann"], CARTS["bob"]]
+        return [cart_of("ann"), CARTS["bob"]]
 
     assert passes(app, body) == [[[1], [1]], [[1], []]]

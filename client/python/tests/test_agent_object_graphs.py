@@ -110,16 +110,17 @@ def test_a_complex_graph_is_restored_unless_it_is_too_deep(app, adapter, kind, p
             each.links = dict(enumerate(nodes))
 
         async def look(n: int):
-            root.total += n
+            root.total += 1
+            root.children[0].total += n
 
         await adapter.fan_out(look, [int(changes)], root if place == "context" else None)
-        return root.total
+        return root.total + nodes[1].total
 
     if changes and kind == "deep":
         with pytest.raises(RunFailed, match="restore"):
             passes(app, body)
     else:
-        assert passes(app, body) == [changes] * 2
+        assert passes(app, body) == [1 + changes] * 2
 
 
 @pytest.mark.long

@@ -99,8 +99,8 @@ export class Changes {
     this.#read = () =>
       snapshot(this.#roots, (each) => this.#owns(each) && !isUiWriter(each), watched);
     this.#before = this.#read();
-    // Later tools may change an object that this pass has found again.
-    const origins = new Origins(reach, this.#before, (found) => owners.delete(found));
+    // A module-level object belongs to no run, so a replay must not change it again.
+    const origins = new Origins(reach, this.#before, (found) => owners.set(found, undefined));
     this.#view = { before: this.#before, peers: new Map(), origins };
     this.#join();
     this.#opaque = new Opaque(conversation, name, {

@@ -130,6 +130,8 @@ def prepared(live: Invocation, function: Any = None) -> Prepared:
     """Reads the handler, the `function` and the application's functions that they call."""
     found: Prepared = vars(live).setdefault("prepared", Prepared({}, {}, set(), set(), set()))
     with vars(live).setdefault("context_lock", threading.RLock()):
+        # A helper may read what its caller has already stored.
+        stored: dict[int, set[int]] = {}
         for each in (pending := [live.handler, function]):
             each = each.__func__ if type(each) is types.MethodType else each
             if issubclass(type(each), type):
@@ -148,9 +150,10 @@ def prepared(live: Invocation, function: Any = None) -> Prepared:
                     value = getattr_static(value, attribute, None)
                 if use == "call":
                     pending.append(value)
+                    stored.setdefault(id(value), {*map(id, found.registries.values())})
                 elif use == "set" and type(value) is ContextVar:
                     found.variables[name] = value
-                elif use == "read":
+                elif use == "read" and id(value) not in stored.get(id(each), ()):
                     found.caches.add(id(value))
                 elif use.startswith("store ") and issubclass(type(value), dict):
                     found.registries[name] = cast("dict[Any, Any]", value)

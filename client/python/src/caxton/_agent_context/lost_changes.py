@@ -76,8 +76,9 @@ class LostChanges:
             return
         raise rejection(
             f"'{self._key}' changed {name}, which the handler creates, and this replay cannot "
-            "restore the change. Keep such data in plain values, apart from "
-            "clients. To resume this run, take the data from the tool's recorded result instead. "
+            "restore the change. Keep such data in plain values, in chains of at most 150 objects "
+            "and apart from clients. "
+            "To resume this run, take the data from the tool's recorded result instead. "
             "If the change may be lost, as in a cache, wrap the object in caxton.unrecorded()"
         )
 

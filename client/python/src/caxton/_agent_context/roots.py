@@ -116,8 +116,10 @@ def _chosen(live: Invocation, parts: dict[str, Part], recorded: frozenset[int]) 
             if id(each) in wanted and id(each) not in covered:
                 tree = freeze_graph(each, seen := Snapshot(), skip)
                 inside = {id(v) for _, v in containers(each, tree)}
-                if seen.is_tangled:
-                    return Captured(roots, skip)
+                if seen.tangled:
+                    graph = [("", v) for v in seen.opaque if id(v) in seen.tangled]
+                    rest = reachable(live, graph, recorded, contents=False)
+                    covered |= {id(p.value) for p in rest.values()}
                 covered |= inside
                 roots |= {label: each} if inside else {}
     return Captured(roots, skip)

@@ -36,7 +36,7 @@ class Snapshot:
         self.cycles = 0
         # The objects that lead to a cycle. Each is frozen once, because its paths can be countless.
         self.cyclic: set[int] = set()
-        self.is_tangled = False
+        self.tangled: set[int] = set()
 
     def add(self, value: Any) -> None:
         self.ids.add(id(value))

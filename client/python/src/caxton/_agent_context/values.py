@@ -49,6 +49,7 @@ _FIELDS_SET = "__pydantic_fields_set__"
 _FIXED = 0
 # The members of a set or tuple are frozen once for each path to them.
 _CYCLES_MAX, _DEPTH_MAX = 2_000, 150
+_TANGLED_FIELDS_MAX = 8
 _TANGLED = "tangled"
 _adapter: Any = cache(TypeAdapter)
 
@@ -116,7 +117,12 @@ def freeze(
         if seen and leaf[0] in ("buffer", "error"):
             seen.checks.append(lambda: _leaf(value, name) == leaf)
         return leaf
+    if seen and id(value) in seen.tangled:
+        seen.opaque.append(value)
+        return ["opaque", f"{name}|{_TANGLED}", id(value)]
     if seen and (len(outer) > _DEPTH_MAX or seen.cycles > _CYCLES_MAX + len(seen.ids)):
+        # The root's other fields can still be recorded.
+        seen.tangled.add(inner[:2][-1])
         raise RecursionError
     if seen and _FIXED not in outer and id(value) in seen.cyclic and id(value) not in outer:
         seen.cyclic.update(outer)
@@ -191,15 +197,14 @@ def freeze(
 def freeze_graph(
     value: Any, seen: Snapshot | None = None, skip: frozenset[object] = frozenset()
 ) -> Any:
-    """Keeps cycles. A graph that is too deep or too dense is opaque as a whole."""
+    """Keeps cycles. A graph that is too deep or too dense is opaque."""
     seen = seen or Snapshot()
-    seen.cycles, seen.cyclic = 0, set()
-    try:
-        return freeze(value, seen=seen, skip=skip)
-    except RecursionError:
-        seen.is_tangled = True
-        seen.opaque.append(value)
-        return ["opaque", f"{classes.name_of(type(value))}|{_TANGLED}", id(value)]
+    for _ in range(_TANGLED_FIELDS_MAX):
+        seen.cycles, seen.cyclic = 0, set()
+        with suppress(RecursionError):
+            return freeze(value, seen=seen, skip=skip)
+    seen.tangled.add(id(value))
+    return freeze(value, seen=seen, skip=skip)
 
 
 def is_proxy(value: object) -> bool:
