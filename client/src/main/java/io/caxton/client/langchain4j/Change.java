@@ -15,6 +15,7 @@ import java.util.List;
  *     along with a client that is left out
  * @param raced whether a concurrent tool may have made the change
  * @param rivals the idempotency keys of those concurrent calls that had started
+ * @param moves a checksum of where the objects that it names by path were first seen
  */
 record Change(
     String parameter,
@@ -25,8 +26,14 @@ record Change(
     String removed,
     Kind loss,
     boolean raced,
-    List<String> rivals) {
+    List<String> rivals,
+    int moves) {
   static Change of(Object parameter, int version, String slots, Kind loss) {
-    return new Change((String) parameter, "", version, 0, slots, "", loss, false, List.of());
+    return new Change((String) parameter, "", version, 0, slots, "", loss, false, List.of(), 0);
+  }
+
+  Change withMoves(int checksum) {
+    return new Change(
+        parameter, path, version, check, slots, removed, loss, raced, rivals, checksum);
   }
 }

@@ -47,7 +47,7 @@ final class ChangeFinder {
   List<Change> find() {
     List<Change> changes;
     synchronized (pass) {
-      changes = compare();
+      changes = compare().stream().map(change -> change.withMoves(graph.moves(change))).toList();
     }
     for (Change change : changes) {
       if (change.path().isEmpty()
@@ -171,7 +171,8 @@ final class ChangeFinder {
             stored ? keys : "",
             field && opened && slots.containsValue(true) ? Kind.RESOURCE : null,
             overtaken || !rivals.isEmpty(),
-            rivals.stream().map(other -> other.callKey).filter(Objects::nonNull).toList()));
+            rivals.stream().map(other -> other.callKey).filter(Objects::nonNull).toList(),
+            0));
   }
 
   private Kind loss(Object value) {

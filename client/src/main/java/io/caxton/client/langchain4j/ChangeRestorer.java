@@ -56,6 +56,10 @@ final class ChangeRestorer {
                   .orElse(!call.before.containsKey(change.parameter()));
       if (!skipped) {
         own.ifPresent(part -> Lifetimes.requireOwn(call.run, part.site()));
+        // Concurrent tools are replayed in any order, so a path may lead to another object now.
+        if (graph.moves(change) != change.moves()) {
+          call.cannotRestore(change, USE_TURNS);
+        }
       }
       // A parameter may have gained a part of the tools object.
       for (String path : DataCodec.copiedPaths(change.slots())) {

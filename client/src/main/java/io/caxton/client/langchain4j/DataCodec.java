@@ -126,18 +126,23 @@ final class DataCodec {
   /** The parts of the tools object that the text holds copies of. */
   static List<String> copiedPaths(String text) {
     return PlainValues.decode(text).stream()
-        .flatMap(DataCodec::copies)
+        .flatMap(DataCodec::nodes)
+        .filter(node -> !node.type().isEmpty())
         .map(Node::id)
         .filter(id -> id.startsWith(ObjectGraph.TOOLS))
         .toList();
   }
 
-  private static Stream<Node> copies(Object stored) {
-    if (stored instanceof Node node && !node.type().isEmpty()) {
-      return Stream.concat(Stream.of(node), copies(node.slots()));
+  static Stream<String> namedPaths(String text) {
+    return PlainValues.decode(text).stream().flatMap(DataCodec::nodes).map(Node::id);
+  }
+
+  private static Stream<Node> nodes(Object stored) {
+    if (stored instanceof Node node) {
+      return Stream.concat(Stream.of(node), nodes(node.slots()));
     }
     return stored instanceof List<?> flat
-        ? flat.stream().flatMap(DataCodec::copies)
+        ? flat.stream().flatMap(DataCodec::nodes)
         : Stream.empty();
   }
 

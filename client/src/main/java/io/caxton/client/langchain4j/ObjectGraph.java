@@ -19,6 +19,9 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The objects that a tool call can reach when it begins, by paths that are equal in every pass. */
 final class ObjectGraph {
@@ -27,6 +30,9 @@ final class ObjectGraph {
 
   /** Longer paths end in a hash, so that a long chain does not need quadratic space. */
   private static final int PATH_CHARACTERS_MAX = 400;
+
+  /** Finds the part of a path that names a set's member or a map's key, which is not a position. */
+  private static final Pattern MEMBER = Pattern.compile("#[0-9]");
 
   /** Bounds the work of telling two members of a set apart. */
   private static final int COMPARED_OBJECTS_MAX = 200;
@@ -51,6 +57,9 @@ final class ObjectGraph {
 
   /** Objects whose paths depend on hash order, so that another pass may confuse them. */
   private final Set<Object> ambiguous = Sets.newIdentityHashSet();
+
+  /** The first path of each object that has moved during the pass. */
+  private final IdentityHashMap<Object, String> moved = new IdentityHashMap<>();
 
   private boolean replaying;
 
@@ -186,6 +195,13 @@ final class ObjectGraph {
     if (holder != null && ambiguous.contains(holder.object())) {
       ambiguous.add(value);
     }
+    String firstPath =
+        pass.firstPaths()
+            .computeIfAbsent(value, unseen -> new ConcurrentHashMap<>())
+            .computeIfAbsent(parameter.equals(TOOLS) ? toolClass : parameter, unseen -> path);
+    if (!firstPath.equals(path) && !MEMBER.matcher(firstPath + path).find()) {
+      moved.put(value, firstPath);
+    }
     int version = pass.version(value);
     String site = bounded(from + ':' + value.getClass().getName());
     reader
@@ -252,6 +268,16 @@ final class ObjectGraph {
                     .max(Comparator.comparingInt(part -> part.path().length())));
   }
 
+  int moves(Change change) {
+    if (moved.isEmpty()) {
+      return 0;
+    }
+    return Stream.concat(Stream.of(change.path()), DataCodec.namedPaths(change.slots()))
+        .filter(path -> moved.containsKey(existing.get(path)))
+        .mapToInt(path -> hash(path + ' ' + moved.get(existing.get(path))).hashCode())
+        .sum();
+  }
+
   boolean isAmbiguous(Object value) {
     return ambiguous.contains(value);
   }
@@ -281,6 +307,7 @@ final class ObjectGraph {
     seen.clear();
     existing.clear();
     ambiguous.clear();
+    moved.clear();
     if (!keepObjects) {
       paths.clear();
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param versions orders the values of each slot, because concurrent tools are replayed in any
  *     order
  * @param made the versions that calls in this pass gave each object, which a retried step replays
+ * @param firstPaths where each object was first seen, by its parameter or the class of its tools
  * @param unopened the tools objects that were restored with a flag but without a client
  */
 record PassChanges(
@@ -24,6 +25,7 @@ record PassChanges(
     Map<String, Change> included,
     Map<Object, Map<Object, Integer>> versions,
     Map<Object, Set<Integer>> made,
+    Map<Object, Map<String, String>> firstPaths,
     Set<Object> unopened) {
 
   private static final Map<Run, PassChanges> PASSES = new MapMaker().weakKeys().makeMap();
@@ -41,6 +43,7 @@ record PassChanges(
                 ConcurrentHashMap.newKeySet(),
                 ConcurrentHashMap.newKeySet(),
                 new ConcurrentHashMap<>(),
+                new MapMaker().weakKeys().makeMap(),
                 new MapMaker().weakKeys().makeMap(),
                 new MapMaker().weakKeys().makeMap(),
                 Collections.newSetFromMap(new MapMaker().weakKeys().makeMap())));

@@ -10,6 +10,7 @@ import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedTools;
+import io.caxton.v1.TaskState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a new tool call finds in the invocation parameters after a replay. */
@@ -268,6 +270,35 @@ class LangChain4jParametersTest extends RunTestBase {
     @Tool
     void add() {
       last = UserMessage.from("paid");
+    }
+  }
+
+  @Test
+  void shouldNotConfuseObjectsThatConcurrentToolsMove() {
+    threads = closing(Executors.newCachedThreadPool());
+    String id =
+        twice(
+            "read ".repeat(8).trim(),
+            () ->
+                Map.of(
+                    "rows",
+                    new CopyOnWriteArrayList<>(
+                        IntStream.range(0, 9)
+                            .mapToObj(n -> new StringBuilder().append(n))
+                            .toList())),
+            parameters -> {
+              List<StringBuilder> rows = parameters.get("rows");
+              synchronized (rows) {
+                rows.getFirst().append('!');
+                Collections.rotate(rows, -1);
+              }
+            },
+            parameters -> parameters.get("rows").toString());
+
+    if (ended(id).getState() == TaskState.TASK_STATE_COMPLETED) {
+      assertThat(result(id)).isEqualTo("[8, 0!, 1!, 2!, 3!, 4!, 5!, 6!, 7!]");
+    } else {
+      assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("cannot be restored");
     }
   }
 
