@@ -104,7 +104,15 @@ final class ChangeFinder {
   }
 
   private Optional<Change> inPlace(DataCodec codec, Seen old, int room) {
-    Map<Object, Object> now = codec.slots(old.object()).orElse(old.slots());
+    Optional<Map<Object, Object>> readable = codec.slots(old.object());
+    if (readable.isEmpty() && old.slots().containsKey("")) {
+      return DataCodec.digest(old.object())
+          .filter(digest -> !digest.equals(old.slots()))
+          .map(
+              digest ->
+                  new Change(old.parameter(), old.path(), 0, 0, "", "", null, false, List.of(), 0));
+    }
+    Map<Object, Object> now = readable.orElse(old.slots());
     Map<Object, Object> slots = differing(old.slots(), now);
     Map<Object, Object> removed = absent(old.slots(), now);
     if (old.object() instanceof LinkedHashMap) {

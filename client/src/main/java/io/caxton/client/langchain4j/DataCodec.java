@@ -32,6 +32,9 @@ final class DataCodec {
   private static final Pattern CONTAINER =
       Pattern.compile(
           "java\\.(lang\\.StringBuilder|util\\.(concurrent\\.)?(\\w*(List|Set|Map|Deque|LinkedQueue)|Vector|Stack|atomic\\.\\w+))");
+  private static final Pattern ACCUMULATOR =
+      Pattern.compile(
+          "java\\.(util\\.(StringJoiner|\\w+Statistics|concurrent\\.atomic\\.\\w+Array)|io\\.(StringWriter|CharArrayWriter|ByteArrayOutputStream))");
   private static final Pattern THREAD_SAFE =
       Pattern.compile("java\\.util\\.(concurrent\\.|Collections\\$Synchronized)");
 
@@ -191,7 +194,23 @@ final class DataCodec {
             own ->
                 isService(value.getClass(), own)
                     || own.values().stream().anyMatch(part -> isClient(part, visited)))
-        .orElseGet(() -> !hasEquality(value.getClass()));
+        .orElseGet(() -> digest(value).isEmpty());
+  }
+
+  /** Shows whether a library's value or accumulator has changed, although it cannot be restored. */
+  static Optional<Map<Object, Object>> digest(Object value) {
+    try {
+      if (value instanceof Number
+          || value instanceof CharSequence
+          || ACCUMULATOR.matcher(value.getClass().getName()).matches()) {
+        return Optional.of(Map.of("", value.toString().hashCode()));
+      }
+      return value instanceof AutoCloseable || !hasEquality(value.getClass())
+          ? Optional.empty()
+          : Optional.of(Map.of("", value.hashCode()));
+    } catch (RuntimeException | StackOverflowError unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** A library's values, such as the responses of its client, define what makes them equal. */

@@ -206,6 +206,7 @@ final class ObjectGraph {
     String site = bounded(from + ':' + value.getClass().getName());
     reader
         .slots(value)
+        .or(() -> DataCodec.digest(value))
         .ifPresent(
             slots -> seen.add(new Seen(holder, parameter, path, site, value, version, slots)));
   }

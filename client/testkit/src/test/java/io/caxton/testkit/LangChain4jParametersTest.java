@@ -12,6 +12,7 @@ import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedTools;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -300,6 +301,18 @@ class LangChain4jParametersTest extends RunTestBase {
     } else {
       assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("cannot be restored");
     }
+  }
+
+  @Test
+  void shouldRejectAChangeInsideALibrarysValue() {
+    String id =
+        twice(
+            "read",
+            () -> Map.of("value", new BitSet()),
+            parameters -> parameters.<BitSet>get("value").set(1),
+            parameters -> "done");
+
+    assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("cannot be restored");
   }
 
   private void assertFieldRejected(Object item) {
