@@ -136,9 +136,15 @@ final class RunCache {
   /** The cluster reports that a run's wait has ended. */
   void changed(HeldGrant run) {
     RunHost host = byTask.get(run.getTaskId());
-    if (host == null || !host.changed()) {
+    if ((host == null || !host.changed()) && !hasLaterGrant(run)) {
       agent.line().decline(run);
     }
+  }
+
+  /** A handler may resume and end before the report arrives. Its result still needs the grant. */
+  private boolean hasLaterGrant(HeldGrant run) {
+    return agent.runs().all().stream()
+        .anyMatch(task -> task.taskId().equals(run.getTaskId()) && task.fence() > run.getFence());
   }
 
   /** Changes are not reported while the agent has no stream. */

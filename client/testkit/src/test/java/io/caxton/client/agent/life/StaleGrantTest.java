@@ -44,6 +44,30 @@ class StaleGrantTest {
   }
 
   @Test
+  void shouldKeepAGrantWhoseHandlerHasLeftTheCacheBeforeTheChangeIsReported() throws Exception {
+    var flow = Workflow.of("flow", String.class, String.class);
+    AtomicInteger passes = new AtomicInteger();
+    WorkflowHandler<String, String> handler =
+        (run, input) -> {
+          passes.incrementAndGet();
+          RunningTask task = (RunningTask) run.task();
+          for (int i = 0; i < 3; i++) {
+            GrantKey suspended = task.key();
+            run.sleep("nap-" + i, Duration.ofMillis(50));
+            if (!task.key().equals(suspended)) {
+              new RunCache(task.agent).changed(suspended.held());
+            }
+          }
+          return input;
+        };
+    try (TestCluster cluster = TestCluster.start();
+        Worker worker = Worker.builder(cluster.client()).handle(flow, handler).start()) {
+      flow.submit(cluster.client(), "").result(Duration.ofSeconds(30));
+    }
+    assertThat(passes).hasValue(1);
+  }
+
+  @Test
   void shouldIgnoreTheStreamsCopyOfAGrantThatARenewalDelivered() throws Exception {
     var flow = Workflow.of("flow", String.class, String.class);
     List<RunningTask> passes = new CopyOnWriteArrayList<>();
