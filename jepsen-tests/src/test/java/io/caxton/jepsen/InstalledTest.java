@@ -38,6 +38,7 @@ class InstalledTest {
   }
 
   @Test
+  @Tag("long")
   void shouldDoAFirstTaskAndFindItAgain() throws Exception {
     // given an installed folder with a space in its name, reached by a link
     Path installed = dir.resolve("in stalled/caxton");
