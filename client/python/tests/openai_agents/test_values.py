@@ -21,7 +21,7 @@ from responses_server import calling
 from waiting import until
 
 from caxton import current_run
-from caxton._agent_context import context
+from caxton._agent_context import context, log_state
 from caxton._agent_context.values import freeze, thaw
 from caxton.errors import RunFailed
 from caxton.openai_agents import Agent
@@ -109,7 +109,7 @@ def test_a_new_client_is_rejected_in_the_first_pass(start, api):
 @long
 def test_an_unchanged_context_is_frozen_once_in_each_pass(start, monkeypatch):
     calls = []
-    monkeypatch.setattr(context, "freeze", lambda v, **k: calls.append(v) or freeze(v, **k))
+    monkeypatch.setattr(log_state, "freeze", lambda v, **k: calls.append(v) or freeze(v, **k))
     start(lambda: use(Cart(items=list(map(generate, range(50)))), id, 10)).result_sync(20)
     assert len(calls) == len(set(map(id, calls))) > 0
 
