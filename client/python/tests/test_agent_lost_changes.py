@@ -416,3 +416,58 @@ def test_another_customers_item_is_not_restored(app, adapter):
         return [cart_of("ann"), CARTS["bob"]]
 
     assert passes(app, body) == [[[1], [1]], [[1], []]]
+
+
+@pytest.mark.parametrize("kind", ["queue", "key", "member", "mixed"])
+def test_an_operator_lets_a_replay_lose_a_change(app, adapter, monkeypatch, caplog, kind):
+    paid = unrecorded([])
+
+    @app.task
+    async def job(run) -> list[int]:
+        deps = {"queue": asyncio.Queue(), "cache": {}, "set": {0}, "rows": []}
+
+        async def note(n: int):
+            paid.append(n)
+            deps["rows"].append(n)
+            if kind == "queue":
+                deps["queue"].put_nowait(n)
+            elif kind == "key":
+                deps["cache"][Line(n)] = n
+            elif kind == "member":
+                deps["set"].add(Line(n))
+            else:
+                deps["cache"][n] = {"n": n, "lock": threading.Lock()}
+
+        await adapter.fan_out(note, [1, 2], deps)
+        replay(run)
+        return sorted([*deps["set"] & {0}, *deps["rows"]])
+
+    with app.worker():
+        with pytest.raises(RunFailed, match="CAXTON_LOST_CHANGES=warn"):
+            (handle := job.submit_sync()).result_sync(20)
+        monkeypatch.setenv("CAXTON_LOST_CHANGES", "warn")
+        handle.resume_sync()
+        assert handle.result_sync(20) == [0, 1, 2]
+    assert sorted(paid) == [1, 2]
+    assert caplog.text.count("continues because CAXTON_LOST_CHANGES=warn") == 1
+
+
+def test_an_unknown_setting_stops_the_worker(app, monkeypatch):
+    monkeypatch.setenv("CAXTON_LOST_CHANGES", "yes")
+    with pytest.raises(ValueError, match="CAXTON_LOST_CHANGES is invalid: 'yes' must be fail or"):
+        passes(app, None)
+
+
+def test_a_dictionary_converts_a_restored_value_once(app, adapter):
+    class Cents(dict):
+        def __setitem__(self, key, value):
+            super().__setitem__(key, value * 100)
+
+    async def body(*_):
+        async def note(n: int):
+            prices[n] = n
+
+        await adapter.fan_out(note, [1], prices := Cents())
+        return prices
+
+    assert passes(app, body) == [{1: 100}] * 2

@@ -3,6 +3,7 @@
 import asyncio
 import re
 import threading
+import time
 
 import pytest
 
@@ -15,14 +16,14 @@ from pydantic_ai_passes import passes
 from test_agent_restarts import adapter  # noqa: F401
 from waiting import until
 
-from caxton import RetryAfter, RunFailed
+from caxton import RetryAfter, RunFailed, unrecorded
 from caxton._protocol import pb
 from caxton.pydantic_ai import CaxtonDurability
 
 pytestmark = pytest.mark.long
 
 
-@pytest.mark.parametrize("early", [False, True])
+@pytest.mark.parametrize("early", [None, "REPEAT_THREADS", "LOST_CHANGES"])
 @pytest.mark.parametrize("is_async", [False, True])
 def test_an_interrupted_thread(app, adapter, monkeypatch, early, is_async):  # noqa: F811
     both, calls = threading.Barrier(2, timeout=20), []
@@ -65,7 +66,7 @@ def test_an_interrupted_thread(app, adapter, monkeypatch, early, is_async):  # n
             with pytest.raises(RunFailed, match="twice") as failure:
                 handle.result_sync(20)
             assert not calls
-            monkeypatch.setenv(*re.search(r"(CAXTON_\w+)=(\w+)", str(failure.value)).groups())
+            monkeypatch.setenv(*re.search(rf"(CAXTON_{early})=(\w+)", str(failure.value)).groups())
             handle.resume_sync()
         assert handle.result_sync(20) == [0, 1]
     assert calls == [1]
@@ -105,3 +106,41 @@ def test_a_replay_restores_what_an_event_handler_captures(app):
     first, replayed = passes(app, body)
     assert first == replayed
     assert "part_start" in first
+
+
+class Guarded(dict):
+    def __init__(self, blocked):
+        self.lock, self.blocked = threading.Lock(), blocked
+
+    def items(self):
+        if self.lock.acquire(timeout=0.1):
+            self.lock.release()
+        else:
+            self.blocked()
+        return super().items()
+
+
+class GuardedKeys(Guarded):
+    def __iter__(self):
+        return iter([key for key, _ in self.items()])
+
+
+@pytest.mark.parametrize("cls", [Guarded, GuardedKeys])
+@pytest.mark.parametrize("in_context", [False, True])
+def test_a_tool_may_hold_the_lock_of_a_dictionary(app, adapter, in_context, cls):  # noqa: F811
+    both, holder, deadlocks = threading.Barrier(2, timeout=20), threading.local(), []
+
+    async def body(*_):
+        def note(n: int):
+            both.wait()
+            with prices.lock:
+                prices[n] = holder.n = n
+                time.sleep(0.01)
+                del holder.n
+
+        prices = cls(unrecorded(lambda: deadlocks.extend(vars(holder))))
+        await adapter.fan_out(note, [1, 2], prices if in_context else None)
+        return sorted(prices)
+
+    assert passes(app, body) == [[1, 2]] * 2
+    assert not deadlocks

@@ -62,6 +62,15 @@ def tls(explicit: Tls | None) -> Tls | None:
     return Tls(ca, cert, key) if _read("CAXTON_TLS", enabled) or ca or cert else None
 
 
+def allows_lost_changes() -> bool:
+    def warns(text: str) -> bool:
+        if text not in ("fail", "warn"):
+            raise ValueError(f"'{text}' must be fail or warn")
+        return text == "warn"
+
+    return bool(_read("CAXTON_LOST_CHANGES", warns))
+
+
 def _fleet_name(text: str) -> str:
     if not re.fullmatch(r"[A-Za-z0-9._-]{1,64}", text):
         raise ValueError(f"'{text}' must be 1 to 64 characters of [A-Za-z0-9._-]")

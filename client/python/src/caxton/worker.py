@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from caxton._environment import allows_lost_changes
 from caxton._log import log
 from caxton._runtime import (
     Promise,
@@ -71,6 +72,7 @@ class Worker:
             )
         if not self._app._queues and not self._app._services:
             raise ValueError("the app has no handlers; define one with @app.task first")
+        allows_lost_changes()  # An invalid value must not wait for the first replay.
         self._io_loop = io_loop()
         self.loop = handler_loop() if is_blocking() else asyncio.get_running_loop()
         try:

@@ -15,6 +15,7 @@ from types import CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, NamedTuple
 
 from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by, prepared
+from caxton._agent_context.snapshot import storage_of
 from caxton._agent_context.values import Entry, _attributes, _is_agent, _leaf, is_proxy
 from caxton._engine.invocation import Invocation, current_invocation
 
@@ -136,7 +137,7 @@ def is_client(live: Invocation, value: Any) -> bool:
         if is_proxy(each):
             return True
         if isinstance(each, (dict, *_COLLECTIONS)):
-            parts += [*each.values()] if isinstance(each, dict) else [*each]
+            parts += [*storage_of(each).values(each)] if isinstance(each, dict) else [*each]
         elif _leaf(each, ""):
             continue
         elif _is_record(live, each):
@@ -212,7 +213,7 @@ def _login_of(value: object) -> list[str]:
 def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, object]]:
     cls = type(value)
     if isinstance(value, dict):
-        for key, each in [*value.items()]:
+        for key, each in [*storage_of(value).items(value)]:
             yield f"{name}[{repr(key)[:40] if type(key) in _SCALARS else '...'}]", each
     elif isinstance(value, list | tuple | deque):
         yield from ((f"{name}[{n}]", v) for n, v in enumerate([*value]) if type(v) not in _SCALARS)

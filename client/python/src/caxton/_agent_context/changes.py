@@ -4,6 +4,7 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
+from caxton._agent_context.snapshot import storage_of
 from caxton._agent_context.values import freeze, thaw
 from caxton.errors import PayloadError
 
@@ -165,7 +166,7 @@ def containers(value: Any, tree: Any, path: Path = ()) -> Iterator[tuple[Path, A
     if kind_of(tree) == "items" and isinstance(value, list | deque | tuple):
         names, trees, parts = map(str, range(len(tree[2]))), tree[2], [*value]
     elif kind_of(tree) == "dict" and isinstance(value, dict):
-        names, trees, parts = tree[2], tree[2].values(), [*value.values()]
+        names, trees, parts = tree[2], tree[2].values(), [*storage_of(value).values(value)]
     elif kind_of(tree) == "object":
         names, trees, parts = tree[2], tree[2].values(), [getattr(value, k, 0) for k in tree[2]]
     else:

@@ -15,7 +15,7 @@ from caxton._agent_context.applied import remember
 from caxton._agent_context.changes import Change, Path
 from caxton._agent_context.objects import Objects
 from caxton._agent_context.restarts import Earlier
-from caxton._agent_context.snapshot import Snapshot
+from caxton._agent_context.snapshot import Snapshot, storage_of
 from caxton._agent_context.unlinked import Unlinked
 from caxton._agent_context.values import Roots, freeze, thaw
 from caxton.run.run import Run
@@ -133,7 +133,7 @@ class LogState:
         for key in change.path if change.kind in ("append", "write") else change.path[:-1]:
             try:
                 value = (
-                    value.get(thaw(json.loads(key)))
+                    storage_of(value).get(value, thaw(json.loads(key)))
                     if isinstance(value, dict)
                     else value[int(key)]
                     if key.isdigit()

@@ -109,6 +109,8 @@ class WatchingLog(RestoringLog):
         thread, lock = threading.get_ident(), self._lock
         logs = [each for each in [*self._peers.values()] if each._open and self.overlaps(each)]
         needed = sum(len(each._open) for each in logs) > 1 and not asyncio._get_running_loop()
+        # That code may need a lock that this thread holds.
+        needed = needed and not any(each._snapshot.runs_user_code for each in logs)
         # A step keeps its own changes, but it may be waiting for this thread.
         for _ in range(20 if needed and not lock._is_owned() else 0):
             if lock.acquire(timeout=0.01):

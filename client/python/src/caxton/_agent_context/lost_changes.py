@@ -10,7 +10,8 @@ from caxton._agent_context.captured import ELSEWHERE, Part, is_client, is_item, 
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lifetime import exempted, outlives
-from caxton._agent_context.rejection import rejection
+from caxton._agent_context.rejection import report_loss
+from caxton._agent_context.snapshot import storage_of
 from caxton._agent_context.values import thaw
 from caxton.run.run import Run
 
@@ -74,7 +75,7 @@ class LostChanges:
     def _reject(self, name: str, target: object) -> None:
         if id(target) in exempted(self._live) or outlives(self._live, target):
             return
-        raise rejection(
+        report_loss(
             f"'{self._key}' changed {name}, which the handler creates, and this replay cannot "
             "restore the change. Keep such data in plain values, in chains of at most 150 objects "
             "and apart from clients. "
@@ -98,12 +99,14 @@ class LostChanges:
         if change.kind == "append":
             value = [*value][-len(change.value[2]) :] if hasattr(value, "__iter__") else None
         elif change.path and isinstance(value, dict):
-            value = value.get(thaw(json.loads(change.path[-1])))
+            value = storage_of(value).get(value, thaw(json.loads(change.path[-1])))
         elif change.path:
             value = getattr(value, change.path[-1], None)
         if isinstance(value, dict | list | tuple | set) and id(value) not in exempted(self._live):
             if isinstance(value, dict):
-                return not all(is_client(self._live, each) for each in [*value.values()])
+                return not all(
+                    is_client(self._live, each) for each in [*storage_of(value).values(value)]
+                )
             return any(is_item(self._live, each) for each in [*value])
         return value is not None and not is_client(self._live, value)
 

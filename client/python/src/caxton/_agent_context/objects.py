@@ -16,6 +16,8 @@ from caxton._agent_context.changes import (
     kind_of,
     replaced,
 )
+from caxton._agent_context.rejection import accept_loss
+from caxton._agent_context.snapshot import storage_of
 from caxton._agent_context.values import assign, freeze, freeze_graph, refilled, thaw
 from caxton.errors import PayloadError
 
@@ -133,7 +135,11 @@ class Objects:
                 delattr(target, name)
             for name, after in new.items():
                 part = getattr(target, name, None) if name in old else None
-                value = self._patched(part, old.get(name, MISSING), after, (*path, name))
+                try:
+                    value = self._patched(part, old.get(name, MISSING), after, (*path, name))
+                except PayloadError as error:
+                    _leave_out(error)
+                    continue
                 if value is not part or name not in old:
                     assign(target, name, value)
         elif kind == "buffer" and old != new:
@@ -142,15 +148,23 @@ class Objects:
             keys = {json.dumps(freeze(key)): key for key in list(target)}
             for name in old.keys() - new.keys():
                 del target[keys[name]]
+            storage = storage_of(target)
             reordered = list(old) != list(new)[: len(old)]
             for name, after in new.items():
-                key = keys[name] if name in keys else _check_keys([thaw(json.loads(name))])[0]
-                part = target.get(key)
-                value = self._patched(part, old.get(name, MISSING), after, (*path, name))
+                try:
+                    key = keys[name] if name in keys else _check_keys([thaw(json.loads(name))])[0]
+                    part = storage.get(target, key)
+                    value = self._patched(part, old.get(name, MISSING), after, (*path, name))
+                except PayloadError as error:
+                    _leave_out(error)
+                    continue
                 if reordered:
                     target.pop(key, None)
-                if value is not part or key not in target:
+                if value is not part or not storage.__contains__(target, key):
                     target[key] = value
+                    # A subclass has converted the recorded value already.
+                    if storage is not type(target) and storage.__contains__(target, key):
+                        storage.__setitem__(target, key, value)
         elif isinstance(target, list | deque):
             for _ in old[len(new) :]:
                 target.pop()
@@ -161,8 +175,14 @@ class Objects:
                 else:
                     target.append(self._patched(None, MISSING, after, place))
         elif isinstance(target, set) and old != new:
+            members = _check_keys(thaw(tree))
             target.clear()
-            target.update(_check_keys(thaw(tree)))
+            target.update(members)
+
+
+def _leave_out(error: PayloadError) -> None:
+    if not accept_loss(str(error)):
+        raise error
 
 
 def _definitions(tree: Any, objects: list[tuple[Path, Any]]) -> dict[int, Any]:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from caxton._agent_context.changes import Change
-from caxton._agent_context.rejection import rejection
+from caxton._agent_context.rejection import report_loss
 from caxton._agent_parts import joined
 from caxton._protocol import pb
 from caxton.run.run import Run
@@ -46,7 +46,7 @@ def check_repeat(run: Run, key: str) -> None:
     """Fails before a call runs again, if another's record may hold a change that it has made."""
     place, id = vars(run._live).get("suspects", {}).get(key), run._live.history.run_id
     if place is not None and id not in os.environ.get("CAXTON_REPEAT_THREADS", "").split(","):
-        raise rejection(
+        report_loss(
             f"'{key}' was interrupted while parallel calls used shared data in threads, so "
             f"repeating it may change '{place}' twice. Change shared data in 'async def' tools, "
             "outside threads. To repeat the call with the data as recorded, start the workers "

@@ -1,10 +1,11 @@
 """Shows cheaply that a large value is unchanged, by comparing the identities of its parts."""
 
 import gc
-from collections import deque
+from collections import OrderedDict, deque
 from collections.abc import Callable
 from itertools import chain
 from operator import is_
+from types import FunctionType
 from typing import Any
 
 from pydantic import BaseModel
@@ -16,6 +17,27 @@ def own_dict(value: object) -> Any:
         return object.__getattribute__(value, "__dict__")
     except (AttributeError, TypeError):
         return None
+
+
+def storage_of(value: dict[Any, Any]) -> Any:
+    """Returns the class whose methods read the items. A subclass's may take a tool's lock.
+
+    As for `dict(value)`, only a subclass with its own `__iter__` may keep its items elsewhere.
+    """
+    base = OrderedDict if isinstance(value, OrderedDict) else dict
+    if type(value).__iter__ is base.__iter__:
+        return base
+    return type(value) if issubclass(type(value), dict) else _Forwarded
+
+
+class _Forwarding:
+    """Calls the methods of a proxy, which its class does not have."""
+
+    def __getattr__(self, name: str) -> Any:
+        return lambda proxy, *args: getattr(proxy, name)(*args)
+
+
+_Forwarded = _Forwarding()
 
 
 class Snapshot:
@@ -34,6 +56,8 @@ class Snapshot:
         self.flat: dict[int, Any] = {}
         self.ids: set[int] = set()
         self.cycles = 0
+        # Whether reading a collection runs the methods of a subclass.
+        self.runs_user_code = False
         # The objects that lead to a cycle. Each is frozen once, because its paths can be countless.
         self.cyclic: set[int] = set()
         self.tangled: set[int] = set()
@@ -41,7 +65,15 @@ class Snapshot:
     def add(self, value: Any) -> None:
         self.ids.add(id(value))
         if isinstance(value, dict | list | set | deque):
-            for view in (value, value.values()) if isinstance(value, dict) else (value,):
+            cls: Any = storage_of(value) if isinstance(value, dict) else type(value)
+            self.runs_user_code |= FunctionType in (type(cls.__iter__), type(cls.__len__))
+            views = [value]
+            if isinstance(value, dict):
+                views = [
+                    cls.keys(value) if cls in (dict, OrderedDict) else value,
+                    cls.values(value),
+                ]
+            for view in views:
                 items = list(view)
                 self._views.append(view)
                 self._sizes.append(len(items))

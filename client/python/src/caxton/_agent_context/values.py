@@ -26,7 +26,7 @@ from zoneinfo import ZoneInfo
 from pydantic import AnyUrl, BaseModel, TypeAdapter
 from pydantic_core import MultiHostUrl, Url
 
-from caxton._agent_context.snapshot import Snapshot, own_dict
+from caxton._agent_context.snapshot import Snapshot, own_dict, storage_of
 from caxton._failures import causes, classes
 from caxton._failures.responses import message_of
 from caxton.errors import PayloadError
@@ -148,7 +148,7 @@ def freeze(
                 sorted(items, key=repr) if isinstance(value, (set, frozenset)) else items,
             ]
         if isinstance(value, dict) and (bare or not strict):
-            pairs = list(value.items())
+            pairs = list(storage_of(value).items(value))
             content = {
                 json.dumps(freeze(k)): freeze(v, inner, strict, seen, skip) for k, v in pairs
             }

@@ -15,11 +15,13 @@ from caxton._agent_context.captured import captures_nothing, is_framework
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lost_changes import LostChanges
+from caxton._agent_context.rejection import OR_WARN
 from caxton._agent_context.restarts import check_repeat, earlier_tries
 from caxton._agent_owner import missing_call
 from caxton._agent_parts import joined, split
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.tries import TRIES_DEFAULT, asks_for_later
+from caxton._environment import allows_lost_changes
 from caxton._failures import Kind, classify
 from caxton._log import describe
 from caxton._protocol import Message, pb
@@ -169,11 +171,11 @@ async def record_with_context(
         outcome = await record(state, key, call, options, recover_watched)
         try:
             # The first pass restores nothing, but must fail if a replay would.
-            for each in outcome.get("context", ()):
+            for each in () if allows_lost_changes() else outcome.get("context", ()):
                 Change(*each).check()
             log.restore(outcome, changes)
         except PayloadError as error:
-            advice = "Store only data there, and create clients before the agent runs"
+            advice = f"Store only data there, and create clients before the agent runs. {OR_WARN}"
             raise rejection(f"'{key}' changed the context, but {error}. {advice}") from None
     lost.check(outcome, changes)
     if "usage" in outcome:

@@ -11,7 +11,7 @@ from caxton._agent_context.captured import captures_nothing
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lost_changes import LostChanges
-from caxton._agent_context.rejection import rejection
+from caxton._agent_context.rejection import OR_WARN, rejection
 from caxton._agent_context.restarts import DEPS_FIELD, check_repeat, earlier_tries
 from caxton.errors import PayloadError
 from caxton.run.run import Run
@@ -70,6 +70,6 @@ class ToolDeps:
             try:
                 self._log.restore(outcome, self._changes)
             except PayloadError as error:
-                raise rejection(f"'{self._key}' changed deps, but {error}") from None
+                raise rejection(f"'{self._key}' changed deps, but {error}. {OR_WARN}") from None
         self._lost.check(outcome, self._changes)
         return record["value"] if "bare" in outcome else record

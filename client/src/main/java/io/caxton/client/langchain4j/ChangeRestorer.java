@@ -59,6 +59,11 @@ final class ChangeRestorer {
         // Concurrent tools are replayed in any order, so a path may lead to another object now.
         if (graph.moves(change) != change.moves()) {
           call.cannotRestore(change, USE_TURNS);
+          skipped = true;
+        } else if (own.isPresent() && change.loss() != null && LostChanges.allowed()) {
+          // A restored flag would keep the next tool from creating the missing client.
+          call.cannotRestore(change, USE_DATA);
+          skipped = true;
         }
       }
       // A parameter may have gained a part of the tools object.

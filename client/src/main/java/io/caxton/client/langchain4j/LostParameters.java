@@ -30,7 +30,7 @@ final class LostParameters extends ConcurrentHashMap<String, Object> {
 
   private record Loss(Run run, Kind kind, String problem) {
     RuntimeException reject() {
-      return RecordedCall.reject(run, problem);
+      return LostChanges.reject(run, problem);
     }
   }
 
@@ -42,6 +42,11 @@ final class LostParameters extends ConcurrentHashMap<String, Object> {
 
   static void add(Run run, InvocationParameters parameters, String name, Kind kind, String problem)
       throws ReflectiveOperationException {
+    if (LostChanges.allowed()) {
+      // The handler's own value stays, such as a client that the tool has replaced.
+      LostChanges.report(run, problem);
+      return;
+    }
     if (!(parameters.asMap() instanceof LostParameters)) {
       // The handler holds the same object, and LangChain4j has no hook for reads.
       var field = InvocationParameters.class.getDeclaredField("map");

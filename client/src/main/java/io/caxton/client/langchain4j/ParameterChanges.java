@@ -85,7 +85,7 @@ final class ParameterChanges {
     } catch (RuntimeException thrown) {
       if (pass.unopened().contains(tools)
           && Throwables.getRootCause(thrown) instanceof NullPointerException) {
-        throw RecordedCall.reject(
+        throw LostChanges.reject(
             run,
             "tool '%s' threw %s after a replay restored a flag in %s without the client that was created with it. Declare that flag transient, or test the client for null"
                 .formatted(tool, Throwables.getRootCause(thrown), toolClass));
@@ -108,10 +108,13 @@ final class ParameterChanges {
   }
 
   void cannotRestore(Change change, String remedy) {
-    throw RecordedCall.reject(run, problem(change, remedy));
+    LostChanges.report(run, problem(change, remedy));
   }
 
   void warn(Change change, String remedy) {
+    if (LostChanges.allowed()) {
+      return;
+    }
     RecordedTools.warnOnce(
         List.of(toolClass, tool, change.parameter().equals(TOOLS), remedy.equals(USE_TURNS)),
         "a replay may fail because " + problem(change, remedy));

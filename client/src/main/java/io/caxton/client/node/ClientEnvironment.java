@@ -71,6 +71,16 @@ public final class ClientEnvironment {
     return text("CAXTON_TOKEN_PLAINTEXT").equals(Optional.of("true"));
   }
 
+  public boolean allowsLostChanges() {
+    return read(
+            "CAXTON_LOST_CHANGES",
+            text -> {
+              require(text.matches("fail|warn"), "'" + text + "' must be fail or warn");
+              return text.equals("warn");
+            })
+        .orElse(false);
+  }
+
   /** Explicit files replace the variables, but a client certificate alone does not name a CA. */
   public Optional<PemFiles> tls(Optional<PemFiles> explicit) {
     if (explicit.isPresent()) {

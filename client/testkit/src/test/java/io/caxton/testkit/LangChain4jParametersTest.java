@@ -11,6 +11,8 @@ import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.langchain4j.RecordedModel;
 import io.caxton.client.langchain4j.RecordedTools;
 import io.caxton.v1.TaskState;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a new tool call finds in the invocation parameters after a replay. */
@@ -427,6 +430,50 @@ class LangChain4jParametersTest extends RunTestBase {
     assertRejected(replay(headers, parameters -> called("" + parameters.containsKey("value"))));
   }
 
+  @Test
+  @Tag("long")
+  void shouldWarnOncePerRunIfTheOperatorAllowsLostChanges() throws Exception {
+    String output = loseChanges("warn");
+
+    assertThat(output).contains("client: own", "cache: own", "flag: own");
+    assertThat(output.lines().filter(line -> line.contains("continues because"))).hasSize(3);
+    assertThat(loseChanges("yes"))
+        .contains("CAXTON_LOST_CHANGES is invalid: 'yes' must be fail or warn");
+  }
+
+  private static String loseChanges(String setting) throws Exception {
+    var worker =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            LangChain4jParametersTest.class.getName());
+    worker.environment().put("CAXTON_LOST_CHANGES", setting);
+    try (var output = worker.redirectErrorStream(true).start().getInputStream()) {
+      return new String(output.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Runs in its own process, because a JVM cannot change its environment. */
+  public static void main(String[] args) throws Exception {
+    lose("client", "write write", null);
+    lose("cache", "add add", () -> new Collecting(new ArrayList<>(), Object::new));
+    lose("flag", "add, missing, use", Caching::new);
+  }
+
+  private static void lose(String name, String script, Supplier<Object> tools) throws Exception {
+    var test = new LangChain4jParametersTest();
+    try {
+      test.toolsObject = tools;
+      String id =
+          test.twice(script, () -> Map.of("value", "own"), all -> {}, all -> all.get("value"));
+      System.out.println(name + ": " + test.result(id));
+    } finally {
+      test.closeAll();
+    }
+  }
+
   /** The first attempt fails after the conversation, and the second returns the report. */
   private String twice(
       String script,
@@ -463,7 +510,7 @@ class LangChain4jParametersTest extends RunTestBase {
 
   private void assertRejected(String id) {
     assertThat(ended(id).getFailuresList().getLast().getMessage())
-        .contains("tool 'write'", "parameter 'value'", "Keep only data");
+        .contains("tool 'write'", "parameter 'value'", "Keep only data", "CAXTON_LOST_CHANGES=warn");
   }
 
   @Test
