@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cache, partial
+from http.client import HTTPConnection
 from io import StringIO
 
 import pytest
@@ -31,6 +32,12 @@ class Desk:
 
     def file(self, n: int):
         self.filed.append(n)
+
+
+class DeskClient(Desk):
+    def __init__(self):
+        super().__init__()
+        self.http = HTTPConnection("127.0.0.1")
 
 
 @cache
@@ -98,7 +105,7 @@ def test_lasting_data_lazy_clients_and_the_handlers_own_changes_pass(app, adapte
 
         async def note(n: int):
             nonlocal client
-            client = client or Desk()
+            client = client or DeskClient()
             for write in (paid.append, desk.file, client.file, kept.append):
                 write(n)
             while not progress:
@@ -244,7 +251,7 @@ def test_a_dataclass_is_restored_without_its_clients_token(app, adapter):
         client._expires_at = 0
 
         async def note(n: int):
-            client._token, client._tokens = "secret", client._tokens + 1
+            client._token, client._tokens = "secret", client._tokens + n - 1
             client._expires_at = 9
             tally.rows.append((n, [n]))
             tally.best = Tally([n])
@@ -254,7 +261,7 @@ def test_a_dataclass_is_restored_without_its_clients_token(app, adapter):
         return [tally.rows, tally.best.rows, client._tokens, client._token, client._expires_at]
 
     rows = [(1, [1]), (2, [2])]
-    assert passes(app, body) == [[rows, [2], 2, *login] for login in (("secret", 9), (None, 0))]
+    assert passes(app, body) == [[rows, [2], 1, *login] for login in (("secret", 9), (None, 0))]
 
 
 CART, CARTS, SESSIONS, TOTALS, LEDGERS = ContextVar("cart"), {}, {}, {}, {}

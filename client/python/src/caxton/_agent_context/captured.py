@@ -1,6 +1,7 @@
 """Lists the data that a tool can reach apart from the recorded part of its context."""
 
 import asyncio
+import logging
 import queue
 import re
 import threading
@@ -10,11 +11,12 @@ from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
-from itertools import count, islice
+from itertools import count
 from types import CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, NamedTuple
 
 from caxton._agent_context.lifetime import exempted, is_own, lasting, named_by, prepared
+from caxton._agent_context.logins import hidden_in, login_of
 from caxton._agent_context.snapshot import storage_of
 from caxton._agent_context.values import Entry, _attributes, _is_agent, _leaf, is_proxy
 from caxton._engine.invocation import Invocation, current_invocation
@@ -26,16 +28,16 @@ _TO_TOOLS = (
     *("tools", "toolsets", "handoffs", "wrapped"),
     *("function", "__wrapped__", "on_invoke_tool"),
 )
-_CREDENTIAL = re.compile(
-    r"(?!.*(page|next|continuation)_)"
-    r"((.*_)?(token|secret|password|credentials?|(api|access|secret|private|signing)_?key)|_key)",
-    re.IGNORECASE,
+# A `close` method alone proves nothing, because responses, cursors and images have one too.
+_CLIENT = re.compile(r"(Client|ServiceResource)$")
+_CONNECTION = re.compile(
+    r"(Connection|Session|Pool|Engine|Channel|Driver|Redis|Socket|Executor)$", re.IGNORECASE
 )
-_LOGIN_STATE = re.compile(
-    r"(.*token)?_(expir|exp$|valid_until|logged_in|authenticated|(auth_)?headers)"
+_CLOSERS = ("close", "aclose", "dispose", "shutdown")
+_WITHOUT_DATA = (
+    *(type(threading.Lock()), type(threading.RLock()), threading.Semaphore),
+    *(asyncio.Lock, asyncio.Semaphore, logging.Logger),
 )
-# A client has its connection among its nearest parts.
-_CLIENT_PARTS_MAX = 100
 # The content of a value that is recorded, exempt, lasting or listed under another name.
 ELSEWHERE = ...
 
@@ -117,38 +119,29 @@ def maker_of(function: FunctionType) -> object:
 
 def is_client(live: Invocation, value: Any) -> bool:
     """A tool may open a client on first use, which a later tool then does again."""
-    cls: Any = type(value)
-    if id(value) in exempted(live) or is_proxy(value):
+    cls = type(value)
+    if cls in _SCALARS:
+        return False
+    if id(value) in exempted(live) or issubclass(cls, _WITHOUT_DATA) or _connects(live, cls):
         return True
-    if cls in _SCALARS or isinstance(value, (dict, *_COLLECTIONS)):
+    if not is_own(live, cls.__module__) or issubclass(cls, (dict, *_COLLECTIONS)):
         return False
-    compares_by_identity = _has_no_equality(cls)
-    if not is_own(live, cls.__module__):
-        return compares_by_identity and not _leaf(value, "")
-    methods = (k[0] != "_" and type(v) is FunctionType for k, v in vars(cls).items())
-    if not compares_by_identity and not any(methods):
+    fields = _attributes(value)
+    rest = {k: v for k, v in fields if not _connects(live, type(v))}
+    if len(rest) == len(fields):
         return False
-    # Only a part that is not data makes it a client, however large the rest is.
-    known: set[int] = set()
-    for each in islice(parts := [value], _CLIENT_PARTS_MAX):
-        if type(each) in _SCALARS or id(each) in known:
-            continue
-        known.add(id(each))
-        if is_proxy(each):
-            return True
-        if isinstance(each, (dict, *_COLLECTIONS)):
-            parts += [*storage_of(each).values(each)] if isinstance(each, dict) else [*each]
-        elif _leaf(each, ""):
-            continue
-        elif _is_record(live, each):
-            parts += (member for _, member in _attributes(each))
-        elif _has_no_equality(type(each)):
-            return True
-    return False
+    # An object with both a connection and data may be a result.
+    data = {k for k, v in rest.items() if not issubclass(type(v), _WITHOUT_DATA)}
+    return bool(_CLIENT.search(cls.__name__)) or data.issubset(login_of(value))
 
 
-def _has_no_equality(cls: Any) -> bool:
-    return cls.__eq__ is object.__eq__
+def _connects(live: Invocation, cls: type) -> bool:
+    return any(
+        not is_own(live, base.__module__)
+        for base in cls.__mro__
+        if _CLIENT.search(base.__name__)
+        or (_CONNECTION.search(base.__name__) and any(hasattr(cls, m) for m in _CLOSERS))
+    )
 
 
 def is_item(live: Invocation, value: object) -> bool:
@@ -177,14 +170,14 @@ def _state(live: Invocation, value: Any, members: list[tuple[str, object]]) -> t
     if isinstance(value, dict) or _is_record(live, value):
         names = [k for k, v in members if v is not None and not is_client(live, v)]
         # Opening a connection hides an object's credentials.
-        login = () if isinstance(value, dict) else _login_of(value)
+        login = () if isinstance(value, dict) else login_of(value)
         names = [k for k in names if k.rpartition(".")[2] not in login]
         return names, len(names)
     if type(value) is count:
         return repr(value), 0
     with suppress(TypeError, ValueError, BufferError):
         return zlib.crc32(value), 0  # An array.
-    return None if is_client(live, value) else type(value).__name__, 0
+    return None if is_proxy(value) or is_client(live, value) else type(value).__name__, 0
 
 
 def _is_record(live: Invocation, value: object) -> bool:
@@ -194,20 +187,6 @@ def _is_record(live: Invocation, value: object) -> bool:
 
 def is_framework(cls: Any) -> bool:
     return _is_agent(cls) or cls.__module__.startswith(("agents.", "pydantic_ai."))
-
-
-def hidden_in(value: object) -> list[str]:
-    """The wrapper of a client fetches its credentials again, so they stay out of the history."""
-    clients = (hasattr(type(v), m) for _, v in _attributes(value) for m in ("close", "aclose"))
-    return _login_of(value) if any(clients) else []
-
-
-def _login_of(value: object) -> list[str]:
-    attributes = _attributes(value)
-    texts = (k for k, v in attributes if type(v) in (str, bytes, type(None)))
-    names = [k for k in texts if _CREDENTIAL.fullmatch(k)]
-    # With a restored expiry time, the wrapper would use a token that it does not have.
-    return names and names + [k for k, _ in attributes if _LOGIN_STATE.match(k)]
 
 
 def _members(live: Invocation, name: str, value: Any) -> Iterator[tuple[str, object]]:

@@ -12,6 +12,7 @@ from functools import cache
 from inspect import getattr_static
 from typing import Any, NamedTuple, TypeVar, cast
 
+from caxton._agent_context.installed import is_published
 from caxton._engine.invocation import Invocation, current_invocation
 
 T = TypeVar("T")
@@ -52,7 +53,9 @@ def _is_library(module: str) -> bool:
     if loaded is not None and not issubclass(type(loaded), types.ModuleType):
         return True  # CFFI, for example, registers other objects.
     path = object.__getattribute__(loaded, "__dict__").get("__file__") if loaded else None
-    return module.partition(".")[0] in sys.stdlib_module_names or "-packages" in (path or "")
+    if module.partition(".")[0] in sys.stdlib_module_names:
+        return True
+    return isinstance(path, str) and ("-packages" in path or is_published(module, path))
 
 
 def named_by(handler: object) -> list[object]:

@@ -10,9 +10,10 @@ from caxton._agent_context.captured import ELSEWHERE, Part, is_client, is_item, 
 from caxton._agent_context.changes import Change
 from caxton._agent_context.context import ContextLog
 from caxton._agent_context.lifetime import exempted, outlives
+from caxton._agent_context.logins import Login
 from caxton._agent_context.rejection import report_loss
 from caxton._agent_context.snapshot import storage_of
-from caxton._agent_context.values import thaw
+from caxton._agent_context.values import freeze_graph, thaw
 from caxton.run.run import Run
 
 # For each variable. One lost part is enough to fail a replay.
@@ -24,9 +25,21 @@ class LostChanges:
         self._live, self._key, self._tool, self._log = run._live, key, tool, log
         self._has_run = False
         self._before: dict[str, Part] = {}
+        self._logins: dict[int, tuple[Login, Login]] = {}
 
     def begin(self) -> None:
         self._before = self._parts()
+        if not (log := self._log):
+            return
+        hidden = defaultdict(set)
+        for each in frozenset().union(*log._context.skips.values()):
+            if isinstance(each, tuple):
+                hidden[each[0]].add(each[1])
+        first = vars(self._live).setdefault("logins", {})
+        for owner in log._objects.values() if hidden else ():
+            if id(owner) in hidden:
+                login = Login(owner, hidden[id(owner)])
+                self._logins[id(owner)] = login, first.setdefault(id(owner), login)
 
     def evidence(self, changes: list[Change]) -> dict[str, Any]:
         """Returns what the call adds to its record, given its `changes` to the context."""
@@ -45,8 +58,15 @@ class LostChanges:
                     continue
                 grown = part.size if old.size < part.size < 2**63 else None
                 changed[re.split(r"[.\[]", name)[0]].append([name, _digest(part), grown, replaced])
-        omitted = [each for each in changes if not each.is_data() and self._brings_data(each)]
+        lost = (self._as_assignment(each) for each in changes if not each.is_data())
+        omitted = [each for each in lost if self._brings_data(each)]
+        halves: list[list[str]] = []
+        for path, owner in self._log._objects.items() if self._log and self._logins else ():
+            if id(owner) in self._logins:
+                login, first = self._logins[id(owner)]
+                halves += [*login.halves(path, changes, first)][:1]
         record = {
+            "halves": halves,
             "captured": [each for parts in changed.values() for each in parts[:_NOTED_MAX]],
             "omitted": [list(each._replace(value=None, names=[])) for each in omitted],
         }
@@ -71,9 +91,20 @@ class LostChanges:
                 target = self._log._target(change)
                 if type(target) is not object:
                     self._reject(f"'{change.place()}'", target)
+        for change in (Change([], True, path, "set", None) for path in record.get("halves", ())):
+            owner = self._log._target(change) if self._log else object()
+            if type(owner) is not object and not self._may_lose(owner):
+                report_loss(
+                    f"'{self._key}' changed '{change.place()}' in an object whose login stays out "
+                    "of the history, so this replay would restore only a part of that object. "
+                    "Wrap the object in caxton.unrecorded(), and keep the run's data outside it"
+                )
+
+    def _may_lose(self, target: object) -> bool:
+        return id(target) in exempted(self._live) or outlives(self._live, target)
 
     def _reject(self, name: str, target: object) -> None:
-        if id(target) in exempted(self._live) or outlives(self._live, target):
+        if self._may_lose(target):
             return
         report_loss(
             f"'{self._key}' changed {name}, which the handler creates, and this replay cannot "
@@ -91,6 +122,11 @@ class LostChanges:
         recorded = log._ids if log else frozenset()
         return reachable(self._live, [("tool", self._tool), *roots], recorded)
 
+    def _as_assignment(self, change: Change) -> Change:
+        """A tuple cannot grow in place, so the change is one to its holder."""
+        assert self._log
+        return change._replace(kind="set") if type(self._log._target(change)) is object else change
+
     def _brings_data(self, change: Change) -> bool:
         assert self._log
         value: Any = self._log._target(change)
@@ -100,9 +136,11 @@ class LostChanges:
             value = [*value][-len(change.value[2]) :] if hasattr(value, "__iter__") else None
         elif change.path and isinstance(value, dict):
             value = storage_of(value).get(value, thaw(json.loads(change.path[-1])))
-        elif change.path:
+        elif change.path and not change.path[-1].isdigit():
             value = getattr(value, change.path[-1], None)
         if isinstance(value, dict | list | tuple | set) and id(value) not in exempted(self._live):
+            if not value:
+                return not change._replace(kind="set", value=freeze_graph(value)).is_data()
             if isinstance(value, dict):
                 return not all(
                     is_client(self._live, each) for each in [*storage_of(value).values(value)]

@@ -11,13 +11,13 @@ from caxton._agent_context.captured import (
     ELSEWHERE,
     Part,
     _is_record,
-    hidden_in,
     is_framework,
     maker_of,
     reachable,
 )
 from caxton._agent_context.changes import containers
 from caxton._agent_context.lifetime import defer, exempted, lasting, lasting_among, prepared
+from caxton._agent_context.logins import hidden_in
 from caxton._agent_context.snapshot import Snapshot
 from caxton._agent_context.values import _BUFFERS, Entry, _attributes, _leaf, freeze_graph, is_proxy
 from caxton._engine.invocation import Invocation
