@@ -72,6 +72,23 @@ def test_half_of_a_login_fails_the_replay_until_it_is_unrecorded(app, adapter, t
     assert paid == [1]
 
 
+class Session(Holder):
+    def log_in(self):
+        self.http.headers["authorization"], self.expires = "secret", 1
+
+
+def test_an_expiry_is_not_restored_without_the_token_in_the_client(app, adapter):
+    async def body(*_):
+        async def note(n: int):
+            crm.log_in()
+
+        with httpx.Client() as http:
+            await adapter.fan_out(note, [1], {"crm": (crm := Session(http=http, expires=0))})
+
+    with pytest.raises(RunFailed, match="expires' in an object whose login"):
+        passes(app, body)
+
+
 RESULTS = {
     "row": lambda: Holder(cents=1, _state=object()),
     "locked": lambda: Holder(cents=1, lock=threading.Lock()),

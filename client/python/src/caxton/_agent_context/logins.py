@@ -2,6 +2,8 @@
 
 import re
 from collections.abc import Iterator
+from functools import lru_cache
+from types import FunctionType
 from typing import Any
 
 from caxton._agent_context.changes import Change, Path, kind_of
@@ -15,6 +17,7 @@ _CREDENTIAL = re.compile(
 _LOGIN_STATE = re.compile(
     r"(.*token)?_(expir|exp$|valid_until|logged_in|authenticated|(auth_)?headers)"
 )
+_CLIENT_LOGIN = frozenset(("headers", "auth", "cookies"))
 # These may also be ordinary data, so they may only be lost together with a token.
 _TOKEN_STATE = re.compile(
     r"(_\w+__|_)?((\w*token|auth|login)_?)?"
@@ -36,9 +39,19 @@ def login_of(value: object) -> list[str]:
     texts = (k for k, v in attributes if type(v) in (str, bytes, type(None)))
     names = [k for k in texts if _CREDENTIAL.fullmatch(k)]
     # With a restored expiry time, the wrapper would use a token that it does not have.
-    if any(each.lower().endswith("token") for each in names):
+    if any(each.lower().endswith("token") for each in names) or _sets_headers(type(value)):
         names += [k for k, _ in attributes if _TOKEN_STATE.fullmatch(k)]
     return names and names + [k for k, _ in attributes if _LOGIN_STATE.match(k)]
+
+
+@lru_cache(1_000)
+def _sets_headers(cls: type) -> bool:
+    """Such a wrapper may keep its token inside its client, which is not restored."""
+    methods = (v for base in cls.__mro__ for k, v in vars(base).items() if k != "__init__")
+    return any(
+        type(each) is FunctionType and not _CLIENT_LOGIN.isdisjoint(each.__code__.co_names)
+        for each in methods
+    )
 
 
 class Login:
