@@ -60,7 +60,8 @@ record RecordedToolExecutor(
                             || InvocationContext.class.isAssignableFrom(type))
             || parameters.asMap().values().stream().anyMatch(owner::isInstance);
     return new ParameterChanges(
-        run, request.name(), owner.getName(), toolsObject(), parameters, receives);
+        run, request.name(), owner.getName(), toolsObject(), parameters, receives,
+        context == null ? null : context.invocationId());
   }
 
   /** LangChain4j has no accessor for it. Returns null for a tool that is not a method. */
@@ -83,11 +84,17 @@ record RecordedToolExecutor(
     RecordedToolCall call = new RecordedToolCall(tool, changes, work);
     String prefix = key + '/' + name + '/';
     try {
-      changes.begin();
+      changes.begin(request);
       return numbers.inScopeOf(
           request,
           byAiService,
-          () -> call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy));
+          () -> {
+            try {
+              return call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy);
+            } finally {
+              changes.finish();
+            }
+          });
     } catch (EffectFailed failed) {
       throw RecordedCall.original(failed);
     } finally {

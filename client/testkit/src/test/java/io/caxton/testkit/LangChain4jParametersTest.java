@@ -265,7 +265,8 @@ class LangChain4jParametersTest extends RunTestBase {
     toolsObject = Remembering::new;
     String id = twice("add", Map::of, parameters -> {}, parameters -> "done");
 
-    assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("transient");
+    assertThat(ended(id).getFailuresList().getLast().getMessage())
+        .contains("<this>/last of type " + UserMessage.class.getName(), "transient");
   }
 
   static final class Remembering {
