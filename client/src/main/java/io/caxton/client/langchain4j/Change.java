@@ -32,12 +32,14 @@ record Change(
     int moves,
     String culprit) {
   static Change of(Object parameter, int version, String slots, Kind loss) {
-    return new Change((String) parameter, "", version, 0, slots, "", loss, false, List.of(), 0, null);
+    return new Change(
+        (String) parameter, "", version, 0, slots, "", loss, false, List.of(), 0, null);
   }
 
   /** A change that cannot be stored, or that conflicts with one that was held back. */
   static Change lost(ObjectGraph.Seen old, boolean contested) {
-    return new Change(old.parameter(), old.path(), 0, 0, "", "", null, contested, List.of(), 0, null);
+    return new Change(
+        old.parameter(), old.path(), 0, 0, "", "", null, contested, List.of(), 0, null);
   }
 
   boolean contested() {

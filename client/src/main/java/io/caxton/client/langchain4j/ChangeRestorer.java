@@ -50,7 +50,9 @@ final class ChangeRestorer {
               && own.map(
                       part ->
                           graph.isShared(part)
-                              || pass.made().getOrDefault(part.object(), Set.of()).contains(change.identity()))
+                              || pass.made()
+                                  .getOrDefault(part.object(), Set.of())
+                                  .contains(change.identity()))
                   .orElse(!call.before.containsKey(change.parameter()));
       if (!skipped) {
         own.ifPresent(part -> Lifetimes.requireOwn(call.run, part.site()));

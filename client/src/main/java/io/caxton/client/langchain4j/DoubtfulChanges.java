@@ -19,7 +19,8 @@ import java.util.concurrent.locks.LockSupport;
  * it could take its own mark, such as an id in a set, for finished work. The delay is safe because
  * the tools of one response have no order, and the conversation waits for all of them.
  *
- * <p>Callers hold the lock of the pass. The calls keep this object alive, because it refers to them.
+ * <p>Callers hold the lock of the pass. The calls keep this object alive, because it refers to
+ * them.
  */
 final class DoubtfulChanges {
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(10);
@@ -79,7 +80,9 @@ final class DoubtfulChanges {
     ParameterChanges call = replayed.call();
     Object target = replayed.target();
     for (String key : replayed.change().rivals()) {
-      suspects.computeIfAbsent(key, unseen -> new IdentityHashMap<>()).putIfAbsent(target, replayed);
+      suspects
+          .computeIfAbsent(key, unseen -> new IdentityHashMap<>())
+          .putIfAbsent(target, replayed);
     }
     List<ParameterChanges> latest = writers.computeIfAbsent(target, unseen -> new ArrayList<>());
     latest.removeIf(other -> !other.isSibling(call));

@@ -60,7 +60,12 @@ record RecordedToolExecutor(
                             || InvocationContext.class.isAssignableFrom(type))
             || parameters.asMap().values().stream().anyMatch(owner::isInstance);
     return new ParameterChanges(
-        run, request.name(), owner.getName(), toolsObject(), parameters, receives,
+        run,
+        request.name(),
+        owner.getName(),
+        toolsObject(),
+        parameters,
+        receives,
         context == null ? null : context.invocationId());
   }
 

@@ -511,7 +511,8 @@ class LangChain4jParametersTest extends RunTestBase {
 
   private void assertRejected(String id) {
     assertThat(ended(id).getFailuresList().getLast().getMessage())
-        .contains("tool 'write'", "parameter 'value'", "Keep only data", "CAXTON_LOST_CHANGES=warn");
+        .contains(
+            "tool 'write'", "parameter 'value'", "Keep only data", "CAXTON_LOST_CHANGES=warn");
   }
 
   @Test
