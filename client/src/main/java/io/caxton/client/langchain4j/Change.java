@@ -2,7 +2,6 @@ package io.caxton.client.langchain4j;
 
 import io.caxton.client.langchain4j.LostParameters.Kind;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * One stored change to a parameter or an object.
@@ -17,7 +16,6 @@ import java.util.Objects;
  * @param raced whether a concurrent tool may have made the change
  * @param rivals the idempotency keys of those concurrent calls that had started
  * @param moves a checksum of where the objects that it names by path were first seen
- * @param culprit the field and type of a value that is not data, or null
  */
 record Change(
     String parameter,
@@ -29,34 +27,13 @@ record Change(
     Kind loss,
     boolean raced,
     List<String> rivals,
-    int moves,
-    String culprit) {
+    int moves) {
   static Change of(Object parameter, int version, String slots, Kind loss) {
-    return new Change(
-        (String) parameter, "", version, 0, slots, "", loss, false, List.of(), 0, null);
-  }
-
-  /** A change that cannot be stored, or that conflicts with one that was held back. */
-  static Change lost(ObjectGraph.Seen old, boolean contested) {
-    return new Change(
-        old.parameter(), old.path(), 0, 0, "", "", null, contested, List.of(), 0, null);
-  }
-
-  boolean contested() {
-    return raced && version == 0;
-  }
-
-  /** A repeated tool can give its change the version of one that has not been replayed yet. */
-  int identity() {
-    return Objects.hash(version, slots, removed, rivals);
-  }
-
-  String place() {
-    return culprit == null ? path : path + '/' + culprit;
+    return new Change((String) parameter, "", version, 0, slots, "", loss, false, List.of(), 0);
   }
 
   Change withMoves(int checksum) {
     return new Change(
-        parameter, path, version, check, slots, removed, loss, raced, rivals, checksum, culprit);
+        parameter, path, version, check, slots, removed, loss, raced, rivals, checksum);
   }
 }

@@ -53,7 +53,7 @@ final class ChangeFinder {
       if (change.path().isEmpty()
           ? change.loss() != null && change.loss() != Kind.RESOURCE
           : change.slots().isEmpty()) {
-        call.warn(change, change.contested() ? USE_TURNS : USE_DATA);
+        call.warn(change, USE_DATA);
       } else if (!change.rivals().isEmpty()) {
         call.warn(change, USE_TURNS);
       }
@@ -104,16 +104,13 @@ final class ChangeFinder {
   }
 
   private Optional<Change> inPlace(DataCodec codec, Seen old, int room) {
-    if (call.doubts.holds(old.object())) {
-      return call.doubts.touched(old.object())
-          ? Optional.of(Change.lost(old, true))
-          : Optional.empty();
-    }
     Optional<Map<Object, Object>> readable = codec.slots(old.object());
     if (readable.isEmpty() && old.slots().containsKey("")) {
       return DataCodec.digest(old.object())
           .filter(digest -> !digest.equals(old.slots()))
-          .map(digest -> Change.lost(old, false));
+          .map(
+              digest ->
+                  new Change(old.parameter(), old.path(), 0, 0, "", "", null, false, List.of(), 0));
     }
     Map<Object, Object> now = readable.orElse(old.slots());
     Map<Object, Object> slots = differing(old.slots(), now);
@@ -156,6 +153,7 @@ final class ChangeFinder {
       return Optional.empty();
     }
     int version = pass.versions(old.object()).merge(PassChanges.Whole.OBJECT, 1, Integer::sum);
+    pass.made().computeIfAbsent(old.object(), unseen -> ConcurrentHashMap.newKeySet()).add(version);
     if (!whole) {
       pass.keepNewer(old.object(), slots, version);
       pass.keepNewer(old.object(), removed, version);
@@ -171,7 +169,7 @@ final class ChangeFinder {
     String values = codec.encode(whole ? now : slots, room, kept).orElse("");
     String keys = codec.encode(removed, room - values.length(), Set.of()).orElse("");
     boolean stored = !keys.isEmpty() && !graph.isAmbiguous(old.object());
-    Change change =
+    return Optional.of(
         new Change(
             old.parameter(),
             old.path(),
@@ -182,21 +180,7 @@ final class ChangeFinder {
             field && opened && slots.containsValue(true) ? Kind.RESOURCE : null,
             overtaken || !rivals.isEmpty(),
             rivals.stream().map(other -> other.callKey).filter(Objects::nonNull).toList(),
-            0,
-            values.isEmpty() && !whole && !(old.object() instanceof Map) ? culprit(slots) : null);
-    pass.made()
-        .computeIfAbsent(old.object(), unseen -> ConcurrentHashMap.newKeySet())
-        .add(change.identity());
-    return Optional.of(change);
-  }
-
-  private String culprit(Map<Object, Object> fields) {
-    DataCodec codec = graph.naming(graph.codec(), TOOLS);
-    return fields.entrySet().stream()
-        .filter(field -> field.getValue() != null && codec.encode(Map.ofEntries(field)).isEmpty())
-        .map(field -> field.getKey() + " of type " + field.getValue().getClass().getName())
-        .findFirst()
-        .orElse(null);
+            0));
   }
 
   private Kind loss(Object value) {
@@ -232,7 +216,7 @@ final class ChangeFinder {
         });
   }
 
-  static Map<Object, Object> differing(Map<Object, Object> old, Map<Object, Object> now) {
+  private static Map<Object, Object> differing(Map<Object, Object> old, Map<Object, Object> now) {
     Map<Object, Object> slots = new LinkedHashMap<>(now);
     slots
         .entrySet()

@@ -52,7 +52,7 @@ final class ChangeRestorer {
                           graph.isShared(part)
                               || pass.made()
                                   .getOrDefault(part.object(), Set.of())
-                                  .contains(change.identity()))
+                                  .contains(change.version()))
                   .orElse(!call.before.containsKey(change.parameter()));
       if (!skipped) {
         own.ifPresent(part -> Lifetimes.requireOwn(call.run, part.site()));
@@ -77,7 +77,7 @@ final class ChangeRestorer {
                   codec.preferOriginal(path);
                 });
       }
-      String remedy = change.slots().isEmpty() && !change.contested() ? USE_DATA : USE_TURNS;
+      String remedy = change.slots().isEmpty() ? USE_DATA : USE_TURNS;
       try {
         synchronized (pass) {
           if (skipped) {
@@ -146,7 +146,6 @@ final class ChangeRestorer {
     int latest = pass.version(target);
     // A field such as the time of the last call starts with another value in every pass.
     if (!change.raced()
-        && !call.doubts.holds(target)
         && change.version() == latest + 1
         && (whole || !change.parameter().equals(TOOLS))
         && checksum(now, (whole ? now : slots).keySet()) != change.check()) {
@@ -157,31 +156,24 @@ final class ChangeRestorer {
       pass.keepNewer(target, slots, change.version());
       pass.keepNewer(target, removed, change.version());
     }
-    // Rehashing a raced set afterwards could undo a later change.
-    boolean rehash = !change.raced() && !call.doubts.holds(target);
-    boolean restored =
-        call.doubts.restore(
-            new DoubtfulChanges.Replayed(call, change, target, now),
-            () -> {
-              if (target instanceof Map<?, ?> map) {
-                map.keySet().removeAll(removed.keySet());
-              }
-              if (whole ? change.version() > latest : !slots.isEmpty()) {
-                if (rehash) {
-                  codec.write(target, slots);
-                } else {
-                  Slots.write(target, slots);
-                }
-              }
-            });
+    if (target instanceof Map<?, ?> map) {
+      map.keySet().removeAll(removed.keySet());
+    }
+    if (whole ? change.version() > latest : !slots.isEmpty()) {
+      // Rehashing a raced set afterwards could undo a later change.
+      if (change.raced()) {
+        Slots.write(target, slots);
+      } else {
+        codec.write(target, slots);
+      }
+    }
     if (change.loss() != null) {
       pass.unopened().add(call.tools);
     }
-    // A rival that has already run in this pass may have made its part twice, or lost it.
-    return restored
-        && (!pass.made().containsKey(target)
-            || (Collections.disjoint(pass.started(), change.rivals())
-                && (!change.raced()
-                    || call.rivals(old).stream().allMatch(other -> other.callKey == null))));
+    // A rival that runs again would make its part twice, and one that runs now may have lost it.
+    change.rivals().forEach(key -> pass.included().putIfAbsent(key, change));
+    return (!pass.made().containsKey(target)
+            || Collections.disjoint(pass.started(), change.rivals()))
+        && (!change.raced() || call.rivals(old).stream().allMatch(other -> other.callKey == null));
   }
 }

@@ -279,29 +279,6 @@ final class ObjectGraph {
         .sum();
   }
 
-  Optional<Map<Object, Object>> slots(Object value) {
-    return reader.slots(value);
-  }
-
-  /** The contents that the object had when the call began. */
-  synchronized Map<Object, Object> found(Object value) {
-    return seen.stream()
-        .filter(part -> same(part.object(), value))
-        .findFirst()
-        .map(Seen::slots)
-        .orElse(Map.of());
-  }
-
-  /** The objects that have changed since the call began, although no call has recorded that. */
-  synchronized List<Object> unrecorded() {
-    return seen.stream()
-        .filter(part -> pass.version(part.object()) == part.version())
-        .filter(
-            part -> !DoubtfulChanges.same(part.slots(), slots(part.object()).orElse(part.slots())))
-        .map(Seen::object)
-        .toList();
-  }
-
   boolean isAmbiguous(Object value) {
     return ambiguous.contains(value);
   }

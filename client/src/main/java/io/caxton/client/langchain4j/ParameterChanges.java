@@ -8,9 +8,9 @@ import io.caxton.client.agent.Run;
 import io.caxton.client.langchain4j.ObjectGraph.Seen;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -36,13 +36,10 @@ final class ParameterChanges {
   final Map<Object, Object> before = new TreeMap<>();
   final Object tools;
   final PassChanges pass;
-  final DoubtfulChanges doubts;
   final ObjectGraph graph;
   final boolean receives;
   volatile String callKey;
-  volatile Thread worker;
 
-  private final UUID invocation;
   private final String tool;
   private final String toolClass;
   private final Thread caller = Thread.currentThread();
@@ -54,9 +51,7 @@ final class ParameterChanges {
       String toolClass,
       Object tools,
       InvocationParameters parameters,
-      boolean receives,
-      UUID invocation) {
-    this.invocation = invocation;
+      boolean receives) {
     this.receives = receives;
     this.run = run;
     this.tool = tool;
@@ -64,15 +59,11 @@ final class ParameterChanges {
     this.parameters = parameters;
     this.tools = tools;
     pass = PassChanges.of(run);
-    doubts = pass.doubts(run);
     graph = new ObjectGraph(run, toolClass);
   }
 
   /** Must be followed by {@link #release}, even if it throws. */
-  void begin(Object request) {
-    synchronized (pass) {
-      doubts.begin(this, invocation, request);
-    }
+  void begin() {
     pass.running().add(this);
     for (ParameterChanges other : pass.running()) {
       if (!other.caller.equals(caller)) {
@@ -85,18 +76,10 @@ final class ParameterChanges {
   }
 
   <T> T watching(Supplier<T> work) {
-    synchronized (pass) {
-      if (callKey == null) {
-        String key = RecordedTools.idempotencyKey();
-        // Changes that were replayed or taken back since the call began are not its own.
-        if (doubts.start(this, key)) {
-          graph.read(before, tools, false);
-        }
-        callKey = key;
-        pass.started().add(key);
-      }
-      worker = Thread.currentThread();
-    }
+    callKey = RecordedTools.idempotencyKey();
+    pass.started().add(callKey);
+    Optional.ofNullable(pass.included().get(callKey))
+        .ifPresent(change -> cannotRestore(change, USE_TURNS));
     try {
       return LostParameters.checking(parameters, work);
     } catch (RuntimeException thrown) {
@@ -117,31 +100,9 @@ final class ParameterChanges {
     graph.release(!overlapping.isEmpty());
   }
 
-  /** Runs in the call's scope, because it may fail the run. */
-  void finish() {
-    synchronized (pass) {
-      pass.running().remove(this);
-      doubts.finish(this);
-    }
-  }
-
-  boolean overlaps(ParameterChanges other) {
-    return overlapping.contains(other);
-  }
-
-  boolean isSibling(ParameterChanges other) {
-    return invocation != null && invocation.equals(other.invocation);
-  }
-
-  /** A tool that encloses this call on its thread is not concurrent with it. */
-  boolean competesWith(ParameterChanges other, String parameter) {
-    return (isSibling(other) || !other.caller.equals(caller))
-        && (other.receives || !receives || parameter.equals(TOOLS));
-  }
-
   List<ParameterChanges> rivals(Seen old) {
     return overlapping.stream()
-        .filter(other -> competesWith(other, old.parameter()))
+        .filter(other -> other.receives || !receives || old.parameter().equals(TOOLS))
         .filter(other -> other.graph.contains(old.object()))
         .toList();
   }
@@ -163,7 +124,7 @@ final class ParameterChanges {
     if (change.parameter().equals(TOOLS)) {
       return "tool '%s' changed the fields of %s (%s), which cannot be restored in a replay. %s. If no result depends on a field, declare it transient. The tool's result is kept"
           .formatted(
-              tool, toolClass, change.place(), remedy.equals(USE_DATA) ? USE_FIELD_DATA : remedy);
+              tool, toolClass, change.path(), remedy.equals(USE_DATA) ? USE_FIELD_DATA : remedy);
     }
     return "tool '%s' changed the invocation parameter '%s', which cannot be restored in a replay. %s. The tool's result is kept"
         .formatted(tool, change.parameter(), remedy);

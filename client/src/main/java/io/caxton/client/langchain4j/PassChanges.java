@@ -12,17 +12,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * What the tool calls in one pass of a handler know about each other.
  *
  * @param started the idempotency keys of the calls that have run their tool
- * @param doubts weak, because it refers to the run, which must remain collectable
+ * @param included the restored changes, by the keys of other calls that may have had a part in them
  * @param versions orders the values of each slot, because concurrent tools are replayed in any
  *     order
- * @param made identifies the changes of this pass to each object, which a retried step replays
+ * @param made the versions that calls in this pass gave each object, which a retried step replays
  * @param firstPaths where each object was first seen, by its parameter or the class of its tools
  * @param unopened the tools objects that were restored with a flag but without a client
  */
 record PassChanges(
     Set<ParameterChanges> running,
     Set<String> started,
-    Map<Run, DoubtfulChanges> doubts,
+    Map<String, Change> included,
     Map<Object, Map<Object, Integer>> versions,
     Map<Object, Set<Integer>> made,
     Map<Object, Map<String, String>> firstPaths,
@@ -42,19 +42,11 @@ record PassChanges(
             new PassChanges(
                 ConcurrentHashMap.newKeySet(),
                 ConcurrentHashMap.newKeySet(),
-                new MapMaker().weakKeys().weakValues().makeMap(),
+                new ConcurrentHashMap<>(),
                 new MapMaker().weakKeys().makeMap(),
                 new MapMaker().weakKeys().makeMap(),
                 new MapMaker().weakKeys().makeMap(),
                 Collections.newSetFromMap(new MapMaker().weakKeys().makeMap())));
-  }
-
-  synchronized DoubtfulChanges doubts(Run run) {
-    return doubts.computeIfAbsent(run, unseen -> new DoubtfulChanges());
-  }
-
-  synchronized void inspect() {
-    doubts.values().forEach(changes -> changes.inspect(running));
   }
 
   Map<Object, Integer> versions(Object value) {

@@ -28,7 +28,7 @@ final class PlainValues {
   private static final Pattern ALLOWED =
       Pattern.compile(
           "java\\.lang\\.(Object|String|Boolean|Character|Number|Byte|Short|Integer|Long|Float|Double|StackTraceElement)"
-              + "|java\\.(math|time)\\.\\w+|java\\.net\\.URI|java\\.sql\\.(Date|Time|Timestamp)"
+              + "|java\\.(math|time)\\.\\w+|java\\.net\\.URI"
               + "|java\\.util\\.(UUID|Date|Locale|Currency|ArrayList|(Linked)?Hash(Map|Set)|CollSer|(Map|Arrays|Collections|ImmutableCollections)\\$\\w+)");
   private static final ObjectInputFilter FILTER =
       ObjectInputFilter.merge(

@@ -53,7 +53,6 @@ abstract class RecordedCall<T> implements AdapterCall {
   }
 
   final T perform(Run run, String key, EffectPolicy policy) {
-    PassChanges.of(run).inspect();
     ByteString stored = run.effect(key, policy, this);
     T original = returned.remove(stored);
     // The run keeps this object until the handler ends, and a request holds the whole chat.

@@ -60,13 +60,7 @@ record RecordedToolExecutor(
                             || InvocationContext.class.isAssignableFrom(type))
             || parameters.asMap().values().stream().anyMatch(owner::isInstance);
     return new ParameterChanges(
-        run,
-        request.name(),
-        owner.getName(),
-        toolsObject(),
-        parameters,
-        receives,
-        context == null ? null : context.invocationId());
+        run, request.name(), owner.getName(), toolsObject(), parameters, receives);
   }
 
   /** LangChain4j has no accessor for it. Returns null for a tool that is not a method. */
@@ -89,17 +83,11 @@ record RecordedToolExecutor(
     RecordedToolCall call = new RecordedToolCall(tool, changes, work);
     String prefix = key + '/' + name + '/';
     try {
-      changes.begin(request);
+      changes.begin();
       return numbers.inScopeOf(
           request,
           byAiService,
-          () -> {
-            try {
-              return call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy);
-            } finally {
-              changes.finish();
-            }
-          });
+          () -> call.perform(run, prefix + numbers.next(prefix, request, byAiService), policy));
     } catch (EffectFailed failed) {
       throw RecordedCall.original(failed);
     } finally {

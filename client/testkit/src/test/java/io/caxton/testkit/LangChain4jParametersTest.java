@@ -265,8 +265,7 @@ class LangChain4jParametersTest extends RunTestBase {
     toolsObject = Remembering::new;
     String id = twice("add", Map::of, parameters -> {}, parameters -> "done");
 
-    assertThat(ended(id).getFailuresList().getLast().getMessage())
-        .contains("<this>/last of type " + UserMessage.class.getName(), "transient");
+    assertThat(ended(id).getFailuresList().getLast().getMessage()).contains("transient");
   }
 
   static final class Remembering {
