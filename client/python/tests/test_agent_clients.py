@@ -89,6 +89,23 @@ def test_an_expiry_is_not_restored_without_the_token_in_the_client(app, adapter)
         passes(app, body)
 
 
+class Scraper(Holder):
+    def fetch(self, response):
+        self.fetched_at = int(response.headers["age"])
+
+
+def test_reading_a_responses_headers_is_no_login(app, adapter):
+    async def body(*_):
+        async def note(n: int):
+            scraper.fetch(httpx.Response(200, headers={"age": "7"}))
+
+        scraper = Scraper(http=HTTPConnection("127.0.0.1"), fetched_at=0)
+        await adapter.fan_out(note, [1], {"scraper": scraper})
+        return scraper.fetched_at
+
+    assert passes(app, body) == [7, 7]
+
+
 RESULTS = {
     "row": lambda: Holder(cents=1, _state=object()),
     "locked": lambda: Holder(cents=1, lock=threading.Lock()),

@@ -1,8 +1,10 @@
 """Keeps a client's login out of the history, and finds the changes that may depend on it."""
 
+import dis
 import re
 from collections.abc import Iterator
 from functools import lru_cache
+from itertools import pairwise
 from types import FunctionType
 from typing import Any
 
@@ -23,6 +25,7 @@ _TOKEN_STATE = re.compile(
     r"(_\w+__|_)?((\w*token|auth|login)_?)?"
     r"(exp(ires|iry|iration|ire)?(_?(at|in|on|time|ts))?|valid_?until|last_?(refresh|login)"
     r"|(fetched|issued|obtained|refreshed|refresh)_?(at|time)|(default_)?headers?|authorization)"
+    r"|_?(is_)?(logged_in|authenticated)"
     r"|\w*token_?(time|ts|at|ttl|deadline)",
     re.IGNORECASE,
 )
@@ -39,9 +42,10 @@ def login_of(value: object) -> list[str]:
     texts = (k for k, v in attributes if type(v) in (str, bytes, type(None)))
     names = [k for k in texts if _CREDENTIAL.fullmatch(k)]
     # With a restored expiry time, the wrapper would use a token that it does not have.
-    if any(each.lower().endswith("token") for each in names) or _sets_headers(type(value)):
+    in_client = _sets_headers(type(value))
+    if in_client or any(each.lower().endswith("token") for each in names):
         names += [k for k, _ in attributes if _TOKEN_STATE.fullmatch(k)]
-    return names and names + [k for k, _ in attributes if _LOGIN_STATE.match(k)]
+    return names + [k for k, _ in attributes if (names or in_client) and _LOGIN_STATE.match(k)]
 
 
 @lru_cache(1_000)
@@ -49,8 +53,10 @@ def _sets_headers(cls: type) -> bool:
     """Such a wrapper may keep its token inside its client, which is not restored."""
     methods = (v for base in cls.__mro__ for k, v in vars(base).items() if k != "__init__")
     return any(
-        type(each) is FunctionType and not _CLIENT_LOGIN.isdisjoint(each.__code__.co_names)
+        field.opname == "LOAD_ATTR" and "_ATTR" in part.opname and part.argval in _CLIENT_LOGIN
         for each in methods
+        if type(each) is FunctionType
+        for field, part in pairwise(dis.get_instructions(each))
     )
 
 
@@ -60,13 +66,17 @@ class Login:
     def __init__(self, owner: object, names: set[str]) -> None:
         self._owner, self._names = owner, names
         self._before = self._fields()
+        self._with_token: set[str] = set()
 
     def halves(self, path: Path, changes: list[Change], first: "Login") -> Iterator[list[str]]:
         """Yields the fields that a replay may get wrong. `first` is from the pass's first call."""
         if not (changed := self._changed()):
             return
-        if all(map(_may_be_data, changed + first._changed())):
-            yield [*path, changed[0]]
+        if not all(map(_may_be_data, changed)):
+            first._with_token.update(changed)
+        for name in changed:
+            if name not in first._with_token:
+                yield [*path, name]
         for each in () if all(map(_may_be_data, changed)) else changes:
             if tuple(each.path[: len(path)]) == path and (below := each.path[len(path) :]):
                 is_scalar = each.kind == "add" or (
