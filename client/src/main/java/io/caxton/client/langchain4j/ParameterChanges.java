@@ -24,8 +24,9 @@ final class ParameterChanges {
           + " asMap().computeIfAbsent. Keep objects with equal contents in a list instead of a hash"
           + " set";
   static final String USE_TURNS =
-      "Run the tools that change it one at a time and start it with the same contents in every"
-          + " attempt, or let each tool put its own parameter";
+      "A concurrent tool may have been interrupted. For new runs, run the tools that change it one"
+          + " at a time and start it with the same contents in every attempt, or let each tool put"
+          + " its own parameter";
 
   private static final String USE_FIELD_DATA =
       "Keep only data in them, change at most 256 KiB in a call, and keep objects with equal"
