@@ -76,10 +76,10 @@ final class Stores {
     schedules = new ScheduleStore(replica, tasks);
     sagas = new SagaStore(replica, tasks);
     waits = new Waits(replica, tasks, inboxes);
-    budgets = new BudgetStore(replica, waits);
     OutcomeMail mail = new OutcomeMail(replica, conversations, inboxes);
     SubmitTasks submits = new SubmitTasks(replica, queues, tasks);
     questions = new QuestionStore(replica, waits, mail, submits);
+    budgets = new BudgetStore(replica, waits, questions);
     groups = new GroupStore(replica, tasks, submits, waits, mail);
     runs = new RunStore(replica, waits, tasks, submits, budgets, questions, groups);
     repairs = new RunRepairs(replica, tasks, waits, runs);
@@ -92,12 +92,17 @@ final class Stores {
             waits,
             waits.suspensions(),
             budgets,
+            budgets.caps(),
             groups,
             runs,
             repairs,
             new RunContinuations(replica, waits, runs))
         .forEach(tasks::follow);
-    questions.onEnded(runs::questionEnded);
+    questions.onEnded(
+        (fleet, question) -> {
+          runs.questionEnded(fleet, question);
+          budgets.caps().answered(fleet, question);
+        });
     inboxes.onDeliveryEnded(
         (fleet, message) -> {
           waits.deliveryEnded(fleet, message);

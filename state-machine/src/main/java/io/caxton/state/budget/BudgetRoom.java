@@ -14,6 +14,7 @@ import io.caxton.state.frame.CommandKind;
 import io.caxton.state.frame.Demand;
 import io.caxton.state.frame.Footprint;
 import io.caxton.state.frame.Room;
+import io.caxton.state.index.RowKeys;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
@@ -38,7 +39,13 @@ public final class BudgetRoom implements Room {
               .policy(
                   Footprint.SETUP,
                   Demand::rateOnly,
-                  Audit.of("limit.key", "limit.unit", "limit.amount", "period_millis", "calendar"))
+                  Audit.of(
+                      "limit.key",
+                      "limit.unit",
+                      "limit.amount",
+                      "period_millis",
+                      "calendar",
+                      "task_id"))
               .with(
                   BudgetRoom::check,
                   room ->
@@ -63,7 +70,19 @@ public final class BudgetRoom implements Room {
   private static void check(Checks checks, PutBudgetRequest request) {
     CommonChecks.call(checks, request.getCall());
     CommonChecks.fleet(checks, request.getFleet());
-    ChargeChecks.charge(checks, Path.ROOT.in("limit"), request.getLimit());
+    boolean isCap = !request.getTaskId().isEmpty();
+    ChargeChecks.charge(
+        checks, Path.ROOT.in("limit"), request.getLimit().toBuilder().setCapsOnly(isCap).build());
+    if (isCap) {
+      CommonChecks.taskId(checks, Path.ROOT, request.getTaskId());
+      if (hasCalendar(request) || request.getPeriodMillis() != 0) {
+        checks.fail(
+            Path.ROOT,
+            "task_id",
+            Checks.shown(request.getTaskId()),
+            "a spending cap has no period");
+      }
+    }
     CommonChecks.spanOrZero(checks, Path.ROOT, "period_millis", request.getPeriodMillis());
     checks.range(
         Path.ROOT,
@@ -105,8 +124,13 @@ public final class BudgetRoom implements Room {
 
   private Reply put(Fleet fleet, PutBudgetRequest request) {
     Charge limit = request.getLimit();
+    if (!request.getTaskId().isEmpty()) {
+      return budgets.caps().setLimit(fleet, request.getTaskId(), limit);
+    }
     Budget before = budgets.rows.get(fleet, BudgetStore.id(limit));
-    if (before == null && fleet.table(FleetTable.BUDGETS).size() >= BUDGETS_MAX) {
+    if (before == null
+        && fleet.table(FleetTable.BUDGETS).size() >= BUDGETS_MAX
+        && budgets.rows.scan(fleet, RowKeys.byId()).count() >= BUDGETS_MAX) {
       return Refusals.reply(Refusals.limit("budgets", BUDGETS_MAX));
     }
     Budget.Builder budget =

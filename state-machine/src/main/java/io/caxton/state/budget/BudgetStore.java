@@ -3,6 +3,7 @@ package io.caxton.state.budget;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskFollower;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Replica;
@@ -10,6 +11,7 @@ import io.caxton.state.wait.Waits;
 import io.caxton.v1.Budget;
 import io.caxton.v1.CalendarPeriod;
 import io.caxton.v1.Charge;
+import io.caxton.v1.Refusal;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
 import java.util.HashSet;
@@ -32,14 +34,20 @@ public final class BudgetStore implements TaskFollower {
 
   private final Replica replica;
   private final Waits waits;
+  private final CapStore caps;
   final IndexedRows<Budget> rows;
   // The orders of those that this command has changed: each wakes once.
   private final Set<Long> changed = new HashSet<>();
 
-  public BudgetStore(Replica replica, Waits waits) {
+  public BudgetStore(Replica replica, Waits waits, QuestionStore questions) {
     this.replica = replica;
     this.waits = waits;
     rows = new IndexedRows<>(replica, FleetTable.BUDGETS, BudgetStore::id);
+    caps = new CapStore(replica, this, waits, questions);
+  }
+
+  public CapStore caps() {
+    return caps;
   }
 
   static String id(String key, String unit) {
@@ -50,7 +58,7 @@ public final class BudgetStore implements TaskFollower {
     return id(charge.getKey(), charge.getUnit());
   }
 
-  private static String id(Budget budget) {
+  static String id(Budget budget) {
     return id(budget.getKey(), budget.getUnit());
   }
 
@@ -58,13 +66,34 @@ public final class BudgetStore implements TaskFollower {
     return budget.getLimit() - budget.getSpent() - budget.getReserved();
   }
 
-  /** All of them; or none, and the subject waits for what this gives. */
-  public Optional<String> reserve(Fleet fleet, String subject, List<Charge> charges) {
+  /**
+   * Returns the error for charges that can never fit a spending cap, unless a person may raise it.
+   */
+  public Optional<Refusal> check(Fleet fleet, String subject, Reservation wanted) {
+    for (Charge share : wanted.capped()) {
+      Budget cap = rows.get(fleet, id(share));
+      long needed = share.getAmount() + ofGrant(fleet, subject, id(share));
+      if (CapStore.lacks(cap, needed) && !CapStore.asks(fleet, cap, subject)) {
+        return Optional.of(CapStore.reached(cap, needed));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Reserves all of a checked reservation; or nothing, and the subject waits for what this gives.
+   */
+  public Optional<String> reserve(Fleet fleet, String subject, Reservation wanted) {
+    List<Charge> charges = wanted.onRows();
     for (Charge charge : charges) {
       Budget budget = rows.get(fleet, id(charge));
       if (budget == null || charge.getAmount() > free(budget)) {
         String what = "budget " + id(charge);
-        waits.add(fleet, subject, what, charge.getAmount() + ofGrant(fleet, subject, id(charge)));
+        long needed = charge.getAmount() + ofGrant(fleet, subject, id(charge));
+        waits.add(fleet, subject, what, needed);
+        if (budget != null && CapStore.lacks(budget, needed)) {
+          replica.afterwards(() -> caps.ask(fleet, id(charge), needed));
+        }
         return Optional.of(what);
       }
     }
@@ -77,8 +106,14 @@ public final class BudgetStore implements TaskFollower {
   }
 
   @Override
+  public boolean exceedsCap(Fleet fleet, Task task) {
+    return check(fleet, task.getId(), Reservation.ofGrant(task)).isPresent();
+  }
+
+  @Override
   public boolean reserve(Fleet fleet, Task task) {
-    return reserve(fleet, task.getId(), task.getChargesList()).isEmpty();
+    return !exceedsCap(fleet, task)
+        && reserve(fleet, task.getId(), Reservation.ofGrant(task)).isEmpty();
   }
 
   /**
@@ -86,25 +121,23 @@ public final class BudgetStore implements TaskFollower {
    */
   @Override
   public void grantEnded(Fleet fleet, Task task) {
-    settle(fleet, task.getChargesList(), task.getSpentList(), task.getWaitsFor().isEmpty());
+    settle(fleet, Reservation.ofGrant(task), task.getSpentList(), task.getWaitsFor().isEmpty());
   }
 
   /**
    * @param whole whether a reservation counts as spent of which nothing is said
    */
-  public void settle(Fleet fleet, List<Charge> reserved, List<Charge> said, boolean whole) {
-    for (Charge charge : reserved) {
+  public void settle(Fleet fleet, Reservation reserved, List<Charge> said, boolean whole) {
+    for (Charge charge : reserved.onRows()) {
       String id = id(charge);
       Budget budget = rows.get(fleet, id);
       // One of which nothing was reserved may have been deleted.
       if (budget != null) {
-        long spent =
-            said.stream()
-                .filter(one -> id(one).equals(id))
-                .findFirst()
-                .map(Charge::getAmount)
-                .orElse(whole ? charge.getAmount() : 0);
+        long spent = reserved.spent(charge, said, whole);
         Budget.Builder now = current(budget.toBuilder());
+        if (charge.getEstimated() && !said.isEmpty()) {
+          now.getCapBuilder().setLargestCost(Math.max(spent, now.getCap().getLargestCost()));
+        }
         put(
             fleet,
             now.setReserved(now.getReserved() - charge.getAmount())
@@ -136,7 +169,7 @@ public final class BudgetStore implements TaskFollower {
     Task task = Waits.isMessage(subject) ? null : fleet.tasks().get(subject);
     return task == null || !TaskPhase.isGranted(task)
         ? 0
-        : task.getChargesList().stream()
+        : Reservation.ofGrant(task).onRows().stream()
             .filter(one -> id(one).equals(id))
             .mapToLong(Charge::getAmount)
             .sum();
@@ -155,7 +188,11 @@ public final class BudgetStore implements TaskFollower {
     budget.setPeriodEndWallMillis(periodEnd(budget));
     Budget stored = rows.put(fleet, budget.clearLookWallMillis().build());
     if (changed.add(stored.getOrder())) {
-      replica.afterwards(() -> wake(fleet, rows.get(fleet, id(stored))));
+      replica.afterwards(
+          () -> {
+            changed.remove(stored.getOrder());
+            Optional.ofNullable(rows.get(fleet, id(stored))).ifPresent(now -> wake(fleet, now));
+          });
     }
     return stored;
   }
@@ -173,7 +210,6 @@ public final class BudgetStore implements TaskFollower {
   }
 
   private void wake(Fleet fleet, Budget budget) {
-    changed.remove(budget.getOrder());
     String what = "budget " + id(budget);
     long room = free(budget);
     Optional<StoredWait> next = waits.first(fleet, what);
@@ -181,18 +217,24 @@ public final class BudgetStore implements TaskFollower {
         woken < WOKEN_MAX
             && !replica.work().isReached()
             && next.isPresent()
-            && next.get().getAmount() <= room;
+            && isDecided(budget, next.get(), room);
         woken++) {
       room -= next.get().getAmount();
       waits.wake(fleet, what);
       next = waits.first(fleet, what);
     }
-    if (next.isPresent() && next.get().getAmount() <= free(budget)) {
+    if (next.isPresent() && isDecided(budget, next.get(), free(budget))) {
       rows.put(
           fleet,
           budget.toBuilder()
               .setLookWallMillis(replica.progress().wallMillis() + LOOK_MILLIS)
               .build());
     }
+  }
+
+  /** Work that can no longer fit a cap wakes too, in order to fail or to ask. */
+  private static boolean isDecided(Budget budget, StoredWait wait, long room) {
+    return wait.getAmount() <= room
+        || (CapStore.lacks(budget, wait.getAmount()) && budget.getCap().getQuestionId().isEmpty());
   }
 }

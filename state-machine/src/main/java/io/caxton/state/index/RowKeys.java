@@ -77,7 +77,9 @@ public final class RowKeys {
     long look = budget.getLookWallMillis();
     long end = budget.getPeriodEndWallMillis();
     List<byte[]> keys = due(look == 0 || (end != 0 && end < look) ? end : look, budget.getOrder());
-    keys.add(byId().text(budget.getKey()).text(budget.getUnit()).build());
+    if (!budget.hasCap()) {
+      keys.add(byId().text(budget.getKey()).text(budget.getUnit()).build());
+    }
     return keys;
   }
 

@@ -13,6 +13,9 @@ public final class WaitKeys {
   /** Begins the name of a wait for a budget. */
   public static final String BUDGET = "budget ";
 
+  /** Begins the key of a spending cap. The key of another budget cannot have an at sign. */
+  public static final String CAP = "cap@";
+
   /** Begins the name of a wait that only the agent knows. Its reason and a parenthesis follow. */
   public static final String RETRY = "retry (";
 

@@ -1,5 +1,6 @@
 package io.caxton.state.order;
 
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.table.IndexKey;
 import io.caxton.v1.Charge;
 import io.caxton.v1.LateResults;
@@ -111,13 +112,18 @@ public final class TaskKeys {
   private static void addCharges(Task task, List<byte[]> keys) {
     for (int i = 0; i < task.getChargesCount(); i++) {
       Charge charge = task.getCharges(i);
+      if (charge.getCapsOnly()) {
+        continue;
+      }
       keys.add(
           charged(charge.getKey() + ' ' + charge.getUnit(), charge.getAmount())
               .number(task.getOrder())
               .small(i)
               .build());
     }
-    if (task.getAttempt() > 0 && task.getWaitsFor().startsWith(WAITS_FOR_BUDGET)) {
+    if (task.getAttempt() > 0
+        && task.getWaitsFor().startsWith(WAITS_FOR_BUDGET)
+        && !task.getWaitsFor().startsWith(WaitKeys.CAP, WAITS_FOR_BUDGET.length())) {
       // The amount that a suspended run needs is not in its task, so it sorts last.
       keys.add(
           charged(task.getWaitsFor().substring(WAITS_FOR_BUDGET.length()), -1)

@@ -1,6 +1,11 @@
 package io.caxton.state.question;
 
-import io.caxton.state.check.Characters;
+import static io.caxton.state.check.NewQuestionChecks.TEXT_BYTES_MAX;
+import static io.caxton.state.check.NewQuestionChecks.WORD_BYTES_MAX;
+import static io.caxton.state.check.NewQuestionChecks.choice;
+import static io.caxton.state.check.NewQuestionChecks.question;
+import static io.caxton.state.check.NewQuestionChecks.text;
+
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
 import io.caxton.state.check.Path;
@@ -16,15 +21,10 @@ import io.caxton.v1.Refusal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Questions and answers. */
+/** Validates the requests that ask and answer questions. */
 public final class QuestionChecks {
-  private static final int TEXT_BYTES_MAX = 16 << 10;
-  private static final int WORD_BYTES_MAX = 128;
-  private static final int CHOICES_MAX = 32;
-  private static final int NAME_CHARACTERS_MAX = 63;
   private static final int SHOWN_MAX = 8;
 
   private QuestionChecks() {}
@@ -45,79 +45,6 @@ public final class QuestionChecks {
     checks.textMax(Path.ROOT, "note", request.getNote(), TEXT_BYTES_MAX);
     checks.textMax(Path.ROOT, "by", request.getBy(), WORD_BYTES_MAX);
     CommonChecks.labels(checks, Path.ROOT, "values", request.getValuesList());
-  }
-
-  public static void question(Checks checks, Path path, NewQuestion question) {
-    text(checks, path, "text", question.getText(), TEXT_BYTES_MAX);
-    checks.textMax(path, "permits", question.getPermits(), TEXT_BYTES_MAX);
-    checks.textMax(path, "to", question.getTo(), WORD_BYTES_MAX);
-    checks.textMax(path, "escalate_to", question.getEscalateTo(), WORD_BYTES_MAX);
-    checks.textMax(path, "default_answer", question.getDefaultAnswer(), TEXT_BYTES_MAX);
-    checks.countMax(path, "choices", question.getChoicesCount(), CHOICES_MAX);
-    question
-        .getChoicesList()
-        .forEach(choice -> text(checks, path, "choices", choice, WORD_BYTES_MAX));
-    checks.countMax(path, "approvers", question.getApproversCount(), CHOICES_MAX);
-    question
-        .getApproversList()
-        .forEach(name -> CommonChecks.identity(checks, path, "approvers", name));
-    checks.countMax(path, "form", question.getFormCount(), CHOICES_MAX);
-    for (int i = 0; i < question.getFormCount() && !checks.failed(); i++) {
-      checks.name(
-          path.in("form", i),
-          "name",
-          question.getForm(i).getName(),
-          Characters.LABEL,
-          NAME_CHARACTERS_MAX);
-      checks.range(
-          path.in("form", i),
-          "type",
-          question.getForm(i).getTypeValue(),
-          0,
-          FormType.FORM_TYPE_BOOLEAN_VALUE);
-    }
-    CommonChecks.queue(checks, path, "notice_queue", question.getNoticeQueue());
-    times(checks, path, question);
-  }
-
-  private static void times(Checks checks, Path path, NewQuestion question) {
-    CommonChecks.spanOrZero(checks, path, "within_millis", question.getWithinMillis());
-    CommonChecks.spanOrZero(checks, path, "remind_every_millis", question.getRemindEveryMillis());
-    CommonChecks.spanOrZero(
-        checks, path, "escalate_after_millis", question.getEscalateAfterMillis());
-    if (question.getEscalateTo().isEmpty() != (question.getEscalateAfterMillis() == 0)) {
-      checks.fail(
-          path,
-          "escalate_to",
-          Checks.shown(question.getEscalateTo()),
-          "set both escalate_to and escalate_after_millis, or neither");
-    }
-    String fallback = question.getDefaultAnswer();
-    if (!fallback.isEmpty()
-        && (question.getWithinMillis() == 0 || choice(question, fallback).isEmpty())) {
-      checks.fail(
-          path,
-          "default_answer",
-          Checks.shown(fallback),
-          "it needs within_millis, and must be one of the choices");
-    }
-  }
-
-  private static void text(Checks checks, Path path, String name, String text, int bytesMax) {
-    if (text.isEmpty()) {
-      checks.fail(path, name, "empty", "it must not be");
-    }
-    checks.textMax(path, name, text, bytesMax);
-  }
-
-  /** As the question spells it; empty if it is none of its choices. */
-  static Optional<String> choice(NewQuestion question, String answer) {
-    if (question.getChoicesCount() == 0 || question.getChoicesList().contains(answer)) {
-      return Optional.of(answer);
-    }
-    // Only ASCII is folded: what other letters are alike differs between versions of Java.
-    Pattern alike = Pattern.compile(answer.trim(), Pattern.LITERAL | Pattern.CASE_INSENSITIVE);
-    return question.getChoicesList().stream().filter(alike.asMatchPredicate()).findFirst();
   }
 
   /** Empty if the answer is one that this question takes. */

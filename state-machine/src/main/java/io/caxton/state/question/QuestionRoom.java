@@ -3,6 +3,7 @@ package io.caxton.state.question;
 import static io.caxton.state.frame.CommandKind.finishing;
 import static io.caxton.state.frame.CommandKind.newWork;
 
+import io.caxton.state.check.NewQuestionChecks;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.Fleets;
@@ -100,7 +101,7 @@ public final class QuestionRoom implements Room {
         fleet,
         question.toBuilder()
             .setAnswer(
-                QuestionChecks.choice(question.getAsked(), request.getAnswer()).orElseThrow())
+                NewQuestionChecks.choice(question.getAsked(), request.getAnswer()).orElseThrow())
             .addAllValues(Labels.sorted(request.getValuesList()))
             .setNote(request.getNote())
             .setAnsweredBy(by)
@@ -122,7 +123,7 @@ public final class QuestionRoom implements Room {
         && question.getAnsweredBy().equals(by)
         && question.getClaimedBy().equals(claimedBy(request, by))
         && QuestionChecks.fit(question, request).isEmpty()
-        && QuestionChecks.choice(question.getAsked(), request.getAnswer())
+        && NewQuestionChecks.choice(question.getAsked(), request.getAnswer())
             .equals(Optional.of(question.getAnswer()))
         && question.getValuesList().equals(Labels.sorted(request.getValuesList()))
         && question.getNote().equals(request.getNote());

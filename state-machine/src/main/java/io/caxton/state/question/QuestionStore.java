@@ -1,5 +1,6 @@
 package io.caxton.state.question;
 
+import io.caxton.state.check.NewQuestionChecks;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
@@ -185,6 +186,11 @@ public final class QuestionStore {
     return closed.build();
   }
 
+  /** Deletes a question that no run waits for. */
+  public void discard(Fleet fleet, Question question) {
+    rows.remove(fleet, question);
+  }
+
   /** Copies a closed question into a fork. */
   public void copy(Fleet fleet, Question closed, StoredRunOrBuilder fork) {
     String id = idInRun(fork.getId(), keyInRun(closed), closed.getAsked());
@@ -218,7 +224,7 @@ public final class QuestionStore {
     } else if (isOver(asked.getWithinMillis(), age)) {
       end(
           fleet,
-          question.setAnswer(QuestionChecks.choice(asked, asked.getDefaultAnswer()).orElse("")),
+          question.setAnswer(NewQuestionChecks.choice(asked, asked.getDefaultAnswer()).orElse("")),
           QuestionState.QUESTION_STATE_EXPIRED);
     } else if (row.getEscalatedWallMillis() == 0 && isOver(asked.getEscalateAfterMillis(), age)) {
       notice(

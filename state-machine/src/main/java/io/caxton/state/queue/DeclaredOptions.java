@@ -36,7 +36,7 @@ public final class DeclaredOptions {
 
   public static boolean canDeclare(String field) {
     return CLEARABLE.contains(field)
-        || List.of("queue", "retry", "labels", "charges").contains(field);
+        || List.of("queue", "retry", "labels", "charges", "caps").contains(field);
   }
 
   /** Empty if the task needs no change. */
@@ -74,6 +74,12 @@ public final class DeclaredOptions {
     if (TaskPhase.isCompensating(task)) {
       return merged.build();
     }
+    function.getCapsList().stream()
+        .filter(
+            cap ->
+                task.getCapsList().stream()
+                    .noneMatch(own -> own.getAmount() > 0 && own.getUnit().equals(cap.getUnit())))
+        .forEachOrdered(merged::addCaps);
     NewTask.Builder declared = function.toBuilder();
     task.getClearedOptionsList()
         .forEach(name -> declared.clearField(NewTask.getDescriptor().findFieldByName(name)));

@@ -22,6 +22,19 @@ public interface TaskFollower {
     return true;
   }
 
+  /** Whether the task must fail instead of being granted, because of its own charges. */
+  default boolean exceedsCap(Fleet fleet, Task task) {
+    return false;
+  }
+
+  /** A task with spending caps is about to be stored. Returns it with the keys of its new caps. */
+  default Task joinCaps(Fleet fleet, Task task) {
+    return task;
+  }
+
+  /** The row of a task with spending caps was removed. */
+  default void leaveCaps(Fleet fleet, Task task) {}
+
   /** The grant of a task with charges or a run is over; it is given as it ran. */
   default void grantEnded(Fleet fleet, Task task) {}
 

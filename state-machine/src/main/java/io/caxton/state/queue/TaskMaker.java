@@ -61,6 +61,9 @@ public final class TaskMaker {
     if (task.getChargesCount() > 0) {
       builder.addAllCharges(task.getChargesList());
     }
+    if (task.getCapsCount() > 0) {
+      builder.addAllCaps(task.getCapsList());
+    }
     TimeOuts.begin(
         builder,
         task.getStartTimeoutMillis(),
@@ -98,6 +101,7 @@ public final class TaskMaker {
             .setHasDeclaredOptions(ended.getHasDeclaredOptions())
             .addAllClearedOptions(ended.getClearedOptionsList())
             .addAllCharges(ended.getChargesList())
+            .addAllCaps(ended.getCapsList())
             .setTraceparent(ended.getTraceparent())
             .setTracestate(ended.getTracestate());
     if (now.hasSafeguards()) {

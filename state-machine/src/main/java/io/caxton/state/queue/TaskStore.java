@@ -70,7 +70,7 @@ public final class TaskStore {
     if (queue.fleet().tasks().contains(task.getId())) {
       return false;
     }
-    index.write(queue, null, DeclaredOptions.apply(replica.progress(), queue, task).orElse(task));
+    writeNew(queue, DeclaredOptions.apply(replica.progress(), queue, task).orElse(task));
     countSubmitted(queue);
     tell(Task.getDefaultInstance(), task);
     return true;
@@ -104,9 +104,9 @@ public final class TaskStore {
     if (declared.isPresent()) {
       // A single write cannot change the ordering key.
       index.write(queue, task, null);
-      index.write(
+      leaveCaps(queue.fleet(), task);
+      writeNew(
           queue,
-          null,
           task.getOrderingKey().equals(declared.get().getOrderingKey())
               ? declared.get()
               : behindHolder(queue, declared.get()));
@@ -129,6 +129,20 @@ public final class TaskStore {
           .setSubmittedIndex(Math.max(task.getSubmittedIndex(), holder.getSubmittedIndex() + 1));
     }
     return placed.build();
+  }
+
+  private void writeNew(QueueState queue, Task task) {
+    Task row = task;
+    for (int i = 0; i < followers.size() && task.getCapsCount() > 0; i++) {
+      row = followers.get(i).joinCaps(queue.fleet(), row);
+    }
+    index.write(queue, null, row);
+  }
+
+  private void leaveCaps(Fleet fleet, Task task) {
+    if (task.getCapsCount() > 0) {
+      followers.forEach(follower -> follower.leaveCaps(fleet, task));
+    }
   }
 
   private void countSubmitted(QueueState queue) {
@@ -330,14 +344,18 @@ public final class TaskStore {
     queue.touch();
     queues.settle(queue);
     replica.feed().addRemoved(queue.fleet().name(), bytes);
-    if (!queue.fleet().table(FleetTable.RUNS).isEmpty()) {
-      deleted(queue.fleet(), bytes.parse(Task.parser()));
+    if (!queue.fleet().table(FleetTable.RUNS).isEmpty()
+        || !queue.fleet().table(FleetTable.BUDGETS).isEmpty()) {
+      Task task = bytes.parse(Task.parser());
+      leaveCaps(queue.fleet(), task);
+      deleted(queue.fleet(), task);
     }
   }
 
   private void drop(QueueState queue, Task task) {
     index.write(queue, task, null);
     deleteContent(queue.fleet(), task.getId());
+    leaveCaps(queue.fleet(), task);
     queues.settle(queue);
     replica.feed().addRemoved(queue.fleet().name(), task);
   }

@@ -40,6 +40,8 @@ final class AdvanceRuns {
   /** What the outcomes in one reply may take, beyond one entry for each item. */
   private static final int OUTCOME_BYTES_MAX = 256 << 10;
 
+  private static final int INHERITED_CAPS_MAX = 100;
+
   private final Replica replica;
   private final TaskStore tasks;
   private final Waits waits;
@@ -179,6 +181,10 @@ final class AdvanceRuns {
           fleet,
           task.toBuilder().clearSpent().addAllSpent(item.getSpending().getSpentList()).build());
       return RunResult.newBuilder();
+    }
+    if (task.getCapsCount() > INHERITED_CAPS_MAX && (item.hasChild() || item.hasDelegate())) {
+      return Entries.rejected(
+          Refusals.limit("spending caps that a child inherits", INHERITED_CAPS_MAX));
     }
     return advance(fleet, runs.ofTask(fleet, task), agent, inheriting(item, task.getFairnessKey()))
         .setPaused(task.hasPause());

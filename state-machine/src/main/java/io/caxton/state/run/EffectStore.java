@@ -1,6 +1,7 @@
 package io.caxton.state.run;
 
 import io.caxton.state.budget.BudgetStore;
+import io.caxton.state.budget.Reservation;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.HistoryKeys;
@@ -19,6 +20,7 @@ import io.caxton.v1.EndEffect;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.RecordStep;
 import io.caxton.v1.RecordedEffect;
+import io.caxton.v1.Refusal;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredJob;
@@ -222,7 +224,12 @@ final class EffectStore {
                   .clearFailure()
                   .clearResult()));
     }
-    Optional<String> lacking = budgets.reserve(fleet, run.getSubject(), begin.getChargesList());
+    Reservation wanted = Reservation.ofTry(fleet, run.getSubject(), begin.getChargesList());
+    Optional<Refusal> capped = budgets.check(fleet, run.getSubject(), wanted);
+    if (capped.isPresent()) {
+      return Entries.rejected(capped.get());
+    }
+    Optional<String> lacking = budgets.reserve(fleet, run.getSubject(), wanted);
     if (lacking.isPresent()) {
       return RunResult.newBuilder().setWaitsFor(lacking.get());
     }
@@ -242,7 +249,8 @@ final class EffectStore {
             .clearEndedWallMillis()
             .clearKind()
             .clearOutcome()
-            .addAllReserved(begin.getChargesList())
+            .addAllReserved(wanted.charges())
+            .addAllCapped(wanted.capped())
             .build());
     return RunResult.newBuilder().setBegun(true);
   }
@@ -285,7 +293,7 @@ final class EffectStore {
                       .build()));
     }
     if (effect.getReservedCount() + end.getSpentCount() > 0) {
-      budgets.settle(fleet, effect.getReservedList(), end.getSpentList(), true);
+      budgets.settle(fleet, Reservation.ofIntent(effect), end.getSpentList(), true);
     }
     run.setBytes(run.getBytes() + end.getSerializedSize());
     return asItIs(
@@ -338,7 +346,7 @@ final class EffectStore {
     if (!isBegun(effect)) {
       return effect;
     }
-    budgets.settle(fleet, effect.getReservedList(), List.of(), true);
+    budgets.settle(fleet, Reservation.ofIntent(effect), List.of(), true);
     return rows.put(fleet, charged(unknown(effect), List.of()).build());
   }
 
@@ -349,7 +357,7 @@ final class EffectStore {
           BudgetStore.addSpent(effect.getSpentList(), effect.getReservedList(), reported);
       effect.clearSpent().addAllSpent(total);
     }
-    return effect.clearReserved();
+    return effect.clearReserved().clearCapped();
   }
 
   static RecordedEffect.Builder unknown(RecordedEffect begun) {

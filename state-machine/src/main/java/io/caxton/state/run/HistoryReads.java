@@ -52,6 +52,12 @@ public final class HistoryReads {
     return Optional.of(
         summary(runs.getOrDefault(task.getRunId(), none))
             .setTask(shown)
+            .addAllCaps(
+                task.getCapsList().stream()
+                    .map(
+                        cap ->
+                            fleet.table(FleetTable.BUDGETS).get(cap.getKey() + ' ' + cap.getUnit()))
+                    .toList())
             .setAttemptsMax(
                 new Backoff(
                             task.getRetry(),

@@ -4,10 +4,10 @@ import io.caxton.state.check.Characters;
 import io.caxton.state.check.ChargeChecks;
 import io.caxton.state.check.Checks;
 import io.caxton.state.check.CommonChecks;
+import io.caxton.state.check.NewQuestionChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.check.ResultLimits;
 import io.caxton.state.group.GroupRoom;
-import io.caxton.state.question.QuestionChecks;
 import io.caxton.v1.AdvanceRunsRequest;
 import io.caxton.v1.BeginEffect;
 import io.caxton.v1.DiscardEffectRequest;
@@ -85,7 +85,7 @@ final class RunChecks {
     switch (item.getActionCase()) {
       case BEGIN -> begin(checks, path.in("begin"), item.getBegin());
       case END -> end(checks, path.in("end"), item.getEnd());
-      case ASK -> QuestionChecks.question(checks, path.in("ask"), item.getAsk());
+      case ASK -> NewQuestionChecks.question(checks, path.in("ask"), item.getAsk());
       case DELEGATE -> GroupRoom.checkGroup(checks, path.in("delegate"), item.getDelegate());
       case PART -> part(checks, path.in("part"), item.getPart());
       case SPENDING ->

@@ -1,9 +1,9 @@
 package io.caxton.state.run;
 
 import io.caxton.state.check.Checks;
+import io.caxton.state.check.NewQuestionChecks;
 import io.caxton.state.check.Path;
 import io.caxton.state.check.WallTimes;
-import io.caxton.state.question.QuestionChecks;
 import io.caxton.state.task.TaskChecks;
 import io.caxton.v1.JoinEntries;
 import io.caxton.v1.NewTask;
@@ -33,7 +33,7 @@ final class WaitChecks {
             WAIT_MILLIS_MAX);
       }
       case CHILD -> child(checks, path.in("child").in("task"), item.getChild().getTask());
-      case QUESTION -> QuestionChecks.question(checks, path.in("question"), item.getQuestion());
+      case QUESTION -> NewQuestionChecks.question(checks, path.in("question"), item.getQuestion());
       case JOIN -> join(checks, path.in("join"), item.getJoin());
       case CLEANUP -> {
         checks.bytesMax(

@@ -111,6 +111,10 @@ final class ClaimTasks {
       if (late.isPresent()) {
         returns.endLate(queue, task, late.get());
         overdue++;
+      } else if (task.getCapsCount() > 0
+          && tasks.followers().stream().anyMatch(each -> each.exceedsCap(queue.fleet(), task))) {
+        returns.endLate(queue, task, FailureCause.CAP_REACHED);
+        overdue++;
       } else if (!FleetTasks.of(queue.fleet()).suspects().admits(agent, task)) {
         tasks.replace(queue, task, CrashIsolation.postponed(replica.progress(), task));
         overdue++;

@@ -9,7 +9,8 @@ public enum FailureCause {
   ATTEMPT_TIMEOUT("attempt_timeout"),
   DEADLINE("deadline"),
   START_TIMEOUT("start_timeout"),
-  TOTAL_TIMEOUT("total_timeout");
+  TOTAL_TIMEOUT("total_timeout"),
+  CAP_REACHED("cap_reached");
 
   private final String stored;
 

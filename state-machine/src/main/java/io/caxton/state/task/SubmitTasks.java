@@ -179,9 +179,18 @@ public final class SubmitTasks {
     if (replica.progress().hasSafeguards()) {
       Lineages.in(fleet).of(row).ifPresent(row::setLineage);
     }
+    if (row.hasLineage()) {
+      inheritCaps(fleet.tasks().get(row.getLineage().getParentTaskId()), row);
+    }
     tasks.insert(queue, row.build());
     if (isWithoutUndoQueue(fleet, task)) {
       queues.begin(fleet, task.getCompensation().getQueue());
+    }
+  }
+
+  private static void inheritCaps(Task parent, Task.Builder child) {
+    for (int i = 0; i < parent.getCapsCount(); i++) {
+      child.addCaps(i, parent.getCaps(i).toBuilder().clearAmount());
     }
   }
 

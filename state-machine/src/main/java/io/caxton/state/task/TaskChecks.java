@@ -108,6 +108,7 @@ public final class TaskChecks {
     CommonChecks.tracestate(checks, item, task.getTraceparent(), task.getTracestate());
     CommonChecks.agentOrEmpty(checks, item, "outcome_to", task.getOutcomeTo());
     ChargeChecks.charges(checks, item, "charges", task.getChargesList());
+    ChargeChecks.caps(checks, item, task.getCapsList());
     if (task.hasCompensation()) {
       checks.nameOrEmpty(item, "id", task.getId(), Characters.ID, UNDOABLE_ID_CHARACTERS_MAX);
       compensation(checks, item.in("compensation"), task.getCompensation());

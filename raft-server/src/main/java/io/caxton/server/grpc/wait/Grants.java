@@ -6,6 +6,7 @@ import io.caxton.v1.ClaimTasksResponse;
 import io.caxton.v1.Grant;
 import io.caxton.v1.RenewAgentsResponse;
 import io.caxton.v1.RenewalResult;
+import io.caxton.v1.SpendingCap;
 import io.caxton.v1.Task;
 import java.util.Iterator;
 import java.util.List;
@@ -83,6 +84,13 @@ public final class Grants {
                   .setRunId(task.getRunId())
                   .setOrderingKey(task.getOrderingKey())
                   .setFairnessKey(task.getFairnessKey())
+                  .addAllCappedUnits(
+                      task.getCapsCount() == 0
+                          ? List.of()
+                          : task.getCapsList().stream()
+                              .map(SpendingCap::getUnit)
+                              .distinct()
+                              .toList())
                   .setTraceparent(task.getTraceparent())
                   .setTracestate(task.getTracestate())
                   .build());

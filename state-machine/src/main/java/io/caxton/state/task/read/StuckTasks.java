@@ -12,6 +12,7 @@ import io.caxton.state.table.IndexKey;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Agent;
+import io.caxton.v1.Budget;
 import io.caxton.v1.Queue;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.StoredWait;
@@ -210,7 +211,11 @@ public final class StuckTasks {
     FleetView view = state.fleet(fleet);
     List<KeyRange> gaps = new ArrayList<>();
     byte[] from = index;
-    for (var budget : new TreeMap<>(view.rows(FleetTable.BUDGETS)).entrySet()) {
+    Map<String, Budget> budgets = new TreeMap<>();
+    view.table(FleetTable.BUDGETS)
+        .scan(RowKeys.byId().build())
+        .forEach(budget -> budgets.put(budget.getKey() + ' ' + budget.getUnit(), budget));
+    for (var budget : budgets.entrySet()) {
       gaps.add(new KeyRange(from, TaskKeys.charged(budget.getKey(), 0).build()));
       long tooLarge = Math.max(-1, UnfitCharge.availableAtBest(budget.getValue())) + 1;
       from = TaskKeys.charged(budget.getKey(), tooLarge).build();

@@ -21,7 +21,7 @@ record UnfitCharge(String budgetId, long amount, Budget budget) {
     for (Charge charge : task.getChargesList()) {
       Optional<UnfitCharge> unfit =
           of(fleet, charge.getKey() + ' ' + charge.getUnit(), charge.getAmount());
-      if (unfit.isPresent()) {
+      if (unfit.isPresent() && !charge.getCapsOnly()) {
         return unfit;
       }
     }
@@ -39,7 +39,7 @@ record UnfitCharge(String budgetId, long amount, Budget budget) {
 
   private static Optional<UnfitCharge> of(FleetView fleet, String id, long amount) {
     Budget budget = fleet.rows(FleetTable.BUDGETS).get(id);
-    return budget != null && amount <= availableAtBest(budget)
+    return budget != null && (budget.hasCap() || amount <= availableAtBest(budget))
         ? Optional.empty()
         : Optional.of(new UnfitCharge(id, amount, budget));
   }

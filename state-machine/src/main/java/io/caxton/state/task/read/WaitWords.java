@@ -39,7 +39,19 @@ final class WaitWords {
         + " tasks have finished";
   }
 
+  private static String cap(Budget cap) {
+    String question = cap.getCap().getQuestionId();
+    return ", the spending cap of task "
+        + cap.getCap().getTaskId()
+        + amounts(cap)
+        + (question.isEmpty() ? "" : "; question " + question + " asks a person for more");
+  }
+
   private static String budget(Budget budget) {
+    return budget != null && budget.hasCap() ? cap(budget) : amounts(budget);
+  }
+
+  private static String amounts(Budget budget) {
     return budget == null
         ? ", which does not exist yet"
         : ": of its limit of "
