@@ -87,6 +87,26 @@ class RunCommandsTest {
   }
 
   @Test
+  void shouldShowAndRaiseASpendingCap() {
+    caxton("budget put acme tokens 100");
+    caxton(
+        "task submit \"x\" --id t --queue job --charge acme:tokens=20 --cap tokens=10 --cap-ask"
+            + " finance");
+    worker = Worker.builder(client).handle(JOB, (run, input) -> input).start();
+    awaitSuspension("t");
+    assertThat(caxton("task explain t"))
+        .contains("the spending cap of task t", "asks a person for more");
+    assertThat(caxton("budget list")).doesNotContain("cap@");
+    caxton("run cap t tokens=30");
+    Awaitility.await()
+        .untilAsserted(
+            () ->
+                assertThat(caxton("run show t"))
+                    .contains("20 of 30 tokens spent by t and its descendants"));
+    assertFails(ExitCode.USAGE, "need --cap", "task submit x --cap-ask finance");
+  }
+
+  @Test
   void shouldNotListTheAgentsOfOtherQueuesAsEligible() {
     start((run, input) -> run.signal("wait", "go", String.class));
     awaitSuspension("t");

@@ -79,6 +79,7 @@
  * @property {Int64} ended_wall_millis
  * @property {string} forked_from
  * @property {string} forked_at_key
+ * @property {{unit: string, limit: Int64, spent: Int64, reserved: Int64, cap: {task_id: string, question_id: string}}[]} caps
  * @property {string} parent_task_id
  */
 

@@ -16,7 +16,7 @@ const COLORS = {done: 'good', running: 'wait', waiting: 'wait', failed: 'bad', u
 export const colorOf = entry => entry.reused ? 'soft' : COLORS[statusOf(entry)] ?? 'soft';
 
 /** @param {Charge[]} charges */
-export const chargesText = charges => charges.map(({key, unit, amount}) => `${count(amount)} ${unit} (${key})`).join(', ');
+export const chargesText = charges => charges.map(({key, unit, amount}) => `${count(amount)} ${unit}${key && ` (${key})`}`).join(', ');
 
 /** @param {Run} run @param {Entry} entry */
 function childLink({fleet}, entry) {

@@ -232,9 +232,14 @@ public final class TaskReturns {
             .setNotBeforeTick(notBeforeTick));
   }
 
-  /** A deadline of its own has passed: no further attempt. */
+  /** A deadline of its own has passed, or a spending cap is reached: no further attempt. */
   TaskState endLate(QueueState queue, Task task, FailureCause cause) {
-    return die(queue, task, withFailure(task, cause, ""), task.getAttemptsCharged());
+    String message =
+        cause == FailureCause.CAP_REACHED
+            ? "the spending cap is reached: the task's own charge does not fit. To continue, raise"
+                + " the limit with 'caxton run cap' and resume the run"
+            : "";
+    return die(queue, task, withFailure(task, cause, message), task.getAttemptsCharged());
   }
 
   /** Which deadline of its own has passed, if one has. */

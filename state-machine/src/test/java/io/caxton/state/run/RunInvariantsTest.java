@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.caxton.state.Inside;
 import io.caxton.state.Invariants;
+import io.caxton.state.budget.Reservation;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.group.GroupStore;
@@ -129,16 +130,16 @@ public class RunInvariantsTest {
       new SuspensionInvariants(fleet).check(tasks);
     }
     tasks.forEach(task -> isLookedAfter(fleet, task));
+    CapInvariants.check(fleet);
     fleet.rows(FleetTable.EFFECTS).values().forEach(entry -> canBeSettled(fleet, entry));
   }
 
   private static void reservationsAddUp(FleetView fleet, List<Task> tasks) {
     List<Charge> held =
         Stream.concat(
-                tasks.stream().filter(TaskPhase::isGranted).map(Task::getChargesList),
-                fleet.rows(FleetTable.EFFECTS).values().stream()
-                    .map(RecordedEffect::getReservedList))
-            .flatMap(List::stream)
+                tasks.stream().filter(TaskPhase::isGranted).map(Reservation::ofGrant),
+                fleet.rows(FleetTable.EFFECTS).values().stream().map(Reservation::ofIntent))
+            .flatMap(each -> Stream.concat(each.charges().stream(), each.capped().stream()))
             .toList();
     for (Budget budget : fleet.rows(FleetTable.BUDGETS).values()) {
       assertThat(budget.getReserved())

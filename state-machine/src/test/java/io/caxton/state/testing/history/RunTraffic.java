@@ -42,6 +42,7 @@ import io.caxton.v1.RunItem;
 import io.caxton.v1.SettleEffectRequest;
 import io.caxton.v1.Signal;
 import io.caxton.v1.SignalTasksRequest;
+import io.caxton.v1.SpendingCap;
 import io.caxton.v1.StartChild;
 import io.caxton.v1.StartSleep;
 import io.caxton.v1.SubmitTasksRequest;
@@ -135,7 +136,16 @@ public record RunTraffic(Random random, State state) {
         case 0, 1 ->
             items.add(
                 item("paid-" + key)
-                    .setBegin(BeginEffect.newBuilder().setNumber(1).addCharges(charge(4))));
+                    .setBegin(
+                        BeginEffect.newBuilder()
+                            .setNumber(1)
+                            .addCharges(
+                                random.nextBoolean()
+                                    ? charge(4)
+                                    : charge(4)
+                                        .clearKey()
+                                        .setCapsOnly(true)
+                                        .setEstimated(random.nextBoolean()))));
         case 2 -> items.add(item("ask-" + kind).setAsk(question()));
         case 3 -> items.add(item(random.nextBoolean() ? "signal" : "signal0").setUnread(true));
         default -> {
@@ -309,6 +319,12 @@ public record RunTraffic(Random random, State state) {
     NewTask.Builder task = NewTask.newBuilder().setQueue(QUEUE).setPayload(BODY);
     if (state.header().getFeatureLevel() < FeatureLevel.SAFEGUARDS) {
       return task;
+    }
+    if (random.nextInt(3) == 0) {
+      SpendingCap.Builder cap = task.addCapsBuilder().setUnit("u").setAmount(1 + random.nextInt(4));
+      if (random.nextBoolean()) {
+        cap.setAsk(question().clearText());
+      }
     }
     return switch (random.nextInt(8)) {
       case 0 -> task.addCharges(charge(3));

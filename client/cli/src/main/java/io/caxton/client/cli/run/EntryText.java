@@ -67,7 +67,12 @@ record EntryText(boolean whole) {
 
   static String charges(List<Charge> charges) {
     return charges.stream()
-        .map(one -> one.getAmount() + " " + one.getUnit() + " (" + one.getKey() + ")")
+        .map(
+            one ->
+                one.getAmount()
+                    + " "
+                    + one.getUnit()
+                    + (one.getCapsOnly() ? "" : " (" + one.getKey() + ")"))
         .collect(Collectors.joining(", "));
   }
 

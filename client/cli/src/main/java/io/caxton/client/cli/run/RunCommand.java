@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
       RunShow.class,
       RunExport.class,
       RunSignal.class,
+      RunCap.class,
       RunChanges.Pause.class,
       RunChanges.Resume.class,
       RunVersions.class,

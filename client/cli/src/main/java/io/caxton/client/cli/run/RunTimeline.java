@@ -93,6 +93,9 @@ record RunTimeline(GetRunResponse history, EntryText format) {
             "duration", EntryText.duration(task.getSubmittedWallMillis(), run.getEndedWallMillis()))
         .line("failed attempts", task.getAttemptsCharged())
         .line("cost", EntryText.charges(cost()))
+        .line(
+            "spending cap",
+            run.getCapsList().stream().map(RunCap::describe).collect(Collectors.joining(", ")))
         .line("input", format.value(task.getPayload()))
         .line("result", format.value(task.getResult()));
   }

@@ -188,6 +188,8 @@ final class NewTaskOptions {
               + " until the budget has enough left. Repeat the option for up to 8 budgets.")
   private Map<String, Long> charges = Map.of();
 
+  @Mixin private CapOptions caps = new CapOptions();
+
   private static Charge charge(String budget, long amount) {
     int colon = budget.lastIndexOf(':');
     if (colon < 0) {
@@ -261,6 +263,7 @@ final class NewTaskOptions {
     }
     task.setOutcomeTo(outcomeTo);
     charges.forEach((budget, amount) -> task.addCharges(charge(budget, amount)));
+    task.addAllCaps(caps.caps());
     retry.given().ifPresent(task::setRetry);
     if (!deadline.isZero()) {
       task.setDeadlineWallMillis(System.currentTimeMillis() + deadline.toMillis());
