@@ -30,7 +30,7 @@ public final class BudgetStore implements TaskFollower {
   /** Who was woken may never come to reserve: after this time the next ones get their turn. */
   private static final long LOOK_MILLIS = 1_000;
 
-  private static final long SPENT_MAX = Long.MAX_VALUE / 2;
+  static final long SPENT_MAX = Long.MAX_VALUE / 2;
 
   private final Replica replica;
   private final Waits waits;
@@ -73,7 +73,7 @@ public final class BudgetStore implements TaskFollower {
     for (Charge share : wanted.capped()) {
       Budget cap = rows.get(fleet, id(share));
       long needed = share.getAmount() + ofGrant(fleet, subject, id(share));
-      if (CapStore.lacks(cap, needed) && !CapStore.asks(fleet, cap, subject)) {
+      if (CapStore.lacks(cap, needed) && !CapStore.asks(cap)) {
         return Optional.of(CapStore.reached(cap, needed));
       }
     }
@@ -135,9 +135,8 @@ public final class BudgetStore implements TaskFollower {
       if (budget != null) {
         long spent = reserved.spent(charge, said, whole);
         Budget.Builder now = current(budget.toBuilder());
-        if (charge.getEstimated() && !said.isEmpty()) {
-          now.getCapBuilder().setLargestCost(Math.max(spent, now.getCap().getLargestCost()));
-        }
+        Reservation.largest(said, charge.getUnit())
+            .ifPresent(cost -> CapStore.learn(now, charge, cost));
         put(
             fleet,
             now.setReserved(now.getReserved() - charge.getAmount())

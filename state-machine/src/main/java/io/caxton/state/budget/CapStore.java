@@ -1,7 +1,6 @@
 package io.caxton.state.budget;
 
 import io.caxton.state.fleet.Fleet;
-import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.WaitKeys;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskFollower;
@@ -18,9 +17,10 @@ import io.caxton.v1.QuestionState;
 import io.caxton.v1.Refusal;
 import io.caxton.v1.Reply;
 import io.caxton.v1.SpendingCap;
-import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** Creates, raises and deletes spending caps. A cap is a budget that lives as long as its tasks. */
@@ -30,7 +30,7 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
   private static final long LIMIT_MAX = Long.MAX_VALUE / 4;
 
   /** Earlier questions of a deleted cap expire like any other. */
-  private static final int DELETED_QUESTIONS_MAX = 1_000;
+  private static final int DELETED_QUESTIONS_MAX = 20;
 
   static String id(SpendingCap cap) {
     return BudgetStore.id(cap.getKey(), cap.getUnit());
@@ -41,11 +41,44 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
     return budget.hasCap() && amount > budget.getLimit() - budget.getSpent();
   }
 
-  static boolean asks(Fleet fleet, Budget cap, String taskId) {
-    long declined = cap.getCap().getDeclinedPosition();
-    StoredRun run = fleet.table(FleetTable.RUNS).get(fleet.tasks().get(taskId).getRunId());
-    return cap.getCap().getTerms().hasAsk()
-        && (declined == 0 || (run != null && run.getResumedPosition() > declined));
+  static boolean asks(Budget cap) {
+    return cap.getCap().getTerms().hasAsk() && cap.getCap().getDeclinedPosition() == 0;
+  }
+
+  static void learn(Budget.Builder cap, Charge share, long cost) {
+    if (share.getEstimated()) {
+      cap.getCapBuilder().setLargestCost(Math.max(cost, cap.getCap().getLargestCost()));
+    }
+  }
+
+  /** Replaces the shares that an abandoned try was charged with the cost that it reports later. */
+  public void correct(Fleet fleet, List<Charge> charged, List<Charge> reported) {
+    for (Charge share : charged) {
+      Budget known = budgets.rows.get(fleet, BudgetStore.id(share));
+      OptionalLong cost = Reservation.largest(reported, share.getUnit());
+      if (known != null && cost.isPresent()) {
+        Budget.Builder cap = known.toBuilder();
+        learn(cap, share, cost.getAsLong());
+        budgets.put(
+            fleet,
+            cap.setSpent(
+                Math.clamp(
+                    cap.getSpent() - share.getAmount() + cost.getAsLong(),
+                    0L,
+                    BudgetStore.SPENT_MAX)));
+      }
+    }
+  }
+
+  @Override
+  public void resumed(Fleet fleet, Task task) {
+    afterwards(
+        fleet,
+        task,
+        cap ->
+            budgets.rows.put(
+                fleet,
+                cap.toBuilder().setCap(cap.getCap().toBuilder().clearDeclinedPosition()).build()));
   }
 
   static Refusal reached(Budget cap, long needed) {
@@ -130,7 +163,10 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
         fleet,
         task,
         cap -> {
-          if (waits.first(fleet, WaitKeys.BUDGET + BudgetStore.id(cap)).isEmpty()) {
+          boolean concerned =
+              task.getWaitsFor().startsWith(WaitKeys.BUDGET)
+                  || task.getId().equals(cap.getCap().getTaskId());
+          if (concerned && waits.first(fleet, WaitKeys.BUDGET + BudgetStore.id(cap)).isEmpty()) {
             withdraw(fleet, cap);
           }
         });
@@ -165,8 +201,7 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
     cap.getCapBuilder()
         .setQuestions(number)
         .setQuestionId(questionId(known, number))
-        .setRequested(requested)
-        .clearDeclinedPosition();
+        .setRequested(requested);
     budgets.rows.put(fleet, cap.build());
     questions.ask(
         fleet,

@@ -38,6 +38,9 @@ public interface TaskFollower {
   /** The grant of a task with charges or a run is over; it is given as it ran. */
   default void grantEnded(Fleet fleet, Task task) {}
 
+  /** A failed task has new attempts. */
+  default void resumed(Fleet fleet, Task task) {}
+
   /** This task was submitted in place of a dead letter. */
   default void redriven(Fleet fleet, Task task) {}
 

@@ -25,6 +25,7 @@ import io.caxton.v1.RunItem;
 import io.caxton.v1.RunResult;
 import io.caxton.v1.StoredJob;
 import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -250,6 +251,7 @@ final class EffectStore {
             .clearKind()
             .clearOutcome()
             .addAllReserved(wanted.charges())
+            .clearCapped()
             .addAllCapped(wanted.capped())
             .build());
     return RunResult.newBuilder().setBegun(true);
@@ -295,11 +297,15 @@ final class EffectStore {
     if (effect.getReservedCount() + end.getSpentCount() > 0) {
       budgets.settle(fleet, Reservation.ofIntent(effect), end.getSpentList(), true);
     }
+    if (!isBegun(effect)) {
+      budgets.caps().correct(fleet, effect.getCappedList(), end.getSpentList());
+    }
     run.setBytes(run.getBytes() + end.getSerializedSize());
     return asItIs(
         rows.put(
             fleet,
             charged(effect.toBuilder(), end.getSpentList())
+                .clearCapped()
                 .setEndedWallMillis(wallMillis())
                 .setState(end.getState())
                 .setOutcome(nextOutcome(run))
@@ -309,6 +315,12 @@ final class EffectStore {
                 .setSettled(end.getSettled().isEmpty() ? effect.getSettled() : end.getSettled())
                 .setEndedPosition(replica.progress().position())
                 .build()));
+  }
+
+  boolean holdsCap(Fleet fleet, Task task) {
+    return task.getCapsCount() > 0
+        && rows.scan(fleet, HistoryKeys.intents(task.getRunId()))
+            .anyMatch(intent -> replica.work().read(intent).getCappedCount() > 0);
   }
 
   void abandonIntents(Fleet fleet, String runId) {
@@ -357,7 +369,7 @@ final class EffectStore {
           BudgetStore.addSpent(effect.getSpentList(), effect.getReservedList(), reported);
       effect.clearSpent().addAllSpent(total);
     }
-    return effect.clearReserved().clearCapped();
+    return effect.clearReserved();
   }
 
   static RecordedEffect.Builder unknown(RecordedEffect begun) {

@@ -130,6 +130,7 @@ record ForkRun(
               .setIndex(run.getEffects())
               .setReused(true)
               .clearSpent()
+              .clearCapped()
               .clearUnknowns());
     } else if (entry.hasQuestion()) {
       questions.copy(fleet, entry.getQuestion(), run.setChildren(run.getChildren() + 1));

@@ -227,6 +227,7 @@ public final class RunRepairs implements TaskFollower {
           .setSubmittedPosition(replica.progress().position())
           .setSubmittedIndex(index);
     }
+    tasks.followers().forEach(follower -> follower.resumed(fleet, failed));
     waits.forget(fleet, failed.getId());
     waits.suspensions().remove(fleet, failed.getId());
     tasks.replace(

@@ -216,13 +216,14 @@ public final class RunStore implements TaskFollower {
   }
 
   /**
-   * Its intents give up their reservations, for which the task may be waiting. Otherwise the
-   * effects of a cached handler stay in progress.
+   * Its intents give up their reservations, for which the task or its children may be waiting.
+   * Otherwise the effects of a cached handler stay in progress.
    */
   @Override
   public void grantEnded(Fleet fleet, Task task) {
     if (task.getWaitsFor().isEmpty()
         || task.getWaitsFor().startsWith(WaitKeys.BUDGET)
+        || effects.holdsCap(fleet, task)
         || waits
             .suspensions()
             .find(fleet, task.getId())

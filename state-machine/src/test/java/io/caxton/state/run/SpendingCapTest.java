@@ -129,6 +129,32 @@ class SpendingCapTest extends RunFixture {
     assertThat(cap().getReserved()).isEqualTo(10);
     end("a", cost(60));
     assertReached(begin("b", estimated));
+    RunItem.Builder child = child("c", false);
+    child.getChildBuilder().getTaskBuilder().addCaps(limit(100));
+    send(child);
+    grant = grantChild();
+    assertReached(begin("b", estimated));
+  }
+
+  @Test
+  void shouldNotLetAChildWaitForTheEffectThatAwaitsIt() {
+    start(limit(10));
+    send(begin("a", cost(6)));
+    send(child("a/c", false));
+    suspend(keys("a/c"), Suspend.newBuilder().setCached(true));
+    grant = grantChild();
+    assertReached(begin("b", cost(6)));
+  }
+
+  @Test
+  void shouldCountACostThatIsReportedAfterTheGrantHasEnded() {
+    start(limit(10));
+    send(begin("a", cost(2)));
+    replica.apply(TestReplica.release(agent, grant));
+    grant = replica.grant(agent);
+    end("a", cost(9));
+    end("a", cost(9));
+    assertThat(cap().getSpent()).isEqualTo(9);
   }
 
   @Test
