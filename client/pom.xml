@@ -36,6 +36,12 @@
       <artifactId>opentelemetry-api</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For programs that log through SLF4J. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- For programs that have LangChain4j themselves. -->
     <dependency>
       <groupId>dev.langchain4j</groupId>

@@ -7,6 +7,7 @@ import { checkFlag, checkInteger, checkOptions } from "./options.js";
 import { type Init, pb } from "./protocol/index.js";
 import { checkDirectCall } from "./run/held-keys.js";
 import { type Duration, limit, millis, now } from "./time.js";
+import { traceHeaders } from "./trace.js";
 
 // A waiting write makes the session retain all later responses, so a longer wait uses a read.
 const EXECUTE_MILLIS = 500;
@@ -119,7 +120,7 @@ export class DurableFunction<In, Out> {
   /** Starts a run. Submitting the same id and input again returns the existing run. */
   async submit(input: In, options: { id?: string } = {}): Promise<Handle<Out>> {
     checkOptions(options, ["id"]);
-    const task = this.newTask(input, options.id);
+    const task = Object.assign(this.newTask(input, options.id), traceHeaders());
     const { submitted } = await withinQuota(() => this.#app.client.transport.submissions.add(task));
     return this.handle(options.id || submitted.taskId);
   }
@@ -131,7 +132,7 @@ export class DurableFunction<In, Out> {
     const timeout = limit(options.timeout);
     const deadline = now() + timeout;
     const waitMillis = Math.max(1, Math.min(timeout, EXECUTE_MILLIS));
-    const task = this.newTask(input, options.id);
+    const task = Object.assign(this.newTask(input, options.id), traceHeaders());
     // A call with an id may refer to a run that has already ended.
     if (!options.id) checkDirectCall(client.fleet, task);
     const response = await withinQuota(() =>

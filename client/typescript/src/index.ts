@@ -8,6 +8,7 @@ export {
 export type { Charge } from "./charge.js";
 export { Client, type ClientOptions } from "./client.js";
 export type { Schema } from "./codec.js";
+export { currentRunId } from "./current-run.js";
 export { DocumentBatch } from "./document-batch.js";
 export type { Documents, ScanOptions, StoredDocument, WriteOptions } from "./documents.js";
 export type { EffectCall, StepCall } from "./engine/effect-call.js";

@@ -42,6 +42,7 @@ from caxton.handle import Handle, HistoryEntry
 from caxton.keyed.agent import KeyedAgent
 from caxton.keyed.method import KeyedMethod
 from caxton.keyed.state import State
+from caxton.log_filter import RunIdFilter
 from caxton.messages.mailbox import Mailbox
 from caxton.messages.message import Message
 from caxton.run.output import Output
@@ -102,6 +103,7 @@ __all__ = [
     "Run",
     "RunCancelled",
     "RunFailed",
+    "RunIdFilter",
     "RunSummary",
     "Runs",
     "Schedule",

@@ -18,11 +18,20 @@ def _propagator() -> Any:
     return TraceContextTextMapPropagator()
 
 
-def inject(message: Message) -> None:
-    if "opentelemetry.trace" not in sys.modules:
+def is_imported() -> bool:
+    return "opentelemetry.trace" in sys.modules
+
+
+def extract(message: Message, context: Any = None) -> Any:
+    headers = {"traceparent": message.traceparent, "tracestate": message.tracestate}
+    return _propagator().extract(headers, context)
+
+
+def inject(message: Message, context: Any = None) -> None:
+    if not is_imported():
         return
     headers: dict[str, str] = {}
-    _propagator().inject(headers)
+    _propagator().inject(headers, context)
     message.traceparent = headers.get("traceparent", "")
     if len(state := headers.get("tracestate", "")) <= _TRACESTATE_MAX:
         message.tracestate = state
@@ -30,13 +39,12 @@ def inject(message: Message) -> None:
 
 @contextmanager
 def resumed(message: Message) -> Iterator[None]:
-    if not message.traceparent or "opentelemetry.trace" not in sys.modules:
+    if not message.traceparent or not is_imported():
         yield
         return
     from opentelemetry import context
 
-    headers = {"traceparent": message.traceparent, "tracestate": message.tracestate}
-    token = context.attach(_propagator().extract(headers))
+    token = context.attach(extract(message))
     try:
         yield
     finally:

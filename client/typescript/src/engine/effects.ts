@@ -309,6 +309,7 @@ export class Effect {
       this.live,
       this.operation,
       (call) => body(Object.assign(call, fields)),
+      number,
       mode,
     );
   }

@@ -13,6 +13,7 @@ import { StrayOperation } from "./lost-context.js";
 import { OutputWriter } from "./output.js";
 import { Scheduler } from "./scheduler.js";
 import { current, Operation, outside, Scope } from "./scope.js";
+import { inCallersTrace } from "./spans.js";
 import type { Host } from "./suspension.js";
 
 // As many as a run has entries, because each branch behind a limiter must get to release it.
@@ -97,7 +98,7 @@ export class Invocation {
       if (this.history.runId) await this.#load();
       this.check(root);
       queueMicrotask(() => process.nextTick(() => (this.isStarting = false)));
-      this.outcome = await current.run(root, handler);
+      this.outcome = await inCallersTrace(this, () => current.run(root, handler));
       if (!this.ended.done) output.finish(root);
     } catch (error) {
       this.outcome =

@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { HandlerExit } from "../errors.js";
 import { Latch } from "../latch.js";
 import { pb } from "../protocol/index.js";
+import type { Context } from "../trace.js";
 import { calls } from "./contention.js";
 import type { Entry, History } from "./history.js";
 import { DeliveryQueue, type Ticket } from "./order.js";
@@ -40,6 +41,8 @@ export class Scope {
   /** The outcome to which its code is reacting. */
   delivering?: Operation;
   timers?: Timers;
+  /** The OpenTelemetry context in which its code starts. */
+  trace?: Context;
   /** When its last `Promise.race` or `Promise.any` was decided. */
   racedAt = 0;
   /** When its code last aborted a signal because of an outcome or a race. */

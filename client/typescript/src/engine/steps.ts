@@ -94,6 +94,7 @@ export class Step {
           live,
           operation,
           this.body,
+          redriven + this.#count + 1,
           this.started || operation.scope.owner ? "detached" : undefined,
         );
         this.#count++;

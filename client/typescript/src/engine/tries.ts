@@ -4,12 +4,14 @@ import { describe } from "../failures.js";
 import { Latch } from "../latch.js";
 import { checkInteger } from "../options.js";
 import { type Duration, limit, millis, now } from "../time.js";
+import { inContext } from "../trace.js";
 import { calls } from "./contention.js";
 import type { StepCall } from "./effect-call.js";
 import type { Invocation } from "./invocation.js";
 import { Dropped } from "./operations.js";
 import { admit, backOff, pause } from "./pauses.js";
 import { current, type Operation, Scope } from "./scope.js";
+import { endSpan, startSpan } from "./spans.js";
 
 export const TRIES_DEFAULT = 5;
 const PAUSE_MILLIS_MAX = 60_000;
@@ -104,15 +106,17 @@ export class Tries {
     live: Invocation,
     operation: Operation,
     body: (call: StepCall) => unknown,
+    number: number,
     mode?: "detached" | "look-up",
   ): Promise<unknown> {
     if (operation.stopped.done) throw new Dropped();
     const scope = (operation.inner = new Scope(live, operation));
-    let interruption;
+    const span = startSpan(live, scope, number, mode === "look-up");
+    let interruption, failure;
     const begun = now();
     calls.add(operation);
     try {
-      const work = inside(live, scope, body);
+      const work = inContext(scope.trace, () => inside(live, scope, body));
       if (mode === "detached" || this.#timeout < Infinity) {
         const job = Latch.of(work);
         interruption = await this.#inTime(live, scope, job, operation.stopped);
@@ -124,8 +128,12 @@ export class Tries {
       scope.succeeded = !scope.incomplete;
       if (scope.succeeded) return value;
     } catch (error) {
-      if (!scope.incomplete && !operation.stopped.done) throw error;
+      if (!scope.incomplete && !operation.stopped.done) {
+        failure = { error };
+        throw error;
+      }
     } finally {
+      if (span) endSpan(span, scope, failure);
       operation.inner = undefined;
       calls.delete(operation);
       if (!scope.used) live.longestCallMillis = Math.max(live.longestCallMillis, now() - begun);

@@ -3,6 +3,7 @@ import { checkSchema, type Schema } from "../codec.js";
 import type { Entry } from "../engine/history.js";
 import type { Invocation } from "../engine/invocation.js";
 import { failed } from "../engine/results.js";
+import { traceOfChild } from "../engine/spans.js";
 import { decodeOnce } from "../engine/waits.js";
 import { ChildFailed, InvalidSignal, PayloadError, SignalTimeout } from "../errors.js";
 import type { DurableFunction } from "../function.js";
@@ -113,7 +114,7 @@ function newTask<In>(
     throw new TypeError(
       "expected a key and a durable function; define one with app.task, or use a step",
     );
-  const { traceparent, tracestate } = live.grant;
+  const { traceparent, tracestate } = traceOfChild(live);
   try {
     return { ...target.newTask(input), traceparent, tracestate };
   } catch (error) {

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from caxton import _codec, _failures
-from caxton._engine import pauses
+from caxton._engine import pauses, spans
 from caxton._engine.effect_call import EffectCall
 from caxton._engine.invocation import Invocation
 from caxton._engine.journal import new_token
@@ -159,7 +159,8 @@ class Effect:
             running = [job for job in self.body.stragglers if not await job.wait(0.1)]
             try:
                 call = self._call(number)
-                found = await self.body.once(self.live, self.operation, self.look_up, (call,))
+                with spans.of_try(self.live, self.operation, "look-up", number):
+                    found = await self.body.once(self.live, self.operation, self.look_up, (call,))
             except Exception as error:
                 text = f"the look-up of '{self._key}' failed: {describe(error)}"
                 delay = _failures.classify(error).retry_after
@@ -240,7 +241,8 @@ class Effect:
             await self._not_made(call)
         try:
             args = (call, *self.body.args)
-            value = await self.body.once(live, operation, self.body.function, args)
+            with spans.of_try(live, operation, "effect", number):
+                value = await self.body.once(live, operation, self.body.function, args)
             if live.observer:
                 live.observer.called(operation, value, self._type.type, self.hold_for is not None)
         except Exception as error:

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 from caxton import _codec, _failures
-from caxton._engine import pauses
+from caxton._engine import pauses, spans
 from caxton._engine.invocation import Invocation
 from caxton._engine.operations import Dropped
 from caxton._engine.results import UNUSABLE, ResultType, Unusable, failed, write
@@ -87,7 +87,10 @@ class Step:
                 await pauses.wait_for_person(live, operation, key=operation.key, proceed=True)
             live.check_time_for(operation)
             try:
-                value = await body.once(live, operation, body.function, body.args, self._started)
+                with spans.of_try(live, operation, "step", redriven_tries + record.tries + 1):
+                    value = await body.once(
+                        live, operation, body.function, body.args, self._started
+                    )
                 record.tries += 1
                 return value
             except Exception as raised:

@@ -9,7 +9,7 @@ from random import Random
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 from uuid import UUID, uuid4
 
-from caxton._engine import markers, steps, waits
+from caxton._engine import markers, spans, steps, waits
 from caxton._engine.effects import Effect
 from caxton._engine.invocation import current_invocation
 from caxton._engine.keys import escape
@@ -413,6 +413,7 @@ class Run(RunContext):
             return result
 
         task = await self._task(function, input)
+        spans.pass_to_child(self._live, task)
         deadlock = find_deadlock(self._grant, task, wait)
         if deadlock and wait:
             raise deadlock

@@ -57,6 +57,7 @@ class MessageLoop:
         grant = pb.Grant(
             queue=self._lease.agent_id, payload=delivered.body, attempt=delivered.delivery_count
         )
+        grant.traceparent, grant.tracestate = delivered.traceparent, delivered.tracestate
         subject = pb.RunItem(message=message_id(delivered), fence=delivered.delivery_count)
         live = Invocation(self._lease, subject, grant, Host())
         run = Run(live, grant)

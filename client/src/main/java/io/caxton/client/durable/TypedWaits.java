@@ -7,7 +7,6 @@ import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.effect.Operation;
 import io.caxton.client.agent.effect.Results;
 import io.caxton.client.codec.Codec;
-import io.caxton.client.trace.Traced;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.EffectState;
 import io.caxton.v1.EntryKind;
@@ -66,7 +65,7 @@ record TypedWaits(TaskContext task, LiveRun run, Codec codec, String prefix) {
       held.passTo(child);
     }
     StartChild.Builder start =
-        StartChild.newBuilder().setTask(Traced.task(child.build())).setDetached(detached);
+        StartChild.newBuilder().setTask(run.trace().passTo(child.build())).setDetached(detached);
     Pending<O> pending =
         remote(
             key,

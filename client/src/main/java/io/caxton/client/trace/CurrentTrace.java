@@ -50,6 +50,13 @@ public interface CurrentTrace {
     };
   }
 
+  /**
+   * Starts a span below the thread's own, or below {@code outer} if the thread is not in its trace.
+   */
+  default TrySpan startTry(TracedRun run, TraceParent outer, String kind, String key, int number) {
+    return TrySpan.NONE;
+  }
+
   /** Without OpenTelemetry. */
   final class NoTrace implements CurrentTrace {
     private static final Scope NOTHING = () -> {};

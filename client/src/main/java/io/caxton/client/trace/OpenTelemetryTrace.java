@@ -9,7 +9,7 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** Of a program that has OpenTelemetry's API; the only class that needs it. */
+/** Of a program that has OpenTelemetry's API. */
 final class OpenTelemetryTrace implements CurrentTrace {
   private static final TextMapGetter<Map<String, String>> HEADERS =
       new TextMapGetter<>() {
@@ -50,12 +50,26 @@ final class OpenTelemetryTrace implements CurrentTrace {
   @Override
   @SuppressWarnings("MustBeClosedChecker") // By whoever enters it.
   public Scope enter(String traceparent, String tracestate) {
+    return extract(Context.root(), traceparent, tracestate).makeCurrent()::close;
+  }
+
+  private static Context extract(Context base, String traceparent, String tracestate) {
     return W3CTraceContextPropagator.getInstance()
-            .extract(
-                Context.root(),
-                Map.of("traceparent", traceparent, "tracestate", tracestate),
-                HEADERS)
-            .makeCurrent()
-        ::close;
+        .extract(base, Map.of("traceparent", traceparent, "tracestate", tracestate), HEADERS);
+  }
+
+  /** Carries the span itself, so that the work can add attributes to it. */
+  @Override
+  public Runnable carry(Runnable work) {
+    return Context.current().wrap(work);
+  }
+
+  @Override
+  public TrySpan startTry(TracedRun run, TraceParent outer, String kind, String key, int number) {
+    Context parent =
+        outer.isLost()
+            ? extract(Context.current(), outer.traceparent(), outer.tracestate())
+            : Context.current();
+    return new OpenTelemetrySpan(run, parent, kind, key, number);
   }
 }

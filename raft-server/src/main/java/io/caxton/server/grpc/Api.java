@@ -338,6 +338,7 @@ public final class Api implements AutoCloseable {
         inboxes.lines().lookEverywhere();
       }
       case Effect.AgentLost nothingForCallers -> {}
+      case Effect.RunMeasured nothingForCallers -> {}
       case Effect.TaskMoved moved -> traces.moved(moved);
       case Effect.Measured measured -> {
         measures.accept(measured);

@@ -328,6 +328,9 @@ public final class NodeServer implements AutoCloseable {
   private void perform(Effect effect) {
     api.perform(effect);
     lookouts.perform(effect);
+    if (effect instanceof Effect.RunMeasured measured) {
+      metrics.runs().count(measured);
+    }
   }
 
   private StateRebuild rebuild() {

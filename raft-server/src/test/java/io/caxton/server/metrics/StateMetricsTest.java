@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.caxton.state.StateMachine;
 import io.caxton.state.limit.FeatureLevel;
 import io.caxton.state.limit.Limits;
+import io.caxton.state.result.Effect;
+import io.caxton.state.result.RunMeasure;
+import io.caxton.v1.Charge;
 import io.caxton.v1.Command;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Record;
@@ -104,5 +107,30 @@ class StateMetricsTest {
     apply(NOW, Command.newBuilder().setRegisterAgent(registration));
 
     assertThat(lines(agents)).contains("caxton_agents{fleet=\"default\",state=\"running\"} 1.0");
+  }
+
+  @Test
+  void shouldStartTheSeriesOfRunsAtZeroAndBoundThem() throws IOException {
+    RunMetrics runs = new RunMetrics();
+    MultiCollector scrape = () -> runs.collect(machine.freeze());
+    submit(NOW, NewTask.newBuilder().setQueue("q"));
+    assertThat(lines(scrape))
+        .contains("caxton_effect_failures_total{fleet=\"default\",queue=\"q\"} 0.0");
+
+    for (int i = 0; i < RunMetrics.UNITS_MAX + 2; i++) {
+      Charge keyless = Charge.newBuilder().setUnit("u" + i).setAmount(5).build();
+      runs.count(
+          new Effect.RunMeasured(
+              "default", "q", new RunMeasure.Spent(List.of(keyless), List.of(), true)));
+    }
+    for (int i = 0; i < RunMetrics.FUNCTIONS_MAX + 2; i++) {
+      runs.count(new Effect.RunMeasured("default", "deleted" + i, new RunMeasure.Ended(1_500)));
+    }
+
+    assertThat(lines(scrape))
+        .contains(
+            "caxton_budget_spent_total{fleet=\"default\",queue=\"q\",unit=\"(others)\"} 10.0",
+            "caxton_run_duration_seconds_sum{fleet=\"(others)\",queue=\"(others)\"} 4.5");
+    assertThat(lines(scrape)).noneMatch(line -> line.contains("deleted"));
   }
 }

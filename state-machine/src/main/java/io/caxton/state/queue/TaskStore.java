@@ -176,6 +176,7 @@ public final class TaskStore {
             : changed;
     tell(before, after);
     queue.totals.count(before, after);
+    TaskMeasures.changed(replica, queue, before, after);
     if (TaskPhase.isFinished(after)) {
       replica.output().add(new Effect.TaskEnded(queue.fleet().name(), after.getId()));
       deleteUnusedContent(queue, after);

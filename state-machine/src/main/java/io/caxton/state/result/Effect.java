@@ -79,4 +79,7 @@ public sealed interface Effect {
 
   /** A checkpoint was saved. */
   record CheckpointSaved(String fleet, String agentId, long sizeBytes) implements Measured {}
+
+  /** For the metrics of a function. Only the leader that answered the command counts it. */
+  record RunMeasured(String fleet, String queue, RunMeasure measure) implements Effect {}
 }

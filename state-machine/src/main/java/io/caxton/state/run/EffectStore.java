@@ -39,12 +39,14 @@ final class EffectStore {
   private final Replica replica;
   private final BudgetStore budgets;
   final IndexedRows<RecordedEffect> rows;
+  private final CallMeasures measures;
 
   EffectStore(Replica replica, BudgetStore budgets) {
     this.replica = replica;
     this.budgets = budgets;
     rows =
         new IndexedRows<>(replica, FleetTable.EFFECTS, row -> id(row.getRunId(), row.getIndex()));
+    measures = new CallMeasures(replica);
     replica
         .backlog()
         .on(
@@ -163,6 +165,7 @@ final class EffectStore {
       return RunStore.full();
     }
     RecordStep step = item.getStep();
+    measures.stepRecorded(fleet, run.getId(), step);
     int tries = Math.max(1, step.getTries());
     boolean failed = !step.getFailure().isEmpty();
     put(
@@ -212,6 +215,7 @@ final class EffectStore {
       return asItIs(effect);
     }
     if (mayHaveBeenLost(run, effect)) {
+      measures.becameUnknown(fleet, effect);
       return asItIs(
           put(
               fleet,
@@ -301,6 +305,7 @@ final class EffectStore {
       budgets.caps().correct(fleet, effect.getCappedList(), end.getSpentList());
     }
     run.setBytes(run.getBytes() + end.getSerializedSize());
+    measures.ended(fleet, effect, end);
     return asItIs(
         rows.put(
             fleet,
@@ -359,6 +364,7 @@ final class EffectStore {
       return effect;
     }
     budgets.settle(fleet, Reservation.ofIntent(effect), List.of(), true);
+    measures.becameUnknown(fleet, effect);
     return rows.put(fleet, charged(unknown(effect), List.of()).build());
   }
 

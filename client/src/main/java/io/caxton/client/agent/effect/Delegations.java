@@ -1,7 +1,6 @@
 package io.caxton.client.agent.effect;
 
 import io.caxton.client.DefiniteFailure;
-import io.caxton.client.trace.Traced;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.NewGroup;
 import io.caxton.v1.NewQuestion;
@@ -108,7 +107,11 @@ record Delegations(Invocation live) {
 
   private List<TaskOutcome> submit(Operation operation, NewGroup group) {
     NewGroup traced =
-        group.toBuilder().clearTasks().addAllTasks(Traced.tasks(group.getTasksList())).build();
+        group.toBuilder()
+            .clearTasks()
+            .addAllTasks(
+                group.getTasksList().stream().map(operation.scope.trace()::passTo).toList())
+            .build();
     return live.journal.log.outcomes(
         decided(
             operation,

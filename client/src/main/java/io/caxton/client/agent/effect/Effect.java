@@ -178,7 +178,7 @@ final class Effect {
       EffectTry one = new EffectTry(operation, number);
       try {
         Optional<ByteString> found =
-            tries.once(() -> policy.lookUp().get().call(one), false, false);
+            tries.once("look-up", number, () -> policy.lookUp().get().call(one), false, false);
         found.ifPresent(result -> done(one, result, "done, says the other side"));
         if (found.isPresent() || running.isEmpty()) {
           return found.isPresent();
@@ -270,7 +270,7 @@ final class Effect {
       throw new Dropped();
     }
     try {
-      done(one, tries.once(() -> invoke(one), false, true), "");
+      done(one, tries.once("effect", number, () -> invoke(one), false, true), "");
     } catch (ExecutionException failed) {
       threw(one, (Exception) failed.getCause(), inDoubt);
     } catch (Dropped dropped) {

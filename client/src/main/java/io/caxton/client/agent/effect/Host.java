@@ -1,5 +1,6 @@
 package io.caxton.client.agent.effect;
 
+import io.caxton.client.trace.TracedRun;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -51,5 +52,9 @@ public interface Host {
   /** How long the handler can still count on. Empty unless the agent is draining. */
   default OptionalLong graceLeftMillis() {
     return OptionalLong.empty();
+  }
+
+  default TracedRun traced() {
+    return TracedRun.NONE;
   }
 }

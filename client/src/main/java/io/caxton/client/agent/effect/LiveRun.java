@@ -7,6 +7,7 @@ import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.OperationFailed;
 import io.caxton.client.agent.Run;
 import io.caxton.client.store.References;
+import io.caxton.client.trace.TraceParent;
 import io.caxton.v1.Charge;
 import io.caxton.v1.EntryKind;
 import io.caxton.v1.NewGroup;
@@ -189,6 +190,11 @@ public final class LiveRun implements Run {
   /** Identifies the try that this thread is in, for adapters that number their calls. */
   public Object scopeIdentity() {
     return live.keySpace();
+  }
+
+  /** The trace that a child of the calling code belongs to. */
+  public TraceParent trace() {
+    return live.scope().trace();
   }
 
   /** Whether the engine called the code of {@link #scopeIdentity} on this thread. */

@@ -1,10 +1,12 @@
 package io.caxton.client.agent.effect;
 
+import io.caxton.client.trace.TraceParent;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -43,12 +45,19 @@ final class Scope {
   /** The attempt ended inside this scope, so what its code returns is not its outcome. */
   volatile boolean incomplete;
 
+  /** The span of this try. */
+  volatile Optional<TraceParent> span = Optional.empty();
+
   private DeliveryQueue queue;
 
   Scope(Invocation live, String prefix) {
     this.live = live;
     this.prefix = prefix;
     speaker = new OutputWriter.Speaker(prefix);
+  }
+
+  TraceParent trace() {
+    return span.orElseGet(() -> live.host.traced().caller());
   }
 
   boolean isRoot() {

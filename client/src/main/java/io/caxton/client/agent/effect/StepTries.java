@@ -95,7 +95,10 @@ final class StepTries {
           live.history.find(operation.key).flatMap(entry -> UnusableResult.recover(body, entry));
       Exception error;
       try {
-        given = kept.isPresent() ? kept.get() : tries.once(body, started, true);
+        given =
+            kept.isPresent()
+                ? kept.get()
+                : tries.once("step", redrivenTries + failures + 1, body, started, true);
         if (live.observer.losesResult(operation.key)) {
           continue;
         }

@@ -1,6 +1,7 @@
 package io.caxton.client.agent.effect;
 
 import io.caxton.client.trace.CurrentTrace;
+import io.caxton.client.trace.LogContext;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -22,7 +23,7 @@ final class Threads {
   }
 
   static void start(Runnable work) {
-    Thread.startVirtualThread(CurrentTrace.OF_PROGRAM.carry(work));
+    Thread.startVirtualThread(CurrentTrace.OF_PROGRAM.carry(LogContext.carry(work)));
   }
 
   /** Runs the action after the delay, or as soon as {@code early} is complete. */

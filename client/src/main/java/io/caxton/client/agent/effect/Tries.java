@@ -5,6 +5,10 @@ import io.caxton.client.QuotaExceeded;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.FinalFailure;
 import io.caxton.client.agent.RetryAfter;
+import io.caxton.client.trace.CurrentTrace;
+import io.caxton.client.trace.LogContext;
+import io.caxton.client.trace.TracedRun;
+import io.caxton.client.trace.TrySpan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,15 +116,39 @@ final class Tries {
   }
 
   /**
-   * Runs one try.
+   * Runs one try, in a span that has its kind and number.
    *
    * @param detached whether code that ignores its interrupt is left behind when the operation is
    *     stopped
    * @param speaks whether this replaces what earlier tries said
    * @throws ExecutionException with the exception of the code
    */
-  <T> T once(Callable<T> code, boolean detached, boolean speaks) throws ExecutionException {
+  <T> T once(String kind, int number, Callable<T> code, boolean detached, boolean speaks)
+      throws ExecutionException {
+    if (operation.stopped.isDone()) {
+      throw new Dropped();
+    }
     Scope scope = new Scope(live, operation.key + '/');
+    TracedRun run = live.host.traced();
+    try (CurrentTrace.Scope logs = LogContext.enter(run.id());
+        TrySpan span =
+            CurrentTrace.OF_PROGRAM.startTry(
+                run, operation.scope.trace(), kind, operation.key, number)) {
+      scope.span = span.asParent();
+      try {
+        return runIn(scope, code, detached, speaks);
+      } catch (Dropped dropped) {
+        span.interrupted();
+        throw dropped;
+      } catch (ExecutionException | Error failed) {
+        span.failed(failed instanceof Error ? failed : failed.getCause());
+        throw failed;
+      }
+    }
+  }
+
+  private <T> T runIn(Scope scope, Callable<T> code, boolean detached, boolean speaks)
+      throws ExecutionException {
     synchronized (live.lock) {
       if (operation.stopped.isDone()) {
         throw new Dropped();

@@ -6,6 +6,7 @@ import io.caxton.client.agent.effect.Host;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.effect.Pin;
 import io.caxton.client.agent.effect.Scheduler;
+import io.caxton.client.trace.TracedRun;
 import io.caxton.v1.Grant;
 import io.caxton.v1.RunItem;
 import io.caxton.v1.RunOutcomes;
@@ -64,6 +65,11 @@ final class RunHost implements Host {
   @Override
   public boolean isStopped() {
     return task.cancelled();
+  }
+
+  @Override
+  public TracedRun traced() {
+    return task.traced();
   }
 
   @Override

@@ -8,6 +8,9 @@ import io.caxton.client.agent.TaskContext;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.store.References;
 import io.caxton.client.trace.CurrentTrace;
+import io.caxton.client.trace.LogContext;
+import io.caxton.client.trace.TraceParent;
+import io.caxton.client.trace.TracedRun;
 import io.caxton.v1.DocumentWrite;
 import io.caxton.v1.Grant;
 import io.caxton.v1.Label;
@@ -159,7 +162,8 @@ public final class RunningTask implements TaskContext {
       return stopped();
     }
     try (CurrentTrace.Scope trace =
-        CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent(), grant.getTracestate())) {
+            CurrentTrace.OF_PROGRAM.enter(grant.getTraceparent(), grant.getTracestate());
+        CurrentTrace.Scope logs = LogContext.enter(taskId())) {
       return agent.work().on(this);
     } catch (Suspended waits) {
       return live().filter(LiveRun::isReleased).isPresent()
@@ -174,6 +178,14 @@ public final class RunningTask implements TaskContext {
           ? new HandlerOutcome.GivenBack(back.reason(), Duration.ofMillis(1))
           : outcome;
     }
+  }
+
+  TracedRun traced() {
+    return new TracedRun(
+        agent.config().fleet(),
+        grant.getQueue(),
+        taskId(),
+        new TraceParent(grant.getTraceparent(), grant.getTracestate()));
   }
 
   private HandlerOutcome stopped() {

@@ -5,6 +5,7 @@ import io.caxton.client.AgentMessages;
 import io.caxton.client.CaxtonException;
 import io.caxton.client.Fleet;
 import io.caxton.client.agent.apart.ApartEpoch;
+import io.caxton.client.agent.effect.Host;
 import io.caxton.client.agent.effect.LiveRun;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.HandlerOutcome;
@@ -18,6 +19,8 @@ import io.caxton.client.agent.state.RunMessageHandler;
 import io.caxton.client.agent.state.Step;
 import io.caxton.client.agent.state.StepTaskHandler;
 import io.caxton.client.agent.step.StepCommit.End;
+import io.caxton.client.trace.TraceParent;
+import io.caxton.client.trace.TracedRun;
 import io.caxton.v1.CommitRequest;
 import io.caxton.v1.Completion;
 import io.caxton.v1.ErrorReason;
@@ -72,12 +75,27 @@ public final class Steps<S> {
                       .setMessage(AgentMessages.id(message))
                       .setFence(message.getDeliveryCount()),
                   "",
-                  stopped::getAsBoolean,
+                  new MessageHost(stopped, traced(message)),
                   Thread.currentThread());
           return LiveRun.around(
               () -> handler.handle(memory.state(), whole, run), () -> Optional.of(run));
         },
         request -> request.addAcks(AgentMessages.id(message)));
+  }
+
+  private TracedRun traced(Message message) {
+    return new TracedRun(
+        agent.config().fleet(),
+        agent.identity().agentId(),
+        "",
+        new TraceParent(message.getTraceparent(), message.getTracestate()));
+  }
+
+  private record MessageHost(BooleanSupplier stopped, TracedRun traced) implements Host {
+    @Override
+    public boolean isStopped() {
+      return stopped.getAsBoolean();
+    }
   }
 
   /** Ends a message that no handler can help, and tells a sender that waits for a reply. */

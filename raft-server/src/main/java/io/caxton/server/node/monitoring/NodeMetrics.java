@@ -17,6 +17,7 @@ import io.caxton.server.metrics.DocumentMetrics;
 import io.caxton.server.metrics.IncidentMetrics;
 import io.caxton.server.metrics.QueueMetrics;
 import io.caxton.server.metrics.QuotaMetrics;
+import io.caxton.server.metrics.RunMetrics;
 import io.caxton.server.node.background.Housekeeping;
 import io.caxton.server.node.background.LeaderWork;
 import io.caxton.server.peer.ClockKeeper;
@@ -65,6 +66,7 @@ public final class NodeMetrics {
 
   private final MetricRegistry metrics = new MetricRegistry();
   private final PrometheusRegistry counters = new PrometheusRegistry();
+  private final RunMetrics runs = new RunMetrics();
 
   public NodeMetrics() {
     metrics.register("jvm_gc", new GarbageCollectorMetricSet());
@@ -87,6 +89,10 @@ public final class NodeMetrics {
   /** For everything else. */
   public PrometheusRegistry counters() {
     return counters;
+  }
+
+  public RunMetrics runs() {
+    return runs;
   }
 
   private void gauge(String name, String help, LongSupplier value) {
@@ -138,6 +144,7 @@ public final class NodeMetrics {
     Supplier<State> newest = engine.views()::newest;
     MultiCollector queues =
         new QueueMetrics(newest, engine.live()::headSubmittedWallMillis, wallClock);
+    counters.register(() -> runs.collect(newest.get()));
 
     // Totals of a state that is still replayed would look as if they had begun anew.
     for (MultiCollector one :
