@@ -42,7 +42,7 @@ def example(page, language):
     return re.search(f"```{language}\n(.*?)```", (ROOT / "docs" / page).read_text(), re.DOTALL)[1]
 
 
-@pytest.mark.parametrize("cached_runs", [0, 10])
+@pytest.mark.parametrize("cached_runs", [0, pytest.param(10, marks=pytest.mark.long)])
 def test_each_try_has_one_span_in_the_callers_trace(app, spans, cached_runs):
     @KeyedAgent(app, "keyed", 0).method
     async def method(run, state):
