@@ -42,7 +42,8 @@ def login_of(value: object) -> list[str]:
     texts = (k for k, v in attributes if type(v) in (str, bytes, type(None)))
     names = [k for k in texts if _CREDENTIAL.fullmatch(k)]
     # With a restored expiry time, the wrapper would use a token that it does not have.
-    in_client = _sets_headers(type(value))
+    cls: type = type(value)
+    in_client = _sets_headers(cls)
     if in_client or any(each.lower().endswith("token") for each in names):
         names += [k for k, _ in attributes if _TOKEN_STATE.fullmatch(k)]
     return names + [k for k, _ in attributes if (names or in_client) and _LOGIN_STATE.match(k)]

@@ -230,6 +230,8 @@ public final class ClientBuilder {
 
   /** Starts to connect and returns at once; calls wait for the connection. */
   public CaxtonClient build() {
+    // An invalid value must not wait for the first replay.
+    new ClientEnvironment(System.getenv()).allowsLostChanges();
     return new CaxtonClient(new Calls(config(), new SystemTimer(), CaxtonException::of));
   }
 

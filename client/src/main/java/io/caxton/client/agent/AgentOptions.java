@@ -5,7 +5,6 @@ import io.caxton.client.agent.life.AgentConfig;
 import io.caxton.client.agent.life.Counters;
 import io.caxton.client.agent.life.NanoClock;
 import io.caxton.client.agent.life.ThisProcess;
-import io.caxton.client.node.ClientEnvironment;
 import io.caxton.v1.Capability;
 import io.caxton.v1.Criticality;
 import io.caxton.v1.Label;
@@ -161,8 +160,6 @@ public abstract sealed class AgentOptions<B extends AgentOptions<B>>
   }
 
   final AgentConfig config(boolean takesTasks) {
-    // An invalid value must not wait for the first replay.
-    new ClientEnvironment(System.getenv()).allowsLostChanges();
     check();
     List<String> from = queues.isEmpty() ? List.of("default") : List.copyOf(queues);
     return new AgentConfig(
