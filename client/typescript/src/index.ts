@@ -27,7 +27,7 @@ export type { Pending } from "./run/pending.js";
 export type { SignalOptions } from "./run/plans.js";
 export type { Answer, Question, QuestionOptions } from "./run/questions.js";
 export type { Run } from "./run/run.js";
-export type { ChangedRuns, RepairedEntry, ResumeOptions, Runs } from "./runs.js";
+export type { ChangedRuns, ErasedRuns, RepairedEntry, ResumeOptions, Runs } from "./runs.js";
 export type { RunFilter, RunSummary } from "./run-search.js";
 export type { Schedule, ScheduleOptions, Schedules } from "./schedules.js";
 export type { Duration } from "./time.js";

@@ -16,6 +16,17 @@ export interface ChangedRuns {
   rejected: Record<string, CaxtonError>;
 }
 
+export interface ErasedRuns {
+  selected: number;
+  /** The descendants, forks and notices besides the selected runs. */
+  related: number;
+  questions: number;
+  /** The parents that keep an erased child's outcome, because their replay needs it. */
+  keptBy: string[];
+  /** The erasure is incomplete if this has entries. */
+  rejected: Record<string, CaxtonError>;
+}
+
 /** What a resume does with one failure. A remark about a whole run has an empty key. */
 export interface RepairedEntry {
   runId: string;
@@ -68,6 +79,26 @@ export class Runs {
   async move(to: string, filter: RunFilter): Promise<ChangedRuns> {
     if (typeof to !== "string") throw new TypeError("use move(version, filter)");
     return this.#change({ filter: selection(filter), change: pb.TaskChange.MOVE, version: to });
+  }
+
+  /**
+   * Permanently deletes runs in any state, with their descendants and forks. No cleanup runs.
+   * With `preview`, it only counts what would be erased.
+   */
+  async erase(filter: RunFilter, options: { preview?: boolean } = {}): Promise<ErasedRuns> {
+    checkOptions(options, ["preview"]);
+    const preview = options.preview ?? false;
+    const request = { filter: selection(filter), change: pb.TaskChange.ERASE, preview };
+    const erased: ErasedRuns = { selected: 0, related: 0, questions: 0, keptBy: [], rejected: {} };
+    for await (const page of this.#client.transport.pages("ChangeTasks", request)) {
+      erased.selected += preview ? page.matching : page.changed;
+      erased.related += page.erasure.relatedTasks;
+      erased.questions += page.erasure.questions;
+      erased.keptBy.push(...page.erasure.keptBy);
+      for (const { taskId, refusal } of page.refused) erased.rejected[taskId] = refused(refusal);
+      if (preview) break;
+    }
+    return erased;
   }
 
   async #change(request: Init<pb.ChangeTasksRequest>): Promise<ChangedRuns> {

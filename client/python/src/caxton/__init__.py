@@ -51,7 +51,7 @@ from caxton.run.questions import Answer, Question
 from caxton.run.run import Run, current_run
 from caxton.run.sync import SyncRun
 from caxton.run_search import RunSummary
-from caxton.runs import ChangedRuns, RepairedEntry, Runs
+from caxton.runs import ChangedRuns, ErasedRuns, RepairedEntry, Runs
 from caxton.schedules import Schedule
 from caxton.stateful.agent import StatefulAgent
 from caxton.stateful.replica import ApplyFailed
@@ -75,6 +75,7 @@ __all__ = [
     "EffectCall",
     "EffectFailed",
     "EffectUnknown",
+    "ErasedRuns",
     "FinalFailure",
     "Function",
     "Handle",

@@ -1,4 +1,4 @@
-"""Finds, pauses, resumes and moves runs."""
+"""Finds, pauses, resumes, moves and erases runs."""
 
 from __future__ import annotations
 
@@ -24,6 +24,21 @@ class ChangedRuns:
     """`rejected` has the error for the id of each run that was left as it is."""
 
     changed: int
+    rejected: dict[str, CaxtonError]
+
+
+@dataclass(frozen=True)
+class ErasedRuns:
+    """`related` counts the descendants, forks and notices besides the `selected` runs.
+
+    The parents in `kept_by` keep an erased child's outcome, because their replay needs it.
+    The erasure is incomplete if anything is `rejected`.
+    """
+
+    selected: int
+    related: int
+    questions: int
+    kept_by: list[str]
     rejected: dict[str, CaxtonError]
 
 
@@ -86,6 +101,26 @@ class Runs:
         """Pins unfinished and dead runs to another version of their workers."""
         return await self._change(_request(filter, pb.TASK_CHANGE_MOVE, version=to))
 
+    async def erase(self, *, preview: bool = False, **filter: Unpack[RunFilter]) -> ErasedRuns:
+        """Permanently deletes runs in any state, with their descendants and forks.
+
+        No cleanup runs. With `preview`, it only counts what would be erased.
+        """
+        request = _request(filter, pb.TASK_CHANGE_ERASE, preview=preview)
+        if preview:
+            pages = [await self._client._transport.call("ChangeTasks", request)]
+        else:
+            pages = [page async for page in self._pages(request)]
+        report = pages[-1].erasure
+        return ErasedRuns(
+            sum(page.matching if preview else page.changed for page in pages),
+            report.related_tasks,
+            report.questions,
+            list(report.kept_by),
+            {each.task_id: refused(each.refusal) for page in pages for each in page.refused},
+        )
+
+    erase_sync = blocking(erase)
     find_sync = blocking_iter(find)
     pause_sync = blocking(pause)
     resume_sync = blocking(resume)

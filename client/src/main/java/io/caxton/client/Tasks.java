@@ -25,6 +25,7 @@ import io.caxton.v1.SubmitResult;
 import io.caxton.v1.SubmitTasksResponse;
 import io.caxton.v1.Submitted;
 import io.caxton.v1.Task;
+import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
 import io.caxton.v1.TasksGrpc;
@@ -112,6 +113,24 @@ public final class Tasks {
         TasksGrpc.getChangeTasksMethod(),
         request.toBuilder().setFleet(fleet).build(),
         0);
+  }
+
+  /**
+   * Permanently deletes the matching runs in any state, with their descendants and forks. No
+   * cleanup runs.
+   */
+  public CompletableFuture<ErasedRuns> erase(TaskFilter filter) {
+    return erase(filter, progress -> {});
+  }
+
+  public CompletableFuture<ErasedRuns> erase(TaskFilter filter, Consumer<ErasedRuns> progress) {
+    ChangeTasksRequest request =
+        ChangeTasksRequest.newBuilder()
+            .setFleet(fleet)
+            .setFilter(filter)
+            .setChange(TaskChange.TASK_CHANGE_ERASE)
+            .build();
+    return new BulkChange<>(calls, request, ErasedRuns.NOTHING, ErasedRuns::plus, progress).run();
   }
 
   /** What an agent does with the tasks granted to it. Keep the object: it gathers its calls. */

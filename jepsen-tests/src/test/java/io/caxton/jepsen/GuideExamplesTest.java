@@ -37,6 +37,7 @@ class GuideExamplesTest {
   @ValueSource(
       strings = {
         "how-to/documents.md",
+        "how-to/erase-runs.md",
         "how-to/fairness.md",
         "how-to/inspect-and-fork-runs.md",
         "how-to/manage-queues.md",

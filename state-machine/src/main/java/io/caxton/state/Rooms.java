@@ -106,7 +106,8 @@ final class Rooms {
           new Noun<>(
               DeadLetterRoom.COMMANDS,
               stores ->
-                  new DeadLetterRoom(stores.replica, stores.queues, stores.tasks, stores.repairs)),
+                  new DeadLetterRoom(
+                      stores.replica, stores.queues, stores.tasks, stores.repairs, stores.erasure)),
           new Noun<>(BudgetRoom.COMMANDS, stores -> new BudgetRoom(stores.replica, stores.budgets)),
           new Noun<>(
               QuestionRoom.COMMANDS, stores -> new QuestionRoom(stores.replica, stores.questions)),

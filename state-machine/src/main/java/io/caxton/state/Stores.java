@@ -10,6 +10,7 @@ import io.caxton.state.conversation.ConversationStore;
 import io.caxton.state.conversation.InboxStore;
 import io.caxton.state.conversation.MailRouting;
 import io.caxton.state.conversation.ObligationStore;
+import io.caxton.state.conversation.OutcomeErasure;
 import io.caxton.state.conversation.OutcomeMail;
 import io.caxton.state.document.DocumentStore;
 import io.caxton.state.epoch.RecoveryStore;
@@ -21,6 +22,7 @@ import io.caxton.state.queue.TaskStore;
 import io.caxton.state.quota.QuotaRoom;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.run.RunContinuations;
+import io.caxton.state.run.RunErasure;
 import io.caxton.state.run.RunRepairs;
 import io.caxton.state.run.RunStore;
 import io.caxton.state.saga.SagaStore;
@@ -54,6 +56,7 @@ final class Stores {
   final GroupStore groups;
   final RunStore runs;
   final RunRepairs repairs;
+  final RunErasure erasure;
   final ConflictStore conflicts;
   final ValueStore values;
   final DocumentStore documents;
@@ -83,6 +86,9 @@ final class Stores {
     groups = new GroupStore(replica, tasks, submits, waits, mail);
     runs = new RunStore(replica, waits, tasks, submits, budgets, questions, groups);
     repairs = new RunRepairs(replica, tasks, waits, runs);
+    erasure =
+        new RunErasure(
+            replica, tasks, waits, questions, runs, new OutcomeErasure(conversations, mailRouting));
     conflicts = new ConflictStore(replica);
     values = new ValueStore(replica, conflicts);
     documents = new DocumentStore(replica);

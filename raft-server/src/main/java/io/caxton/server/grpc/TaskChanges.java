@@ -40,10 +40,12 @@ import java.util.stream.Stream;
 final class TaskChanges {
   private final Reads reads;
   private final Writes writes;
+  private final Erasures erasures;
 
   TaskChanges(Reads reads, Writes writes) {
     this.reads = reads;
     this.writes = writes;
+    erasures = new Erasures(reads, writes);
   }
 
   void change(ChangeTasksRequest request, StreamObserver<ChangeTasksResponse> call) {
@@ -54,25 +56,29 @@ final class TaskChanges {
         () -> {
           Reads.check(request);
           writes.requireLeader();
-          if (!request.hasCall() || request.getPreview()) {
-            return findAndChange(request, identity, gone);
-          }
-          Checks checks = new Checks();
-          CommonChecks.call(checks, request.getCall());
-          RefusedException.throwIf(checks.refusal());
-          // A repeat must not depend on its page, which may have expired since.
-          return reads
-              .state(ReadOptions.getDefaultInstance())
-              .thenCompose(
-                  state ->
-                      state.hasOutcome(request.getCall(), identity)
-                          ? propose(
-                              request,
-                              identity,
-                              List.of(),
-                              ChangeTasksResponse.getDefaultInstance())
-                          : findAndChange(request, identity, gone));
+          return request.getChange() == TaskChange.TASK_CHANGE_ERASE
+              ? erasures.page(request, identity, () -> page(request, identity, gone), gone)
+              : page(request, identity, gone);
         });
+  }
+
+  private CompletableFuture<ChangeTasksResponse> page(
+      ChangeTasksRequest request, String identity, CompletableFuture<Void> gone) {
+    if (!request.hasCall() || request.getPreview()) {
+      return findAndChange(request, identity, gone);
+    }
+    Checks checks = new Checks();
+    CommonChecks.call(checks, request.getCall());
+    RefusedException.throwIf(checks.refusal());
+    // A repeat must not depend on its page, which may have expired since.
+    return reads
+        .state(ReadOptions.getDefaultInstance())
+        .thenCompose(
+            state ->
+                state.hasOutcome(request.getCall(), identity)
+                    ? propose(
+                        request, identity, List.of(), ChangeTasksResponse.getDefaultInstance())
+                    : findAndChange(request, identity, gone));
   }
 
   private CompletableFuture<ChangeTasksResponse> findAndChange(
@@ -143,6 +149,10 @@ final class TaskChanges {
             .setWaitsFor(request.getFilter().getWaitsFor())
             .setAgentId(request.getFilter().getAgentId());
     tasks.forEach(task -> found.addTaskIds(task.getId()));
+    if (request.getChange() == TaskChange.TASK_CHANGE_ERASE) {
+      found.setFoundPosition(
+          Math.max(page.getInfo().getPosition(), page.getInfo().getPagePosition()));
+    }
     Command.Builder command = Command.newBuilder().setIdentity(identity);
     if (request.hasCall()) {
       // A repeat may find other tasks, so the request is compared instead of the command.

@@ -200,6 +200,19 @@ public final class ConversationStore {
     replica.feed().addRemoved(entry.fleet().name(), row);
   }
 
+  /** Deletes the history up to this message, as far as no earlier one is still needed. */
+  void eraseThrough(ConversationEntry entry, long seq) {
+    Conversation row = entry.row();
+    long erased = Math.max(seq, row.getErasedSeq());
+    long first = Math.min(erased + 1, Math.min(entry.firstUnacked(), entry.firstDead()));
+    if (first > row.getFirstSeq()) {
+      releaseBodies(row, first);
+    }
+    put(
+        entry,
+        row.toBuilder().setErasedSeq(erased).setFirstSeq(Math.max(first, row.getFirstSeq())));
+  }
+
   private void releaseBodies(Conversation row, long firstSeq) {
     long count = firstSeq - row.getFirstSeq();
     replica

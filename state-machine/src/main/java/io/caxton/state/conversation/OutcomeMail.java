@@ -18,6 +18,7 @@ import java.util.Optional;
 
 /** Tells an agent what came of a task, a group or a question, in a conversation of its own. */
 public final class OutcomeMail {
+  static final String PREFIX = "outcomes/";
   private static final long IDLE_MILLIS = 86_400_000;
 
   private final Replica replica;
@@ -81,7 +82,7 @@ public final class OutcomeMail {
 
   /** One that is closed takes an outcome all the same, and is kept while that waits. */
   private ConversationEntry conversation(Fleet fleet, String agentId) {
-    String id = "outcomes/" + agentId;
+    String id = PREFIX + agentId;
     ConversationEntry known = FleetMail.of(fleet).conversation(id);
     Progress now = replica.progress();
     return known != null

@@ -10,6 +10,7 @@ import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
 import io.caxton.state.result.Refusals;
+import io.caxton.state.run.RunErasure;
 import io.caxton.state.run.RunRepairs;
 import io.caxton.state.task.CancelTasks;
 import io.caxton.v1.ChangeFoundTasks;
@@ -32,6 +33,7 @@ final class ChangeFound {
   private final PurgeQueue purges;
   private final RedriveTasks redrives;
   private final RunRepairs repairs;
+  private final RunErasure erasure;
 
   ChangeFound(
       Replica replica,
@@ -39,7 +41,9 @@ final class ChangeFound {
       CancelTasks cancels,
       PurgeQueue purges,
       RedriveTasks redrives,
-      RunRepairs repairs) {
+      RunRepairs repairs,
+      RunErasure erasure) {
+    this.erasure = erasure;
     this.repairs = repairs;
     this.replica = replica;
     this.tasks = tasks;
@@ -50,7 +54,7 @@ final class ChangeFound {
 
   Reply apply(ChangeFoundTasks request) {
     Fleet fleet = replica.fleets().get(request.getFleet());
-    ChangedTasks.Builder changed = ChangedTasks.newBuilder();
+    ChangedTasks.Builder changed = erasure.eraseRemains(fleet, request);
     for (int i = 0; i < request.getTaskIdsCount() && replica.work().admits(i); i++) {
       Task task = fleet == null ? null : tasks.read(fleet, request.getTaskIds(i));
       if (task != null && isStillMeant(request, task)) {
@@ -80,6 +84,7 @@ final class ChangeFound {
           case TASK_CHANGE_PAUSE -> !task.hasPause();
           case TASK_CHANGE_RESUME -> !TaskPhase.isFinished(task) || TaskPhase.isDeadLetter(task);
           case TASK_CHANGE_MOVE -> ChangeableTasks.canMove(task, request.getVersion());
+          case TASK_CHANGE_ERASE -> RunErasure.wasFound(task, request.getFoundPosition());
           default -> true;
         };
   }
@@ -111,6 +116,7 @@ final class ChangeFound {
           (TaskPhase.isDeadLetter(task) ? redrives.checkRoom(queue) : Optional.<Refusal>empty())
               .or(() -> repairs.resume(fleet, task, index, request.getRetryKeysList()));
       case TASK_CHANGE_MOVE -> move(queue, task, request.getVersion());
+      case TASK_CHANGE_ERASE -> erasure.erase(fleet, task);
       case TASK_CHANGE_UNSPECIFIED, UNRECOGNIZED ->
           throw new IllegalStateException(
               "the Raft log contains a bulk task change that this version does not know; upgrade"

@@ -2,6 +2,7 @@ package io.caxton.state.deadletter;
 
 import com.google.protobuf.ByteString;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.queue.Lineages;
 import io.caxton.state.queue.TaskReads;
 import io.caxton.state.queue.TaskScan;
 import io.caxton.state.run.RepairPreviews;
@@ -12,6 +13,7 @@ import io.caxton.v1.Task;
 import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,6 +50,8 @@ public final class ChangeableTasks {
               TaskState.TASK_STATE_CANCELLED,
               TaskState.TASK_STATE_DEAD);
       case TASK_CHANGE_REDRIVE -> List.of(TaskState.TASK_STATE_DEAD);
+      case TASK_CHANGE_ERASE ->
+          List.copyOf(EnumSet.range(TaskState.TASK_STATE_PENDING, TaskState.TASK_STATE_DEAD));
       case TASK_CHANGE_UNSPECIFIED, UNRECOGNIZED -> List.of();
     };
   }
@@ -79,6 +83,19 @@ public final class ChangeableTasks {
           case TASK_CHANGE_MOVE -> scan.where(task -> canMove(task, request.getVersion()));
           case TASK_CHANGE_RESUME ->
               scan.where(new RepairPreviews(state.fleet(request.getFleet()), List.of())::canResume);
+          case TASK_CHANGE_ERASE -> {
+            Lineages lineages = Lineages.in(state.fleet(request.getFleet()));
+            // An id means the task that has it now, not an expired one whose descendants remain.
+            List<Long> named =
+                Stream.of(filter.getRootTaskId(), filter.getParentTaskId())
+                    .flatMap(id -> state.taskRow(request.getFleet(), id).stream())
+                    .map(Lineages::identity)
+                    .toList();
+            yield named.isEmpty()
+                ? scan
+                : scan.where(
+                    task -> lineages.of(task).orElseThrow().getAncestorsList().containsAll(named));
+          }
           default -> scan;
         });
   }

@@ -13,6 +13,7 @@ import io.caxton.state.queue.PurgeQueue;
 import io.caxton.state.queue.QueueStore;
 import io.caxton.state.queue.TaskStore;
 import io.caxton.state.replica.Replica;
+import io.caxton.state.run.RunErasure;
 import io.caxton.state.run.RunRepairs;
 import io.caxton.state.task.CancelTasks;
 import io.caxton.v1.ChangeFoundTasks;
@@ -49,7 +50,8 @@ public final class DeadLetterRoom implements Room {
                           room.cancels,
                           room.purges,
                           room.redrives,
-                          room.repairs)
+                          room.repairs,
+                          room.erasure)
                       ::apply));
 
   private final Replica replica;
@@ -58,9 +60,12 @@ public final class DeadLetterRoom implements Room {
   private final PurgeQueue purges;
   private final DeadLetters letters;
   private final RunRepairs repairs;
+  private final RunErasure erasure;
   private final RedriveTasks redrives;
 
-  public DeadLetterRoom(Replica replica, QueueStore queues, TaskStore tasks, RunRepairs repairs) {
+  public DeadLetterRoom(
+      Replica replica, QueueStore queues, TaskStore tasks, RunRepairs repairs, RunErasure erasure) {
+    this.erasure = erasure;
     this.repairs = repairs;
     this.replica = replica;
     this.tasks = tasks;

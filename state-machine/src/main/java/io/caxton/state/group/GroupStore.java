@@ -214,6 +214,10 @@ public final class GroupStore implements TaskFollower {
     if (!hasUnfinished(group)) {
       return;
     }
+    StoredRun run = fleet.table(FleetTable.RUNS).get(group.getRunId());
+    if (run != null && run.getErased()) {
+      return; // A cancellation would start the cleanups of members that are about to be erased.
+    }
     for (String id : members(group)) {
       Task task =
           fleet.table(FleetTable.GROUP_OUTCOMES).contains(id) ? null : fleet.tasks().get(id);

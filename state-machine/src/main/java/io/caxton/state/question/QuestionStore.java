@@ -6,6 +6,7 @@ import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.index.RowKeys;
 import io.caxton.state.order.TaskPhase;
+import io.caxton.state.queue.Lineages;
 import io.caxton.state.replica.IndexedRows;
 import io.caxton.state.replica.Progress;
 import io.caxton.state.replica.Replica;
@@ -103,6 +104,14 @@ public final class QuestionStore {
         .setAskedWallMillis(now.wallMillis())
         .setAskedBy(now.caller())
         .setOrder(now.nextOrder());
+    Task asking = now.hasSafeguards() ? fleet.tasks().get(question.getSubject()) : null;
+    // A cap outlives its task, whose id another task may have taken.
+    if (asking != null
+        && (question.getCap().isEmpty()
+            || asking.getCapsList().stream()
+                .anyMatch(cap -> question.getCap().startsWith(cap.getKey() + ' ')))) {
+      question.setLineage(Lineages.in(fleet).below(asking));
+    }
     notice(fleet, question, "asked");
     return putOpen(fleet, question);
   }
@@ -261,7 +270,12 @@ public final class QuestionStore {
             .build();
     PlannedSubmits planned = new PlannedSubmits();
     if (submits.check(fleet, task, planned).isEmpty()) {
-      submits.submit(fleet, task, 0, planned);
+      if (question.hasLineage()) {
+        submits.submitLinked(
+            fleet, task, 0, row -> row.addAllCopiedFrom(question.getLineage().getAncestorsList()));
+      } else {
+        submits.submit(fleet, task, 0, planned);
+      }
       question.setNoticeTaskId(task.getId());
     }
   }

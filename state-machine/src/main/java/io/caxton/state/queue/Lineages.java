@@ -3,11 +3,14 @@ package io.caxton.state.queue;
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
+import io.caxton.state.hash.Hash64;
 import io.caxton.v1.StoredRun;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskGroup;
 import io.caxton.v1.TaskLineage;
 import io.caxton.v1.TaskOrBuilder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -21,7 +24,19 @@ public record Lineages(
    */
   private static final int DEPTH_MAX = 64;
 
-  static Lineages in(FleetView fleet) {
+  /** Keeps the rows of an endless chain of children small. */
+  private static final int ANCESTORS_MAX = 32;
+
+  /** Tells a task from others that have had its id. It is stored, so it must not change. */
+  public static long identity(TaskOrBuilder task) {
+    return identity(task.getId(), TaskMaker.origin(task));
+  }
+
+  public static long identity(String taskId, long origin) {
+    return Hash64.of(taskId, Hash64.mix(origin));
+  }
+
+  public static Lineages in(FleetView fleet) {
     return new Lineages(
         fleet.table(FleetTable.TASKS)::get,
         fleet.table(FleetTable.RUNS)::get,
@@ -57,20 +72,27 @@ public record Lineages(
         .map(parent -> below(parent, depth - 1));
   }
 
-  TaskLineage below(Task parent) {
+  public TaskLineage below(Task parent) {
     return below(parent, DEPTH_MAX);
   }
 
   private TaskLineage below(Task parent, int depth) {
-    return of(parent, depth)
-        .map(TaskLineage::toBuilder)
-        .orElseGet(
-            () ->
-                TaskLineage.newBuilder()
-                    .setRootTaskId(parent.getId())
-                    .addAllRootLabels(parent.getLabelsList()))
-        .setParentTaskId(parent.getId())
-        .build();
+    TaskLineage.Builder lineage =
+        of(parent, depth)
+            .map(TaskLineage::toBuilder)
+            .orElseGet(
+                () ->
+                    TaskLineage.newBuilder()
+                        .addAllAncestors(parent.getCopiedFromList())
+                        .setRootTaskId(parent.getId())
+                        .addAllRootLabels(parent.getLabelsList()))
+            .setParentTaskId(parent.getId());
+    if (lineage.getAncestorsCount() == ANCESTORS_MAX) {
+      List<Long> kept = new ArrayList<>(lineage.getAncestorsList());
+      kept.remove(ANCESTORS_MAX / 2);
+      lineage.clearAncestors().addAllAncestors(kept);
+    }
+    return lineage.addAncestors(identity(parent)).build();
   }
 
   private Optional<String> parentRunId(TaskOrBuilder task) {

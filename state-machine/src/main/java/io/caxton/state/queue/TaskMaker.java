@@ -90,6 +90,7 @@ public final class TaskMaker {
             .setState(TaskState.TASK_STATE_PENDING)
             .setPayload(ended.getPayload())
             .addAllLabels(ended.getLabelsList())
+            .addAllCopiedFrom(ended.getCopiedFromList())
             .setPriority(ended.getPriority())
             .setAttemptTimeoutMillis(ended.getAttemptTimeoutMillis())
             .setLeaseMillis(ended.getLeaseMillis())

@@ -5,6 +5,7 @@ import io.caxton.state.fleet.FleetTable;
 import io.caxton.v1.StoredJob;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Stores the consequences that exceed the {@link WorkLimit} of a command, for sweeps to finish. */
 public final class Backlog {
@@ -51,6 +52,16 @@ public final class Backlog {
                 .setDueWallMillis(progress.wallMillis() + delayMillis)
                 .setOrder(progress.nextOrder());
     rows.put(fleet, job.setCursor(cursor).build());
+  }
+
+  /** Stores a job that no sweep runs. */
+  public void hold(Fleet fleet, StoredJob job) {
+    rows.put(fleet, job);
+  }
+
+  public void remove(Fleet fleet, StoredJob.Kind kind, String subject) {
+    Optional.ofNullable(rows.get(fleet, id(kind, subject)))
+        .ifPresent(job -> rows.remove(fleet, job));
   }
 
   public boolean sweepFirst() {

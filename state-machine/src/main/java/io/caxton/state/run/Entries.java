@@ -71,7 +71,7 @@ final class Entries {
   static RecordedEffect.Builder withQuestion(RecordedEffect.Builder entry, Question question) {
     entry
         .setChildId(question.getId())
-        .setQuestion(question)
+        .setQuestion(question.toBuilder().clearLineage())
         .clearCancelled()
         .clearFailure()
         .setEndedPosition(question.getEndedPosition())

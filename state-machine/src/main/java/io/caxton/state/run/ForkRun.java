@@ -8,6 +8,7 @@ import io.caxton.state.hash.Hash64;
 import io.caxton.state.question.Approvers;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.FleetQueues;
+import io.caxton.state.queue.Lineages;
 import io.caxton.state.queue.QueueState;
 import io.caxton.state.queue.TaskMaker;
 import io.caxton.state.queue.TaskStore;
@@ -65,6 +66,9 @@ record ForkRun(
             .clearLineage()
             .setContentHash(hash)
             .setPayload(request.hasPayload() ? request.getPayload() : original.getPayload());
+    if (replica.progress().hasSafeguards()) {
+      fork.clearCopiedFrom().addAllCopiedFrom(Lineages.in(fleet).below(stored).getAncestorsList());
+    }
     StoredRun.Builder run =
         runs.rows.get(fleet, runs.begin(fleet, fork)).toBuilder()
             .setForkedFrom(original.getId())

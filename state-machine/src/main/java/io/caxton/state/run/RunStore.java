@@ -45,7 +45,7 @@ public final class RunStore implements TaskFollower {
   private final Replica replica;
   private final Waits waits;
   private final TaskStore tasks;
-  private final RunRetention retention;
+  final RunRetention retention;
   private final QuestionStore questions;
   private final GroupStore groups;
   final IndexedRows<StoredRun> rows;
@@ -113,13 +113,21 @@ public final class RunStore implements TaskFollower {
     return started.getRunId();
   }
 
+  static long birth(TaskOrBuilder task) {
+    // The position of derived work differs after a restore.
+    return Hash64.mix(TaskMaker.origin(task))
+        + (task.getOriginWallMillis() == 0 ? task.getSubmittedPosition() : 0);
+  }
+
+  static String id(String fleet, String subject, long birth) {
+    return HexFormat.of().toHexDigits(Hash64.of(fleet + ' ' + subject, birth));
+  }
+
   String begin(Fleet fleet, TaskOrBuilder task) {
     return begin(
         fleet,
         task.getId(),
-        // The position of derived work differs after a restore.
-        Hash64.mix(TaskMaker.origin(task))
-            + (task.getOriginWallMillis() == 0 ? task.getSubmittedPosition() : 0),
+        birth(task),
         TaskMaker.origin(task),
         replica.progress().recordsHistory() && TaskContent.PAYLOAD.bytes(fleet, task) == 0);
   }
@@ -130,7 +138,7 @@ public final class RunStore implements TaskFollower {
    * @param birth tells the subject from others that had its name
    */
   String begin(Fleet fleet, String subject, long birth, long origin, boolean emptyInput) {
-    String id = HexFormat.of().toHexDigits(Hash64.of(fleet.name() + ' ' + subject, birth));
+    String id = id(fleet.name(), subject, birth);
     while (rows.get(fleet, id) != null) {
       id += "x";
     }
@@ -169,6 +177,7 @@ public final class RunStore implements TaskFollower {
               if (replica.progress().hasSafeguards()) {
                 Task.Builder kept =
                     run.getCancelledTaskBuilder().addAllLabels(task.getLabelsList());
+                kept.addAllCopiedFrom(task.getCopiedFromList());
                 Lineages.in(fleet).of(task).ifPresent(kept::setLineage);
               }
               continueCancellation(fleet, run);
@@ -332,7 +341,9 @@ public final class RunStore implements TaskFollower {
   }
 
   void due(Fleet fleet, StoredRun run) {
-    if (run.getEndedOrder() != 0) {
+    if (run.getErased()) {
+      rows.put(fleet, run.toBuilder().clearDueWallMillis().build());
+    } else if (run.getEndedOrder() != 0) {
       retention.forget(fleet, run);
     } else if (run.hasCancelledTask()) {
       continueCancellation(fleet, run.toBuilder());

@@ -244,7 +244,11 @@ public final class TaskChecks {
     int change = request.getChangeValue();
     if (change < 1 || request.getChange() == TaskChange.UNRECOGNIZED) {
       checks.fail(
-          Path.ROOT, "change", Integer.toString(change), "it must be a TaskChange value (1 to 7)");
+          Path.ROOT, "change", Integer.toString(change), "it must be a TaskChange value (1 to 8)");
+    }
+    if (request.getChange() == TaskChange.TASK_CHANGE_ERASE
+        && request.getFilter().getAllFields().isEmpty()) {
+      checks.fail(Path.ROOT, "filter", "empty", "TASK_CHANGE_ERASE needs at least one condition");
     }
     boolean prioritises = request.getChange() == TaskChange.TASK_CHANGE_PRIORITY;
     checks.range(Path.ROOT, "priority", request.getPriority(), 0, prioritises ? PRIORITY_MAX : 0);

@@ -145,7 +145,7 @@ public final class Reads {
   }
 
   /** What waits for a thread holds no state; the one there is by then is newer than asked for. */
-  private <R> CompletableFuture<R> scan(
+  public <R> CompletableFuture<R> scan(
       ReadOptions options, BiFunction<State, ReadInfo, R> answer, CompletableFuture<Void> gone) {
     return state(options)
         .thenCompose(

@@ -1,6 +1,7 @@
 package io.caxton.client.cli.run;
 
 import io.caxton.client.cli.task.RunChanges;
+import io.caxton.client.cli.task.RunErase;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -20,6 +21,7 @@ import picocli.CommandLine.Command;
       RunChanges.Resume.class,
       RunVersions.class,
       RunChanges.Move.class,
+      RunErase.class,
       RunFork.class
     })
 public final class RunCommand {}

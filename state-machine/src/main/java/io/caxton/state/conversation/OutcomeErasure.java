@@ -1,0 +1,101 @@
+package io.caxton.state.conversation;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.caxton.state.body.BodyVisitor;
+import io.caxton.state.body.DamagedBodyException;
+import io.caxton.state.fleet.Fleet;
+import io.caxton.state.index.ConversationKeys;
+import io.caxton.state.table.IndexKey;
+import io.caxton.state.view.State;
+import io.caxton.v1.Conversation;
+import io.caxton.v1.Message;
+import io.caxton.v1.MessageId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds and deletes outcome messages. A conversation can lose bodies only from its beginning. */
+public record OutcomeErasure(ConversationStore conversations, MailRouting routing) {
+  public void erase(Fleet fleet, MessageId id, long foundPosition) {
+    ConversationEntry conversation = FleetMail.of(fleet).conversation(id.getConversationId());
+    if (conversation == null || conversation.row().getOpenedPosition() > foundPosition) {
+      return;
+    }
+    Optional.ofNullable(conversation.message(id.getSeq())).ifPresent(routing::ack);
+    Optional.ofNullable(conversation.deadMessage(id.getSeq()))
+        .ifPresent(conversations.deadMessages()::drop);
+    conversations.eraseThrough(conversation, id.getSeq());
+  }
+
+  /** The messages for which {@link #erase} has something to do. */
+  public static List<MessageId> find(State state, String fleet, Predicate<Message> erased) {
+    List<MessageId> found = new ArrayList<>();
+    for (Conversation row : all(state, fleet)) {
+      MessageId.Builder id = MessageId.newBuilder().setConversationId(row.getId());
+      LongPredicate waits = seq -> state.inbox(fleet).containsKey(MailKeys.of(row.getId(), seq));
+      read(
+          state,
+          row,
+          message -> {
+            long seq = message.getSeq();
+            if (message.getFromAgent().isEmpty()
+                && erased.test(message)
+                && (seq > row.getErasedSeq() || waits.test(seq))) {
+              found.add(id.setSeq(seq).build());
+            }
+          });
+      if (isHeldUp(row) && !waits.test(row.getFirstSeq())) {
+        found.add(id.setSeq(row.getErasedSeq()).build());
+      }
+    }
+    return found;
+  }
+
+  /** The conversations that store an erased outcome behind a message that is still needed. */
+  public static List<Conversation> heldUp(State state, String fleet) {
+    return all(state, fleet).stream().filter(OutcomeErasure::isHeldUp).toList();
+  }
+
+  private static boolean isHeldUp(Conversation row) {
+    return row.getErasedSeq() >= row.getFirstSeq();
+  }
+
+  private static List<Conversation> all(State state, String fleet) {
+    return Stream.of(true, false)
+        .flatMap(
+            open -> {
+              byte[] from = ConversationKeys.listed("", open, OutcomeMail.PREFIX);
+              return state
+                  .conversations(fleet)
+                  .scan(ConversationKeys.listed("", open), from, IndexKey.after(from), false);
+            })
+        .toList();
+  }
+
+  private static void read(State state, Conversation row, Consumer<Message> each) {
+    BodyVisitor parse =
+        (seq, array, offset, length) -> {
+          try {
+            each.accept(Message.parser().parseFrom(array, offset, length));
+            return true;
+          } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+          }
+        };
+    try {
+      long next = row.getFirstSeq();
+      while (next <= row.getLastSeq()) {
+        // The first bodies may have been deleted since the state was frozen.
+        next =
+            Math.max(
+                next + 1, state.bodies().read(row.getStreamId(), next, row.getLastSeq(), parse));
+      }
+    } catch (DamagedBodyException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.caxton.state.run;
+
+import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.fleet.FleetView;
+import io.caxton.state.fleet.Fleets;
+import io.caxton.state.group.GroupStore;
+import io.caxton.state.label.Labels;
+import io.caxton.state.queue.Lineages;
+import io.caxton.state.view.State;
+import io.caxton.state.wait.Waits;
+import io.caxton.v1.EntryKind;
+import io.caxton.v1.Label;
+import io.caxton.v1.Message;
+import io.caxton.v1.Question;
+import io.caxton.v1.StoredRun;
+import io.caxton.v1.Task;
+import io.caxton.v1.TaskFilter;
+import io.caxton.v1.TaskGroup;
+import io.caxton.v1.TaskLineage;
+import io.caxton.v1.TaskOrBuilder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which rows belong to a growing set of erased tasks. Rows from feature level 12 on name
+ * their ancestors. Older rows name only a run, or a task whose id may have been reused.
+ */
+final class ErasedFamily {
+  private final String fleetName;
+  private final FleetView fleet;
+  private final TaskFilter filter;
+  private final Set<Long> identities = new HashSet<>();
+  private final Set<String> runIds = new HashSet<>();
+
+  /** By the id of the task, and by that of its group. */
+  private final Map<String, List<Task>> tombstones = new HashMap<>();
+
+  private final Map<String, List<Task>> members = new HashMap<>();
+
+  ErasedFamily(State state, String fleetName, TaskFilter filter) {
+    this.fleetName = Fleets.nameOf(fleetName);
+    fleet = state.fleet(fleetName);
+    this.filter = filter;
+  }
+
+  /** Whether the filter asks only for what the remains of an expired root still know of it. */
+  static boolean selectsExpired(TaskFilter filter) {
+    return filter.toBuilder()
+            .clearLabels()
+            .clearRootLabels()
+            .clearRootTaskId()
+            .build()
+            .equals(TaskFilter.getDefaultInstance())
+        && !filter.equals(TaskFilter.getDefaultInstance());
+  }
+
+  void add(Task tombstone) {
+    identities.add(Lineages.identity(tombstone));
+    tombstones.computeIfAbsent(tombstone.getId(), id -> new ArrayList<>()).add(tombstone);
+    if (!tombstone.getGroupId().isEmpty()) {
+      members.computeIfAbsent(tombstone.getGroupId(), id -> new ArrayList<>()).add(tombstone);
+    }
+    addRun(tombstone.getRunId());
+    addFirstRun(tombstone);
+  }
+
+  /** The history gives the run ids of children that have expired. */
+  void add(StoredRun run) {
+    addRun(run.getId());
+    RunHistory.of(fleet, run.getId())
+        .entries()
+        .filter(
+            entry ->
+                entry.getKind() == EntryKind.ENTRY_KIND_CHILD
+                    && runOf(entry.getChildId()).equals(run.getId()))
+        .forEach(
+            entry ->
+                addFirstRun(
+                    Task.newBuilder()
+                        .setId(entry.getChildId())
+                        .setOriginWallMillis(run.getOriginWallMillis())
+                        .setSubmittedPosition(entry.getBegunPosition())
+                        .setSubmittedWallMillis(entry.getBegunWallMillis())));
+  }
+
+  private void addFirstRun(TaskOrBuilder task) {
+    addRun(RunStore.id(fleetName, task.getId(), RunStore.birth(task)));
+  }
+
+  void addRun(String id) {
+    if (!id.isEmpty()) {
+      runIds.add(id);
+    }
+  }
+
+  boolean has(Task task) {
+    long at = task.getSubmittedWallMillis();
+    return task.getSagaId().isEmpty()
+        && (has(task.getLineage())
+            || task.getCopiedFromList().stream().anyMatch(identities::contains)
+            || runIds.contains(task.getRunId())
+            || runIds.contains(task.getParentRunId())
+            || runIds.contains(runOf(task.getGroupId()))
+            || runIds.contains(runOf(noticedQuestion(task)))
+            || hadId(task.getCompensatesTaskId(), at)
+            || hadId(task.getRedrivenFrom(), at)
+            || tombstones.getOrDefault(task.getRedrivenTo(), List.of()).stream()
+                .anyMatch(next -> next.getRedrivenFrom().equals(task.getId())));
+  }
+
+  boolean has(StoredRun run) {
+    if (run.getErased()
+        || runIds.contains(run.getId())
+        || identities.contains(Lineages.identity(run.getSubject(), run.getOriginWallMillis()))
+        || (run.hasCancelledTask() && has(run.getCancelledTask()))) {
+      return true;
+    }
+    Task fork =
+        run.getForkedFrom().isEmpty() ? null : fleet.row(FleetTable.TASKS, run.getSubject());
+    return (fork != null
+            && fork.getRunId().equals(run.getId())
+            && hadId(run.getForkedFrom(), fork.getSubmittedWallMillis()))
+        || (run.getEndedOrder() != 0
+            && isGone(run.getSubject())
+            && hadId(run.getSubject(), run.getEndedWallMillis()));
+  }
+
+  boolean has(Question question) {
+    if (!question.getCap().isEmpty()) {
+      return false; // It is deleted with the last task of its cap.
+    }
+    String subject = question.getSubject();
+    return runIds.contains(question.getRunId())
+        || hadId(subject, question.getAskedWallMillis())
+        || has(
+            question.hasLineage()
+                ? question.getLineage()
+                : TaskLineage.newBuilder().setRootTaskId(subject).build());
+  }
+
+  /** A group's message has the result of one member, and goes with the last of them. */
+  boolean has(Message outcome) {
+    String about = outcome.getInReplyTo().replaceFirst("^outcome of ", "");
+    if (hadId(about, outcome.getWallMillis())) {
+      return true;
+    }
+    TaskGroup group = fleet.row(FleetTable.GROUPS, about);
+    return existed(members.get(about), outcome.getWallMillis())
+        && (group == null || GroupStore.members(group).stream().allMatch(this::isGone));
+  }
+
+  private boolean has(TaskLineage lineage) {
+    String rootId = lineage.getRootTaskId();
+    if (lineage.getAncestorsList().stream().anyMatch(identities::contains)) {
+      return true;
+    }
+    if (rootId.isEmpty()
+        || !Labels.match(lineage.getRootLabelsList(), filter.getLabelsList())
+        || !Labels.match(lineage.getRootLabelsList(), filter.getRootLabelsList())
+        || !selectsExpired(filter)) {
+      return false;
+    }
+    Task root = fleet.row(FleetTable.TASKS, rootId);
+    return filter.getRootTaskId().isEmpty()
+        ? root == null || !lineage.getAncestorsList().contains(Lineages.identity(root))
+        : root == null && rootId.equals(filter.getRootTaskId());
+  }
+
+  /** Whether an erased task, or an expired child of one, had this id at this time. */
+  private boolean hadId(String taskId, long wallMillis) {
+    return existed(tombstones.get(taskId), wallMillis)
+        || (runIds.contains(runOf(taskId)) && isGone(taskId));
+  }
+
+  private static boolean existed(List<Task> erased, long wallMillis) {
+    return erased != null
+        && erased.stream()
+            .anyMatch(
+                task ->
+                    task.getSubmittedWallMillis() <= wallMillis
+                        && wallMillis <= task.getFinishedWallMillis());
+  }
+
+  private boolean isGone(String taskId) {
+    return !Waits.isMessage(taskId) && !fleet.table(FleetTable.TASKS).containsKey(taskId);
+  }
+
+  private static String noticedQuestion(Task task) {
+    return task.getId().startsWith("notice-")
+        ? task.getLabelsList().stream()
+            .filter(label -> label.getKey().equals("question"))
+            .map(Label::getValue)
+            .findFirst()
+            .orElse("")
+        : "";
+  }
+
+  /** The ids of a run's children, groups and questions begin with its own. */
+  private static String runOf(String id) {
+    return id.substring(0, Math.max(0, id.indexOf('/')));
+  }
+}
