@@ -37,7 +37,10 @@ import java.util.function.Supplier;
  */
 final class Erasures {
   private static final String TOKEN_PREFIX = "erasing-";
-  private static final long WAIT_MILLIS = 2_000;
+
+  /** Less than the time after which the SDKs send a call again. */
+  private static final long WAIT_MILLIS = 1_000;
+
   private static final int ITEMS_MAX = 1_000;
 
   /** A round may have to wait for a sweep. */
@@ -78,9 +81,17 @@ final class Erasures {
         .thenCompose(
             page ->
                 page.getNextPageToken().isEmpty()
-                    ? await(request, identity, TOKEN_PREFIX + UUID.randomUUID())
+                    ? await(request, identity, token(page))
                         .thenApply(rest -> page.toBuilder().mergeFrom(rest).build())
                     : CompletableFuture.completedFuture(page));
+  }
+
+  /** A repeated call joins the work that its first try began, so that its counts are complete. */
+  private static String token(ChangeTasksResponse last) {
+    return TOKEN_PREFIX
+        + (last.hasApplied()
+            ? Long.toString(last.getApplied().getPosition())
+            : UUID.randomUUID().toString());
   }
 
   private CompletableFuture<ChangeTasksResponse> preview(

@@ -36,6 +36,9 @@ final class ErasedFamily {
   private final Set<Long> identities = new HashSet<>();
   private final Set<String> runIds = new HashSet<>();
 
+  /** The ids that redrives gave to erased tasks. A later resume overwrites their link back. */
+  private final Set<String> redrives = new HashSet<>();
+
   /** By the id of the task, and by that of its group. */
   private final Map<String, List<Task>> tombstones = new HashMap<>();
 
@@ -64,6 +67,7 @@ final class ErasedFamily {
     if (!tombstone.getGroupId().isEmpty()) {
       members.computeIfAbsent(tombstone.getGroupId(), id -> new ArrayList<>()).add(tombstone);
     }
+    redrives.add(tombstone.getRedrivenTo());
     addRun(tombstone.getRunId());
     addFirstRun(tombstone);
   }
@@ -108,8 +112,9 @@ final class ErasedFamily {
             || runIds.contains(runOf(noticedQuestion(task)))
             || hadId(task.getCompensatesTaskId(), at)
             || hadId(task.getRedrivenFrom(), at)
+            || (!task.getRedrivenFrom().isEmpty() && redrives.contains(task.getId()))
             || tombstones.getOrDefault(task.getRedrivenTo(), List.of()).stream()
-                .anyMatch(next -> next.getRedrivenFrom().equals(task.getId())));
+                .anyMatch(next -> !next.getRedrivenFrom().isEmpty()));
   }
 
   boolean has(StoredRun run) {

@@ -122,6 +122,7 @@ public record RunErasure(
         .setParentRunId(task.getParentRunId())
         .setGroupId(task.getGroupId())
         .setRedrivenFrom(task.getRedrivenFrom())
+        .setRedrivenTo(task.getRedrivenTo())
         .setOriginWallMillis(task.getOriginWallMillis())
         .setSubmittedPosition(task.getSubmittedPosition())
         .setSubmittedWallMillis(task.getSubmittedWallMillis())

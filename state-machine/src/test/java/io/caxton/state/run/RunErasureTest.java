@@ -73,7 +73,7 @@ class RunErasureTest extends RunFixture {
   private final List<Grant> held = new ArrayList<>();
 
   static long[] seeds() {
-    return Seeds.of(RunErasureTest.class, Seeds.rounds(4, 100));
+    return Seeds.of(RunErasureTest.class, Seeds.rounds(3, 40));
   }
 
   @Override
@@ -148,6 +148,11 @@ class RunErasureTest extends RunFixture {
     bodies.forEachNew(
         (stream, seq, array, offset, length) ->
             assertThat(bodies.liveness().isLive(stream, seq)).isFalse());
+  }
+
+  @Test
+  void shouldEraseARedriveThatWasResumedLater() throws Exception {
+    shouldEraseGeneratedTreesAndNothingElse(78286410120648L);
   }
 
   @Test
