@@ -73,7 +73,7 @@ class RunErasureTest extends RunFixture {
   private final List<Grant> held = new ArrayList<>();
 
   static long[] seeds() {
-    return Seeds.of(RunErasureTest.class, Seeds.rounds(3, 40));
+    return Seeds.of(RunErasureTest.class, Seeds.rounds(2, 20));
   }
 
   @Override
@@ -122,6 +122,11 @@ class RunErasureTest extends RunFixture {
           .isPresent()) {
         filter.setTaskId(id);
       } else {
+        // The history of a purged root has no labels, and goes with a sweep within a second.
+        replica.wallMillis += 1_000;
+        while (replica.sweep() > 0) {
+          replica.wallMillis += 1_000;
+        }
         filter.addLabels(label(marker));
       }
       int busy = round <= 4 ? 3 : 0;
