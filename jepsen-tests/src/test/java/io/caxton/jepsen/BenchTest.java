@@ -106,6 +106,13 @@ class BenchTest {
 
   @Test
   @Tag("long")
+  void shouldVerifyAndTimeEachFilter() {
+    assertThat(bench("capacity search --size=3000").get("flushed_until_millis").getAsDouble())
+        .isPositive();
+  }
+
+  @Test
+  @Tag("long")
   void shouldKeepEveryKeyedStateExactThroughKills() {
     Needs.linux("CPU times from /proc");
     assertThat(bench("capacity keyed-agents --size=2000").get("kills").getAsLong()).isEqualTo(4);

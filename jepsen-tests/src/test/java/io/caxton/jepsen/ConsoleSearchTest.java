@@ -67,6 +67,8 @@ class ConsoleSearchTest extends ConsoleTestBase {
     awaitText("tbody tr:only-child", "card 17");
     go("tasks?state=ALL&parent=order-18");
     awaitText("tbody tr:only-child", "card 18");
+    String child = browser.eval(element("tbody a") + ".innerText");
+    go("tasks?state=ALL&root=" + child, "is not a root", "order-18");
   }
 
   private void rejectInvalidFilters() {

@@ -98,6 +98,7 @@ final class TaskChanges {
   private record Found(ChangeTasksRequest request) implements Scan<Task> {
     @Override
     public Stream<Keyed<Task>> after(State state, ByteString key) {
+      RootFilter.check(state, request.getFleet(), request.getFilter());
       Stream<Keyed<Task>> tasks = ChangeableTasks.list(state, request, key);
       if (request.getPreview()
           && priority(request.getChange()) == Priority.NEW_WORK

@@ -189,6 +189,7 @@ final class TasksService extends TasksGrpc.TasksImplBase {
 
   private static Stream<Keyed<Task>> listTasks(
       State state, ListTasksRequest request, ByteString after) {
+    RootFilter.check(state, request.getFleet(), request.getFilter());
     return TaskReads.scan(state, request.getFleet(), request.getFilter())
         .list(
             after,
@@ -198,6 +199,7 @@ final class TasksService extends TasksGrpc.TasksImplBase {
   }
 
   private static CountTasksResponse.Builder countTasks(State state, CountTasksRequest request) {
+    RootFilter.check(state, request.getFleet(), request.getFilter());
     List<StateCount> byState = TaskReads.count(state, request.getFleet(), request.getFilter());
     boolean hasDead =
         byState.stream().anyMatch(count -> count.getState() == TaskState.TASK_STATE_DEAD);

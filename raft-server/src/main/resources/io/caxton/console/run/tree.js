@@ -15,8 +15,10 @@ export async function readTree(fleet, task) {
   /** @param {object} filter @returns {Promise<TaskPage>} */
   const list = filter => call('tasks/list', {fleet, read: HERE, filter, page: {size: DESCENDANTS_SHOWN}});
   const rootId = task.lineage?.root_task_id ?? task.id;
-  const [root, descendants] = await Promise.all([task.lineage && list({task_id: rootId}), list({root_task_id: rootId})]);
-  if (descendants.tasks.length === 0) return null;
+  // A child from below feature level 12 has no lineage, and the server rejects it as a root.
+  const below = list({root_task_id: rootId}).catch(error => error.reason === 'INVALID_ARGUMENT' ? null : Promise.reject(error));
+  const [root, descendants] = await Promise.all([task.lineage && list({task_id: rootId}), below]);
+  if (!descendants?.tasks.length) return null;
   const tasks = new Map([...root?.tasks ?? [], ...descendants.tasks, task].map(member => [member.id, member]));
   return {rootId, tasks, truncated: descendants.next_page_token !== ''};
 }

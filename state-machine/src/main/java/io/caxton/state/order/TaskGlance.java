@@ -82,6 +82,11 @@ public final class TaskGlance {
         hasTerms = true;
         skip(tag);
       }
+      case Task.PAUSE_FIELD_NUMBER -> {
+        hasTerms = true;
+        plain = false;
+        skip(tag);
+      }
       case Task.REDRIVEN_TO_FIELD_NUMBER -> {
         redriven = true;
         skip(tag);
@@ -101,7 +106,6 @@ public final class TaskGlance {
           Task.FAIRNESS_KEY_FIELD_NUMBER,
           Task.CAPABILITY_FIELD_NUMBER,
           Task.VERSION_FIELD_NUMBER,
-          Task.PAUSE_FIELD_NUMBER,
           Task.CHARGES_FIELD_NUMBER -> {
         plain = false;
         skip(tag);

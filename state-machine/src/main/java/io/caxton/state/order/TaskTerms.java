@@ -8,6 +8,7 @@ import io.caxton.v1.TaskLineage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The hashes under which files index a task for searches. They are stored, so they must not change.
@@ -15,6 +16,8 @@ import java.util.stream.LongStream;
 public final class TaskTerms {
   /** A task whose ancestors, if it has any, must be looked up. */
   private static final long UNLINKED = Hash64.of("", 'u');
+
+  private static final long PAUSED = Hash64.of("", 'h');
 
   private TaskTerms() {}
 
@@ -27,6 +30,9 @@ public final class TaskTerms {
       lineage.getRootLabelsList().forEach(each -> terms.add(rootLabel(each)));
     } else if (!task.getParentRunId().isEmpty() || !task.getGroupId().isEmpty()) {
       terms.add(UNLINKED);
+    }
+    if (task.hasPause()) {
+      terms.add(PAUSED);
     }
     waits(task).forEach(each -> terms.add(waiting(each)));
     return terms.build().toArray();
@@ -48,6 +54,9 @@ public final class TaskTerms {
     if (!filter.getWaitsFor().isEmpty()) {
       sets.add(new long[] {waiting(filter.getWaitsFor())});
     }
+    if (filter.getPausedOnly()) {
+      sets.add(new long[] {PAUSED});
+    }
     return sets;
   }
 
@@ -56,7 +65,10 @@ public final class TaskTerms {
     String what = task.getWaitsFor();
     return what.isEmpty() || TaskPhase.isFinished(task)
         ? List.of()
-        : List.of(what, what.split(" ", 2)[0]);
+        : Stream.concat(Stream.of(what), task.getAlsoWaitsForList().stream())
+            .flatMap(each -> Stream.of(each, each.split(" ", 2)[0]))
+            .distinct()
+            .toList();
   }
 
   private static long label(Label label) {

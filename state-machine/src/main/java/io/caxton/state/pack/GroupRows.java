@@ -47,7 +47,9 @@ final class GroupRows {
     rows[size++] = row;
   }
 
-  void writeTo(PackOutput out, PackedGroup.Builder group) throws IOException, InterruptedException {
+  /** Returns the filter of the search terms, if there are any. */
+  Optional<KeyFilter> writeTo(PackOutput out, PackedGroup.Builder group)
+      throws IOException, InterruptedException {
     int[] numbers = byOrder();
     out.align();
     group.setAt(out.at()).setTasks(size).setStates(states).setBySubmission(sorted && bySubmission);
@@ -67,9 +69,7 @@ final class GroupRows {
       out.writeInt(rows[number]);
     }
     out.align();
-    if (search.isPresent()) {
-      search.get().writeTo(out, group);
-    }
+    return search.isPresent() ? search.get().writeTo(out, group) : Optional.empty();
   }
 
   private int[] byOrder() {

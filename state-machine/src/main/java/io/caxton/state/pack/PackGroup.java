@@ -1,6 +1,7 @@
 package io.caxton.state.pack;
 
 import io.caxton.v1.PackedGroup;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The rows of one queue and kind in a section, by rising order. Any thread. */
@@ -9,11 +10,16 @@ public final class PackGroup {
   private final PackedGroup group;
 
   private final long rowsAt;
+  private final Optional<KeyFilter> terms;
 
   PackGroup(PackFile file, PackedGroup group) {
     this.file = file;
     this.group = group;
     this.rowsAt = group.getAt() + 2L * group.getTasks() * Long.BYTES;
+    terms =
+        Optional.of(group.getSearch())
+            .filter(search -> search.getFilterBlocks() > 0)
+            .map(search -> KeyFilter.read(file, search.getFilterAt(), search.getFilterBlocks()));
   }
 
   public String queue() {
@@ -56,6 +62,11 @@ public final class PackGroup {
 
   public boolean mayHaveState(int number) {
     return group.getStates() == 0 || (group.getStates() & 1 << number) != 0;
+  }
+
+  boolean mayHaveTerm(long term) {
+    return !group.hasSearch()
+        || (terms.isPresent() && terms.get().mayHave(GroupSearch.filterKey(term)));
   }
 
   public GroupSearch search() {

@@ -23,6 +23,7 @@ public final class PackSection {
   private final PackedDirectory directory;
   private final KeyFilter filter;
   private final List<PackGroup> groups = new ArrayList<>();
+  private final long termFilterBlocks;
   private final Optional<SortedIndex> index;
   private volatile Digested digested = new Digested(new RowMarks().freeze(), 0);
 
@@ -38,6 +39,10 @@ public final class PackSection {
     for (PackedGroup group : directory.getGroupsList()) {
       groups.add(new PackGroup(file, group));
     }
+    termFilterBlocks =
+        directory.getGroupsList().stream()
+            .mapToLong(group -> group.getSearch().getFilterBlocks())
+            .sum();
     index =
         directory.hasIndex()
             ? Optional.of(BlockIndex.open(file, directory.getIndex()))
@@ -103,7 +108,7 @@ public final class PackSection {
   /** What it keeps in memory. */
   public long heapBytes() {
     long filterBlocks = (long) directory.getFilterBlocks() + directory.getIndex().getFilterBlocks();
-    return filterBlocks * KeyFilter.BLOCK_LONGS * Long.BYTES
+    return (filterBlocks + termFilterBlocks) * KeyFilter.BLOCK_LONGS * Long.BYTES
         + directory.getIndex().getBlocksBytes()
         + directory.getSerializedSize() * 3L;
   }

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
@@ -12,17 +14,28 @@ import java.util.stream.LongStream;
  * for it.
  */
 final class SearchWriter {
-  private record Row(int number, long position, long[] terms) {}
+  /** Limits the filter to eight bytes of heap for each row. More terms make it less selective. */
+  private static final int FILTER_TERMS_PER_ROW_MAX = 4;
+
+  private record Row(int number, long position, long submitted, long finished, long[] terms) {}
 
   private final List<Row> rows = new ArrayList<>();
   private long finishedWallMillisMax;
 
   void add(RowOrder at, int row) {
-    rows.add(new Row(row, at.submittedPosition(), at.terms()));
+    rows.add(
+        new Row(
+            row,
+            at.submittedPosition(),
+            at.submittedWallMillis(),
+            at.finishedWallMillis(),
+            at.terms()));
     finishedWallMillisMax = Math.max(finishedWallMillisMax, at.finishedWallMillis());
   }
 
-  void writeTo(PackOutput out, PackedGroup.Builder group) throws IOException, InterruptedException {
+  /** Returns the filter of the terms, if there are any. */
+  Optional<KeyFilter> writeTo(PackOutput out, PackedGroup.Builder group)
+      throws IOException, InterruptedException {
     rows.sort(Comparator.comparingLong(Row::position));
     LongStream.Builder unsorted = LongStream.builder();
     for (int rank = 0; rank < rows.size(); rank++) {
@@ -45,5 +58,31 @@ final class SearchWriter {
       }
     }
     out.align();
+    group.getSearchBuilder().setZonesAt(out.at());
+    for (int rank = 0; rank < rows.size(); rank += GroupSearch.ZONE_RANKS) {
+      writeZone(out, rows.subList(rank, Math.min(rows.size(), rank + GroupSearch.ZONE_RANKS)));
+    }
+    return entries.length == 0 ? Optional.empty() : Optional.of(filter(entries));
+  }
+
+  private static void writeZone(PackOutput out, List<Row> zone)
+      throws IOException, InterruptedException {
+    LongSummaryStatistics submitted = zone.stream().mapToLong(Row::submitted).summaryStatistics();
+    out.writeLong(submitted.getMin());
+    out.writeLong(submitted.getMax());
+    out.writeLong(zone.stream().mapToLong(Row::finished).max().orElseThrow());
+  }
+
+  private KeyFilter filter(long[] sorted) {
+    int distinct = 1;
+    for (int i = 1; i < sorted.length; i++) {
+      distinct += GroupSearch.filterKey(sorted[i]) == GroupSearch.filterKey(sorted[i - 1]) ? 0 : 1;
+    }
+    KeyFilter filter =
+        KeyFilter.forKeys(Math.min(distinct, FILTER_TERMS_PER_ROW_MAX * rows.size()));
+    for (long entry : sorted) {
+      filter.add(GroupSearch.filterKey(entry));
+    }
+    return filter;
   }
 }

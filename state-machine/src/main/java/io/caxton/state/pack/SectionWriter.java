@@ -2,6 +2,7 @@ package io.caxton.state.pack;
 
 import io.caxton.state.hash.Hash64;
 import io.caxton.v1.PackedDirectory;
+import io.caxton.v1.PackedGroup;
 import io.caxton.v1.PackedSection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ public final class SectionWriter {
   private final KeyFilter filter;
   private final PackedDirectory.Builder directory = PackedDirectory.newBuilder();
   private final Map<String, Map<Integer, GroupRows>> groups = new TreeMap<>();
+  private final List<Map.Entry<PackedGroup.Builder, KeyFilter>> termFilters = new ArrayList<>();
   private int rows;
   private int groupedRows;
 
@@ -67,6 +69,14 @@ public final class SectionWriter {
     }
     writeGroups();
     out.align();
+    // Opening the section reads all of these, so they share pages.
+    for (Map.Entry<PackedGroup.Builder, KeyFilter> terms : termFilters) {
+      terms
+          .getKey()
+          .getSearchBuilder()
+          .setFilterAt(out.at())
+          .setFilterBlocks(terms.getValue().writeTo(out));
+    }
     directory.setRows(rows).setPlacesAt(out.at());
     for (int place : places) {
       out.writeInt(place);
@@ -120,9 +130,11 @@ public final class SectionWriter {
   private void writeGroups() throws IOException, InterruptedException {
     for (Map.Entry<String, Map<Integer, GroupRows>> queue : groups.entrySet()) {
       for (Map.Entry<Integer, GroupRows> kind : queue.getValue().entrySet()) {
+        PackedGroup.Builder group =
+            directory.addGroupsBuilder().setQueue(queue.getKey()).setKind(kind.getKey());
         kind.getValue()
-            .writeTo(
-                out, directory.addGroupsBuilder().setQueue(queue.getKey()).setKind(kind.getKey()));
+            .writeTo(out, group)
+            .ifPresent(terms -> termFilters.add(Map.entry(group, terms)));
       }
     }
     groups.clear();

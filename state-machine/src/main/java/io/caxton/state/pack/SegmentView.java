@@ -5,7 +5,6 @@ import io.caxton.v1.SnapshotRun;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -53,12 +52,12 @@ public record SegmentView(
    */
   public void search(
       PackGroup group,
-      List<long[]> terms,
+      SearchQuery query,
       boolean descending,
       Visitor rows,
       BooleanSupplier enough) {
     GroupSearch search = group.search();
-    BitSet ranks = search.candidates(terms);
+    BitSet ranks = search.candidates(query);
     for (int rank = descending ? ranks.length() - 1 : ranks.nextSetBit(0);
         rank >= 0;
         rank = descending ? ranks.previousSetBit(rank - 1) : ranks.nextSetBit(rank + 1)) {

@@ -1,6 +1,5 @@
 package io.caxton.state.queue;
 
-import io.caxton.state.pack.PackGroup;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -28,10 +27,8 @@ final class FirstTasks {
         || place(submittedPosition) <= place(first.element().submittedPosition());
   }
 
-  /** False if none of the group is among them. */
-  boolean mayTake(PackGroup group) {
-    long min = group.submittedPositionMin();
-    long top = group.submittedPositionMax();
+  /** False if no task in this range of positions is among them. */
+  boolean mayTake(long min, long top) {
     return mayTake(newestFirst ? top : min) && !hasPassed(newestFirst ? min : top);
   }
 
@@ -39,9 +36,9 @@ final class FirstTasks {
     return after != null && place(submittedPosition) < place(after.submittedPosition());
   }
 
-  /** Groups that begin earlier in the list have lower values. */
-  long start(PackGroup group) {
-    return Math.min(place(group.submittedPositionMin()), place(group.submittedPositionMax()));
+  /** Ranges of positions that begin earlier in the list have lower values. */
+  long start(long min, long top) {
+    return place(newestFirst ? top : min);
   }
 
   private long place(long position) {

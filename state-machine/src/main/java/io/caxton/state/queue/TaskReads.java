@@ -10,6 +10,7 @@ import io.caxton.v1.TaskLineage;
 import io.caxton.v1.TaskState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Lists and counts of tasks. Each goes through all tasks of the fleet that are in memory. */
 public final class TaskReads {
@@ -18,6 +19,12 @@ public final class TaskReads {
   /** The tasks that match a filter. */
   public static TaskScan scan(State state, String fleet, TaskFilter filter) {
     return new TaskScan(state, fleet, filter);
+  }
+
+  /** Empty if the task does not exist or has no known parent. */
+  public static Optional<TaskLineage> lineage(State state, String fleet, String taskId) {
+    return Optional.ofNullable(state.tasks(fleet).get(taskId))
+        .flatMap(Lineages.in(state.fleet(fleet))::of);
   }
 
   /** How many of the matching tasks are dead letters. */

@@ -1,26 +1,32 @@
 package io.caxton.state.queue;
 
 import com.google.protobuf.ByteString;
+import io.caxton.state.order.BlockSearch;
 import io.caxton.state.order.TaskGlance;
 import io.caxton.state.order.TaskKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.order.TaskTerms;
 import io.caxton.state.pack.PackGroup;
 import io.caxton.state.pack.RowBytes;
+import io.caxton.state.pack.SearchQuery;
 import io.caxton.state.pack.SegmentView;
 import io.caxton.state.table.Keyed;
+import io.caxton.state.table.MemoryBlock;
 import io.caxton.state.table.TableView;
 import io.caxton.state.view.State;
 import io.caxton.v1.Queue;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskFilter;
 import io.caxton.v1.TaskState;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,11 +39,14 @@ import java.util.stream.StreamSupport;
 public final class TaskScan {
   private static final int PAGE_SIZE_MAX = 1_000;
 
+  /** A group in a file or a block in memory, with its range of submission positions. */
+  private record Source(long min, long max, Runnable read) {}
+
   private final long position;
   private final TableView<Task> tasks;
   private final Map<String, Queue> queues;
   private final TaskFilter filter;
-  private final List<long[]> terms;
+  private final SearchQuery query;
   private final Lineages lineages;
   private final long wallMillisAtTickZero;
   private final List<SegmentView> segments;
@@ -59,7 +68,12 @@ public final class TaskScan {
         Math.min(
             age == 0 ? Long.MAX_VALUE : state.wallMillis() - age,
             until == 0 ? Long.MAX_VALUE : until - 1);
-    terms = TaskTerms.of(filter);
+    query =
+        new SearchQuery(
+            TaskTerms.of(filter),
+            filter.getSinceWallMillis(),
+            submittedWallMillisMax,
+            filter.getEndedSinceWallMillis());
     lineages = Lineages.in(state.fleet(fleet));
     wallMillisAtTickZero = state.wallMillis() - state.tick();
   }
@@ -72,17 +86,36 @@ public final class TaskScan {
       Optional.ofNullable(tasks.get(filter.getTaskId())).filter(this::matches).ifPresent(parsed);
       return;
     }
-    tasks.forEachInMemory(
-        task -> {
-          if (matches(task)) {
-            parsed.accept(task);
-          }
-        },
-        row -> {
-          if (mayMatch(row) && restMatches(row)) {
-            encoded.accept(row);
-          }
-        });
+    tasks
+        .memoryBlocks()
+        .forEach(block -> inBlock(block, false, submitted -> true, parsed, encoded));
+  }
+
+  private void inBlock(
+      MemoryBlock<Task> block,
+      boolean descending,
+      LongPredicate wantedPosition,
+      Consumer<Task> parsed,
+      Consumer<RowBytes> encoded) {
+    BitSet rows = BlockSearch.candidates(block, filter, query);
+    for (int i = descending ? rows.length() - 1 : rows.nextSetBit(0);
+        i >= 0;
+        i = descending ? rows.previousSetBit(i - 1) : rows.nextSetBit(i + 1)) {
+      if (!block.isLive(i)) {
+        continue;
+      }
+      if (block.isParsed(i)) {
+        Task task = block.value(i);
+        if (wantedPosition.test(task.getSubmittedPosition()) && matches(task)) {
+          parsed.accept(task);
+        }
+      } else {
+        RowBytes row = block.bytes(i);
+        if (mayMatch(row) && wantedPosition.test(glance.submittedPosition()) && restMatches(row)) {
+          encoded.accept(row);
+        }
+      }
+    }
   }
 
   private boolean matches(Task task) {
@@ -103,24 +136,38 @@ public final class TaskScan {
 
   /** Gives all that match, in no order, but for those that cannot be among the first. */
   void into(FirstTasks first) {
-    inMemory(task -> first.add(ListedTask.of(task)), row -> first.add(listed(() -> row)));
-    segments.stream()
-        .flatMap(
-            rows ->
-                rows.section().groups().stream()
-                    .filter(this::mayMatch)
-                    .map(group -> Map.entry(group, rows)))
-        .sorted(Comparator.comparingLong(each -> first.start(each.getKey())))
-        .forEachOrdered(each -> into(first, each.getValue(), each.getKey()));
+    Consumer<Task> parsed = task -> first.add(ListedTask.of(task));
+    Consumer<RowBytes> encoded = row -> first.add(listed(() -> row));
+    if (!filter.getTaskId().isEmpty()) {
+      inMemory(parsed, encoded);
+      return;
+    }
+    List<Source> sources = new ArrayList<>();
+    for (MemoryBlock<Task> block : tasks.memoryBlocks()) {
+      BlockSearch index = BlockSearch.of(block);
+      Runnable read = () -> inBlock(block, first.newestFirst, first::mayTake, parsed, encoded);
+      sources.add(new Source(index.submittedPositionMin(), index.submittedPositionMax(), read));
+    }
+    for (SegmentView rows : segments) {
+      for (PackGroup group : rows.section().groups()) {
+        if (mayMatch(group)) {
+          Runnable read = () -> into(first, rows, group);
+          sources.add(new Source(group.submittedPositionMin(), group.submittedPositionMax(), read));
+        }
+      }
+    }
+    sources.sort(Comparator.comparingLong(source -> first.start(source.min(), source.max())));
+    for (Source source : sources) {
+      if (first.mayTake(source.min(), source.max())) {
+        source.read().run();
+      }
+    }
   }
 
   private void into(FirstTasks first, SegmentView rows, PackGroup group) {
-    if (!first.mayTake(group)) {
-      return;
-    }
     rows.search(
         group,
-        terms,
+        query,
         first.newestFirst,
         (number, row) -> {
           if (mayMatch(row)
@@ -168,10 +215,9 @@ public final class TaskScan {
   private boolean glanceTells() {
     return filter.getAgentId().isEmpty()
         && filter.getIdPrefix().isEmpty()
-        && terms.isEmpty()
+        && query.terms().isEmpty()
         && filter.getEndedSinceWallMillis() == 0
         && filter.getTaskId().isEmpty()
-        && !filter.getPausedOnly()
         && filter.getVersion().isEmpty()
         && condition.isEmpty();
   }
@@ -213,7 +259,7 @@ public final class TaskScan {
       if (mayMatch(group) && !isCounted(rows, group, counts)) {
         rows.search(
             group,
-            terms,
+            query,
             false,
             (number, row) -> {
               if (mayMatch(row) && restMatches(row)) {
@@ -261,11 +307,7 @@ public final class TaskScan {
   }
 
   private boolean mayMatch(PackGroup group) {
-    return group.submittedWallMillisMin() <= submittedWallMillisMax
-        // The oldest files have no maximum.
-        && (group.submittedWallMillisMax() == 0
-            || group.submittedWallMillisMax() >= filter.getSinceWallMillis())
-        && group.search().finishedWallMillisMax() >= filter.getEndedSinceWallMillis()
+    return group.search().mayMatch(query)
         && (!filter.getDeadLettersOnly() || group.mayHaveState(TaskState.TASK_STATE_DEAD_VALUE))
         && (filter.getQueue().isEmpty() || filter.getQueue().equals(group.queue()))
         && (filter.getStatesCount() == 0

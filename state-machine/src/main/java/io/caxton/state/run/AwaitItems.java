@@ -67,6 +67,8 @@ record AwaitItems(Replica replica, Waits waits, RunStore runs, RunGrants grants)
       if (!blocked || !awaits.getSuspend().getReason().isEmpty()) {
         waits.add(fleet, subject, describe(fleet, run.getId(), awaits), 0);
       }
+      waits.list(
+          fleet, subject, runs.wakeups.evaluation(fleet, run).describe(awaits.getKeysList()));
       waits
           .suspensions()
           .begin(fleet, subject, agent, item.getFence(), awaits.getSuspend(), awaits.getSeen());

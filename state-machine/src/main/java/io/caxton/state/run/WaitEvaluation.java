@@ -34,6 +34,7 @@ final class WaitEvaluation {
   /** What one index lookup counts toward the work limit. */
   static final int LOOKUP_BYTES = 256;
 
+  private static final int DESCRIBED_MAX = 100;
   private static final int LARGE_JOIN_MEMBERS = 64;
   private static final int BLOCKER_PROBES_MAX = 256;
 
@@ -60,6 +61,27 @@ final class WaitEvaluation {
   /** When the entries that are still waiting must be evaluated again. */
   long nextWallMillis() {
     return nextWallMillis;
+  }
+
+  /**
+   * Names these waits and the members of the races among them. A member of an ALL is left out,
+   * because it can end without waking the run, so that its name would go stale.
+   */
+  List<String> describe(List<String> keys) {
+    List<String> pending = new ArrayList<>(keys);
+    List<String> names = new ArrayList<>();
+    for (int i = 0;
+        i < Math.min(pending.size(), DESCRIBED_MAX) && !replica.work().isExhausted();
+        i++) {
+      RecordedEffect entry = find(pending.get(i));
+      if (entry != null && Entries.isWaiting(entry)) {
+        names.add(Entries.waitsFor(entry));
+        if (entry.getKind() == EntryKind.ENTRY_KIND_ANY) {
+          pending.addAll(entry.getMembersList());
+        }
+      }
+    }
+    return names;
   }
 
   /** Returns whether the entry is settled now. */

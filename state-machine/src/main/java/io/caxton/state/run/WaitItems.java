@@ -194,6 +194,9 @@ record WaitItems(Replica replica, Waits waits, QuestionStore questions, RunStore
       run.addAwaited(entry.getKey())
           .setDueWallMillis(Math.min(run.getDueWallMillis(), evaluation.nextWallMillis()));
       waits.addAwaited(fleet, run.getSubject(), waitsFor);
+      if (replica.progress().hasSafeguards() && entry.getKind() == EntryKind.ENTRY_KIND_ANY) {
+        waits.list(fleet, run.getSubject(), evaluation.describe(entry.getMembersList()));
+      }
     }
     return Entries.reply(entry).setWaitsFor(waitsFor);
   }

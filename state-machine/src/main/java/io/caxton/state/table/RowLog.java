@@ -2,7 +2,9 @@ package io.caxton.state.table;
 
 import com.google.protobuf.MessageLite;
 import io.caxton.state.hash.Hash64;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -18,6 +20,11 @@ final class RowLog<V extends MessageLite> {
       return log.get(id, count, removals);
     }
 
+    /** Null if this version had been removed. */
+    MemoryRow<V> at(int version) {
+      return log.isLive(version, removals) ? log.rows[version] : null;
+    }
+
     Stream<MemoryRow<V>> stream() {
       return IntStream.range(0, count)
           .filter(i -> log.isLive(i, removals))
@@ -27,6 +34,9 @@ final class RowLog<V extends MessageLite> {
 
   /** Slots in one CPU cache line. */
   private static final int LINE_SLOTS = 8;
+
+  /** What readers have derived from each {@link MemoryBlock}. The writer never touches it. */
+  final AtomicReferenceArray<Map<Class<?>, MemoryBlock.Summary>> summaries;
 
   private final MemoryRow<V>[] rows;
   private final int[] hashes;
@@ -43,6 +53,7 @@ final class RowLog<V extends MessageLite> {
   RowLog(int expectedRows) {
     int capacity = Integer.highestOneBit(Math.max(1, 3 * expectedRows));
     rows = new MemoryRow[capacity];
+    summaries = new AtomicReferenceArray<>(Math.ceilDiv(capacity, MemoryBlock.ROWS));
     hashes = new int[capacity];
     previous = new int[capacity];
     removedBy = new int[capacity];

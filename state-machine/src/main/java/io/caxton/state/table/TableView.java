@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,17 +76,15 @@ public final class TableView<V extends MessageLite> extends AbstractMap<String, 
     return segments;
   }
 
-  /** Visits the rows that are in no segment, in whichever form they have. */
-  public void forEachInMemory(Consumer<V> parsed, Consumer<RowBytes> encoded) {
+  /** The rows that are in no segment. */
+  public List<MemoryBlock<V>> memoryBlocks() {
+    List<MemoryBlock<V>> blocks = new ArrayList<>();
     for (Memtable.View<V> memtable : memtables) {
-      for (MemoryRow<V> row : memtable.rows().stream().toList()) {
-        if (row.isParsed()) {
-          parsed.accept(row.value(parser));
-        } else {
-          encoded.accept(row.bytes());
-        }
+      for (int first = 0; first < memtable.rows().count(); first += MemoryBlock.ROWS) {
+        blocks.add(new MemoryBlock<>(parser, memtable.rows(), first));
       }
     }
+    return blocks;
   }
 
   @Override

@@ -111,6 +111,7 @@ public final class CompleteTasks {
             .clearSuspicion()
             .clearVersion()
             .clearWaitsFor()
+            .clearAlsoWaitsFor()
             .clearProgress()
             .clearParked()
             // Late results of the earlier run must not reach the new one.

@@ -142,7 +142,7 @@ public final class TaskReturns {
     if (granted.getWaitsFor().isEmpty() || !replica.progress().hasSafeguards()) {
       return granted;
     }
-    Task awake = granted.toBuilder().clearWaitsFor().build();
+    Task awake = granted.toBuilder().clearWaitsFor().clearAlsoWaitsFor().build();
     tasks.extend(fleet, awake);
     return awake;
   }

@@ -18,8 +18,11 @@ import io.caxton.state.result.Effect;
 import io.caxton.v1.InboxMessage;
 import io.caxton.v1.StoredWait;
 import io.caxton.v1.Task;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -34,6 +37,9 @@ public final class Waits implements TaskFollower {
 
   /** Bounds the work of waking one subject. Further waits replace the one in this slot. */
   private static final int SLOT_MAX = 100;
+
+  /** Bounds the size of a task. Further waits are listed by their kind alone. */
+  private static final int NAMED_MAX = 32;
 
   private final Replica replica;
   private final TaskStore tasks;
@@ -78,16 +84,39 @@ public final class Waits implements TaskFollower {
         put(fleet, subject, slot, what, amount);
       }
     }
-    mark(fleet, subject, budgetOr(known, what));
+    mark(fleet, subject, budgetOr(known, what), List.of(what));
   }
 
   /** For a wait that ends with {@link #wakeSubject}. Another branch keeps its place at a budget. */
   public void addAwaited(Fleet fleet, String subject, String what) {
     if (replica.progress().hasSafeguards() && isWaiting(fleet, subject)) {
-      mark(fleet, subject, budgetOr(all(fleet, subject), what));
+      mark(fleet, subject, budgetOr(all(fleet, subject), what), List.of(what));
     } else {
       add(fleet, subject, what, 0);
     }
+  }
+
+  /** Lets searches find a granted task, which is marked already, by these waits too. */
+  public void list(Fleet fleet, String subject, List<String> more) {
+    if (!more.isEmpty() && !isMessage(subject) && isHeld(fleet, subject)) {
+      String what = fleet.tasks().get(subject).getWaitsFor();
+      if (!more.equals(List.of(what))) {
+        mark(fleet, subject, what, more);
+      }
+    }
+  }
+
+  private static List<String> otherWaits(Task task, String what, List<String> more) {
+    List<String> all = new ArrayList<>(task.getAlsoWaitsForList());
+    all.add(task.getWaitsFor());
+    all.addAll(more);
+    Set<String> others = new LinkedHashSet<>();
+    for (String each : all) {
+      if (!each.isEmpty() && !each.equals(what)) {
+        others.add(others.size() < NAMED_MAX ? each : each.split(" ", 2)[0]);
+      }
+    }
+    return List.copyOf(others);
   }
 
   private List<StoredWait> all(Fleet fleet, String subject) {
@@ -250,12 +279,20 @@ public final class Waits implements TaskFollower {
   }
 
   private void mark(Fleet fleet, String subject, String what) {
+    mark(fleet, subject, what, List.of());
+  }
+
+  /** With {@code more}, the task's earlier waits stay listed. */
+  private void mark(Fleet fleet, String subject, String what, List<String> more) {
     if (isMessage(subject)) {
       amend(fleet, subject, row -> row.setWaitsFor(what).clearNotBeforeTick());
       return;
     }
     Task task = fleet.tasks().get(subject);
-    Task.Builder marked = task.toBuilder().setWaitsFor(what);
+    Task.Builder marked = task.toBuilder().setWaitsFor(what).clearAlsoWaitsFor();
+    if (!what.isEmpty() && !more.isEmpty()) {
+      marked.addAllAlsoWaitsFor(otherWaits(task, what, more));
+    }
     Progress now = replica.progress();
     if (TaskPhase.isGranted(task)) {
       tasks.extend(fleet, marked.build());

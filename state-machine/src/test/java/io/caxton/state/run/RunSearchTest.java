@@ -17,6 +17,7 @@ import io.caxton.v1.Command;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.Label;
 import io.caxton.v1.NewTask;
+import io.caxton.v1.Suspend;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskChange;
 import io.caxton.v1.TaskFilter;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +65,7 @@ class RunSearchTest extends RunFixture {
     Random random = new Random(seed);
     SnapshotStore store = SnapshotStore.open(directory);
     for (int round = 1; round <= 8; round++) {
-      for (int i = 0; i < 20; i++) {
+      for (int i = 0; i < (round == 7 ? 200 : 20); i++) {
         act(random, round > 2);
       }
       if (round == 2) {
@@ -110,6 +112,44 @@ class RunSearchTest extends RunFixture {
                     .addStates(TaskState.TASK_STATE_PENDING)
                     .setWaitsFor("question")));
     assertThat(replica.task("t").getState()).isEqualTo(TaskState.TASK_STATE_PENDING);
+  }
+
+  @Test
+  void shouldFindARunByEachConcurrentWaitUntilItWakes() {
+    super.grantTask();
+    send(sleep("nap", 60_000));
+    send(receive("reply"));
+    send(child("c", false));
+    send(join("race", false, "nap", "reply"));
+    send(ask("ok"));
+    suspend(keys("c", "race").setBlocked(true), Suspend.newBuilder());
+    assertThat(matchingWaits()).containsExactly("question", "child", "any", "sleep", "signal go");
+    signal("s", "");
+    assertThat(matchingWaits()).isEmpty();
+    assertThat(resumes()).isTrue();
+    suspend(join("second", false, "nap", "c"));
+    assertThat(matchingWaits()).containsExactly("child", "any", "sleep");
+  }
+
+  private List<String> matchingWaits() {
+    return Stream.of("question", "child", "any", "sleep", "signal go", "signal stop")
+        .filter(
+            what ->
+                TaskReads.scan(replica.machine.freeze(), "", filter().setWaitsFor(what).build())
+                        .total()
+                    == 1)
+        .toList();
+  }
+
+  @Test
+  void shouldNotHideATaskFromAnOlderViewThatSearchesLater() {
+    replica.raiseLevel();
+    replica.submit("a", "b", "c");
+    TaskFilter pending = filter().addStates(TaskState.TASK_STATE_PENDING).build();
+    TaskScan older = TaskReads.scan(replica.machine.freeze(), "", pending);
+    replica.grants(agent, 1);
+    assertThat(TaskReads.scan(replica.machine.freeze(), "", pending).list(Keyed.START)).hasSize(2);
+    assertThat(older.list(Keyed.START)).hasSize(3);
   }
 
   private void act(Random random, boolean mayFail) {

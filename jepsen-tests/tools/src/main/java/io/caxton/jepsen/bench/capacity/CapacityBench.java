@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Parameters;
       "Measures how much waiting work and history a cluster can keep on disk.",
       "The benchmark fills a cluster, kills all nodes with SIGKILL, restarts them and drains every"
           + " item. It verifies order, content and exactly-once delivery, and reports time per"
-          + " item, restart time, heap and disk use."
+          + " item, restart time, heap and disk use.",
+      "The search scenario instead times the first page of each run filter."
     },
     footer = {
       "",
@@ -41,7 +43,8 @@ public final class CapacityBench extends Bench {
     SMALL_RUNS(1_000_000),
     CONVERSATIONS(1_000_000),
     KEYED_AGENTS(1_000_000),
-    DOCUMENTS(10_000_000);
+    DOCUMENTS(10_000_000),
+    SEARCH(1_000_000);
 
     private final int defaultSize;
 
@@ -63,7 +66,8 @@ public final class CapacityBench extends Bench {
       paramLabel = "N",
       description =
           "The number of items to store (default: 10,000,000 tasks or documents, 100,000 large"
-              + " runs, or 1,000,000 small runs, conversations or keyed agents).")
+              + " runs, or 1,000,000 small runs, conversations, keyed agents or runs to"
+              + " search).")
   private Optional<Integer> size = Optional.empty();
 
   @Option(
@@ -115,7 +119,12 @@ public final class CapacityBench extends Bench {
     BenchReport report = new BenchReport("capacity " + kind).put("nodes", options.nodes);
     List<String> missed = new ArrayList<>();
     Figures figures = new Figures(report, "", missed);
-    if (compareTenth) {
+    if (kind == Kind.SEARCH) {
+      Map<String, Double> tenth =
+          compareTenth ? search(workload.tenth(), new Figures(report, "tenth_", missed)) : Map.of();
+      Map<String, Double> full = search(workload, figures);
+      tenth.forEach((name, millis) -> ratio(figures, name + "_ratio", full.get(name) / millis));
+    } else if (compareTenth) {
       Measurement.Times tenth = measure(workload.tenth(), new Figures(report, "tenth_", missed));
       Measurement.Times full = measure(workload, figures);
       ratio(figures, "fill_ratio", full.fillMicrosEach() / tenth.fillMicrosEach());
@@ -157,6 +166,15 @@ public final class CapacityBench extends Bench {
     }
   }
 
+  private Map<String, Double> search(CapacityWorkload workload, Figures figures)
+      throws IOException {
+    options.checkOwnCluster();
+    try (BenchHome home = BenchHome.open(options);
+        Load load = new Load(home)) {
+      return new SearchMeasurement(load, figures, workload).run();
+    }
+  }
+
   private Scenario scenario(Load load, CapacityWorkload workload, Figures figures) {
     return switch (kind) {
       case TASKS -> new TaskScenario(load, workload, figures);
@@ -165,7 +183,8 @@ public final class CapacityBench extends Bench {
           new RunScenario(load, workload, figures, new RunHistory(1, workload.payloadBytes()));
       case CONVERSATIONS -> new ConversationScenario(load, workload);
       case DOCUMENTS -> new DocumentScenario(load, workload);
-      case KEYED_AGENTS -> throw new IllegalStateException(kind + " has its own measurement");
+      case KEYED_AGENTS, SEARCH ->
+          throw new IllegalStateException(kind + " has its own measurement");
     };
   }
 

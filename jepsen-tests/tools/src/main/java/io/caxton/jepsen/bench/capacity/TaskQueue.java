@@ -26,11 +26,15 @@ import java.util.function.IntFunction;
 /** Batch calls on one queue, each of which must succeed for all of its tasks. */
 record TaskQueue(String name) {
   void create(CapacityCaller caller) {
+    create(caller, Queue.newBuilder());
+  }
+
+  void create(CapacityCaller caller, Queue.Builder settings) {
     caller.write(
         TasksGrpc.getPutQueueMethod(),
         PutQueueRequest.newBuilder()
             .setQueue(
-                Queue.newBuilder()
+                settings
                     .setName(name)
                     .setTasksMax(Integer.MAX_VALUE)
                     .setLeaseMillis(Calls.ENDLESS_LEASE_MILLIS))
@@ -97,6 +101,20 @@ record TaskQueue(String name) {
     verifyStates(
         caller.write(TasksGrpc.getFailTasksMethod(), request.build()).getResultsList(),
         TaskState.TASK_STATE_PENDING);
+  }
+
+  void failPermanently(CapacityCaller caller, List<Grant> grants) {
+    FailTasksRequest.Builder request = FailTasksRequest.newBuilder();
+    grants.forEach(
+        grant ->
+            request
+                .addFailuresBuilder()
+                .setTaskId(grant.getTaskId())
+                .setFence(grant.getFence())
+                .setFinal(true));
+    verifyStates(
+        caller.write(TasksGrpc.getFailTasksMethod(), request.build()).getResultsList(),
+        TaskState.TASK_STATE_DEAD);
   }
 
   void release(CapacityCaller caller, List<Grant> grants) {

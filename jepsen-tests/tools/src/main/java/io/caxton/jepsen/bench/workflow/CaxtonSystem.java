@@ -9,6 +9,7 @@ import io.caxton.client.durable.Workflow;
 import io.caxton.jepsen.bench.run.BenchHome;
 import io.caxton.v1.FleetRole;
 import io.caxton.v1.Identity;
+import io.caxton.v1.Label;
 import io.caxton.v1.NewTask;
 import io.caxton.v1.Task;
 import io.caxton.v1.TaskState;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Caxton with a worker process that has no tuning flags. The callers share one client. */
 final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
@@ -32,15 +34,23 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
   private final CaxtonClient callers;
   private final List<Long> serverPids;
   private final boolean accessControl;
+  private final boolean labelled;
+  private final AtomicLong orders = new AtomicLong();
   private int caseNumber;
   private volatile LoggedProcess worker;
   private volatile long killedNanos;
   private volatile long restartedNanos;
 
-  CaxtonSystem(BenchHome home, WorkerSdk sdk, RivalPrograms programs, boolean accessControl)
+  CaxtonSystem(
+      BenchHome home,
+      WorkerSdk sdk,
+      RivalPrograms programs,
+      boolean accessControl,
+      boolean labelled)
       throws IOException, InterruptedException {
     this.home = home;
     this.sdk = sdk;
+    this.labelled = labelled;
     this.accessControl = accessControl;
     serverPids = home.pids();
     this.programs = programs;
@@ -116,6 +126,16 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
         work.workerConnections());
   }
 
+  private List<Label> nextLabels() {
+    if (!labelled) {
+      return List.of();
+    }
+    long order = orders.incrementAndGet();
+    return List.of(
+        Label.newBuilder().setKey("customer").setValue(Long.toString(order % 100)).build(),
+        Label.newBuilder().setKey("order").setValue(Long.toString(order)).build());
+  }
+
   private String queue() {
     return "chain-" + caseNumber;
   }
@@ -129,7 +149,11 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
     return new Connection() {
       @Override
       public String run(String input) throws TimeoutException {
-        return workflow.submit(callers, input).result(TIMEOUT);
+        Workflow<String, String> next = workflow;
+        for (Label label : nextLabels()) {
+          next = next.label(label.getKey(), label.getValue());
+        }
+        return next.submit(callers, input).result(TIMEOUT);
       }
 
       @Override
@@ -174,7 +198,11 @@ final class CaxtonSystem implements WorkflowSystem, AutoCloseable {
 
   private String submitThenAwait(String input) {
     NewTask task =
-        NewTask.newBuilder().setQueue(queue()).setPayload(ByteString.copyFromUtf8(input)).build();
+        NewTask.newBuilder()
+            .setQueue(queue())
+            .addAllLabels(nextLabels())
+            .setPayload(ByteString.copyFromUtf8(input))
+            .build();
     String id = callers.tasks().submit(task).join().getTaskId();
     Task ended = callers.tasks().await(id, TIMEOUT).join();
     if (ended.getState() != TaskState.TASK_STATE_COMPLETED) {

@@ -65,6 +65,11 @@ public final class WorkflowsBench extends Bench {
           "Turn on Caxton's access control, with a token each for the callers and the Java worker.")
   private boolean accessControl;
 
+  @Option(
+      names = "--labelled",
+      description = "Give each Caxton workflow a customer label and a unique label to index.")
+  private boolean labelled;
+
   @Mixin private WorkflowMatrix matrix;
   @Mixin private SequentialLoad load;
   @Mixin private RivalPrograms programs;
@@ -102,7 +107,7 @@ public final class WorkflowsBench extends Bench {
 
   private void onCaxton(int nodes) throws IOException, InterruptedException {
     try (BenchHome home = BenchHome.open(options, nodes);
-        CaxtonSystem caxton = new CaxtonSystem(home, sdk, programs, accessControl)) {
+        CaxtonSystem caxton = new CaxtonSystem(home, sdk, programs, accessControl, labelled)) {
       Map<Boolean, List<WorkflowCase>> cases =
           matrix.caxtonCases(nodes).stream()
               .collect(Collectors.partitioningBy(work -> work.shape() == WorkflowShape.RECOVERY));
