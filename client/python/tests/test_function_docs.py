@@ -9,7 +9,12 @@ DOCS = Path(__file__).resolve().parents[3] / "docs/python"
 
 
 @pytest.mark.parametrize(
-    ("page", "outputs"), [("functions.md", ["paid 900", "14"]), ("client.md", [""])]
+    ("page", "outputs"),
+    [
+        ("functions.md", ["paid 900", "14"]),
+        ("client.md", [""]),
+        ("../how-to/cap-spending.md", ["120 of 200"]),
+    ],
 )
 def test_examples(caxton_server, page, outputs):
     examples = re.findall(r"```python\n(.*?)```", (DOCS / page).read_text(), re.DOTALL)

@@ -8,7 +8,18 @@ import pytest
 from cluster import Cluster
 from waiting import until
 
-from caxton import App, CaxtonError, Client, PermissionDenied, Run, Tls, Unauthenticated
+from caxton import (
+    CAPS_ONLY,
+    App,
+    Cap,
+    CaxtonError,
+    Charge,
+    Client,
+    PermissionDenied,
+    Run,
+    Tls,
+    Unauthenticated,
+)
 from caxton._protocol import pb
 from caxton._runtime import blocking
 from caxton.run.questions import new_question
@@ -123,3 +134,29 @@ async def test_an_approval_with_one_role_each_through_rotation_until_revoked(ope
             await worker.wait()
     with pytest.raises(Unauthenticated):
         await app.worker().start()
+
+
+@pytest.mark.long
+@pytest.mark.timeout(600)
+async def test_a_submitter_caps_a_run_but_cannot_raise_the_cap(operator):
+    app = await operator.member("worker", "WORKER")
+    shop = await operator.member("shop", "SUBMITTER")
+    finance = await operator.member("finance", "APPROVER")
+    await operator.member("root", "ADMIN", operator=True)
+    await operator.call("EnableAccess")
+
+    @app.task
+    async def buy(run: Run) -> None:
+        await run.effect("buy", lambda call: None, charges=[Charge(CAPS_ONLY, "cents", 15)])
+
+    async with app.worker():
+        handle = await shop.remote("buy", caps=[Cap("cents", 10, approvers=["finance"])]).submit()
+        question = await handle.question(timeout=60)
+        for other in (shop, app):
+            with pytest.raises(PermissionDenied):
+                await other.remote("buy").handle(handle.id).set_cap("cents", 99)
+            with pytest.raises(PermissionDenied):
+                await other.remote("buy").handle(handle.id).answer(question, True, by="finance")
+        await finance.remote("buy").handle(handle.id).answer("cap:cents", True)
+        await handle.result(60)
+        assert [(cap.spent, cap.limit) for cap in await handle.caps()] == [(15, 20)]

@@ -1,3 +1,4 @@
+import { type Cap, capMessage, mergedCaps } from "./caps.js";
 import { type Charge, chargeMessage } from "./charge.js";
 import type { Client } from "./client.js";
 import { checkSchema, encode, type Schema } from "./codec.js";
@@ -26,6 +27,8 @@ export interface TaskOptions {
   fairnessKey?: string;
   labels?: Readonly<Record<string, string>>;
   charges?: readonly Charge[];
+  /** Spending limits that the run shares with its descendants. */
+  caps?: readonly Cap[];
   /** Pauses the run instead of failing it, so that it keeps accepting signals. */
   pauseOnFailure?: boolean;
 }
@@ -42,6 +45,7 @@ const OPTIONS: (keyof TaskOptions)[] = [
   "fairnessKey",
   "labels",
   "charges",
+  "caps",
   "pauseOnFailure",
 ];
 
@@ -101,13 +105,13 @@ export class DurableFunction<In, Out> {
     return { pauseOnFailure, labels: labels?.filter(({ key }) => key === "method") };
   }
 
-  /** Returns a copy with other options. Labels are added to the existing ones. */
+  /** Returns a copy with other options. Labels and caps are added to the existing ones. */
   options(options: TaskOptions): DurableFunction<In, Out> {
     const labels = { ...this.#options.labels, ...options.labels };
     return new DurableFunction(
       this.#app,
       this.name,
-      { ...this.#options, ...options, labels },
+      { ...this.#options, ...options, labels, caps: mergedCaps(options.caps, this.#options.caps) },
       this.returns,
     );
   }
@@ -180,6 +184,7 @@ function template(queue: string, options: TaskOptions): Init<pb.NewTask> {
       .sort()
       .map((key) => ({ key, value: labels[key] })),
     charges: options.charges?.map(chargeMessage),
+    caps: mergedCaps(options.caps)?.map(capMessage),
     pauseOnFailure: checkFlag("pauseOnFailure", options.pauseOnFailure),
   };
   return Object.fromEntries(Object.entries(task).filter(([, value]) => value));

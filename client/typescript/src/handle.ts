@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { capMessage, type CapUsage } from "./caps.js";
 import type { Client } from "./client.js";
 import { decode, encode, type Schema } from "./codec.js";
 import { NotFound, RunCancelled, RunFailed, TaskFinished, TimeoutError } from "./errors.js";
@@ -134,6 +135,18 @@ export class Handle<Out = unknown> {
   async history(): Promise<HistoryEntry[]> {
     const pages = await this.#transport.allPages("GetRun", { taskId: (await this.#latest()).id });
     return pages.flatMap((page) => page.entries.map(historyEntry));
+  }
+
+  /** Returns the spending caps of the run's ancestors, followed by its own. */
+  async caps(): Promise<CapUsage[]> {
+    return this.#caps(await this.#latest());
+  }
+
+  /** Changes the limit of the run's nearest cap in this unit. Needs the admin role. */
+  async setCap(unit: string, limit: number): Promise<void> {
+    const { amount } = capMessage({ unit, limit });
+    const taskId = (await this.#latest()).id;
+    await this.#transport.call("PutBudget", { taskId, limit: { unit, amount } });
   }
 
   /** Waits until the run has asked the question with this key, or has any open question. */
@@ -286,16 +299,24 @@ export class Handle<Out = unknown> {
       .find((entry) =>
         key === undefined ? entry.state === pb.EffectState.WAITING : entry.key === key,
       );
-    if (!found) return undefined;
-    const { id, debtor, asked } = found.question;
-    return {
-      id,
-      key: found.key,
-      text: asked.text,
-      choices: asked.choices,
-      to: debtor,
-      permits: asked.permits,
-    };
+    if (found) return askedQuestion(found.key, found.question);
+    return (await this.#caps(task))
+      .flatMap((cap) => cap.question ?? [])
+      .find((each) => key === undefined || each.key === key);
+  }
+
+  async #caps({ id: taskId, caps }: pb.Task): Promise<CapUsage[]> {
+    if (!caps.length) return [];
+    const request = { taskId, resultBytesMax: 1, page: { size: 1 } };
+    const { run } = await this.#transport.call("GetRun", request);
+    return Promise.all(
+      run.caps.map(async ({ unit, limit, spent, reserved, cap: { taskId: runId, questionId } }) => {
+        const usage = { unit, limit, spent, reserved, runId };
+        if (!questionId) return usage;
+        const { question } = await this.#transport.call("GetQuestion", { questionId });
+        return { ...usage, question: askedQuestion(`cap:${unit}`, question) };
+      }),
+    );
   }
 
   #timedOut(what: string): TimeoutError {
@@ -303,6 +324,10 @@ export class Handle<Out = unknown> {
       `run ${this.id} ${what} yet. To see why, run: caxton task explain ${this.id} --fleet ${this.#client.fleet}`,
     );
   }
+}
+
+function askedQuestion(key: string, { id, debtor, asked }: pb.Question): Question {
+  return { id, key, text: asked.text, choices: asked.choices, to: debtor, permits: asked.permits };
 }
 
 function isChanged({ changed, rejected }: ChangedRuns): boolean {

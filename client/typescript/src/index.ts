@@ -5,7 +5,8 @@ export {
   type HandlerOptions,
   type RemoteOptions,
 } from "./app.js";
-export type { Charge } from "./charge.js";
+export type { Cap, CapUsage } from "./caps.js";
+export { CAPS_ONLY, type Charge } from "./charge.js";
 export { Client, type ClientOptions } from "./client.js";
 export type { Schema } from "./codec.js";
 export { currentRunId } from "./current-run.js";

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 import { testServer } from "caxton-sdk/testing";
 
-for (const page of ["functions.md", "client.md", "vercel-ai.md"]) {
+for (const page of ["functions.md", "client.md", "vercel-ai.md", "../how-to/cap-spending.md"]) {
   test(`the examples in ${page} print what their comments say`, async (t) => {
     const env = { ...process.env, ...(await testServer(t)).env };
     const examples = (await readFile(`../../docs/typescript/${page}`, "utf8")).match(

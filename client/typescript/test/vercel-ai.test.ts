@@ -1,5 +1,6 @@
 // The subjects share one process, because the AI SDK is slow to load.
 import "./vercel-ai/approvals.js";
+import "./vercel-ai/caps.js";
 import "./vercel-ai/changes.js";
 import "./vercel-ai/decisions.js";
 import "./vercel-ai/failures.js";

@@ -5,7 +5,8 @@ from caxton._engine.effect_call import EffectCall
 from caxton._failures import is_transient
 from caxton.app import App
 from caxton.budgets import Budget
-from caxton.charge import Charge
+from caxton.caps import Cap, CapUsage
+from caxton.charge import CAPS_ONLY, Charge
 from caxton.client import Client
 from caxton.documents import Document, DocumentBatch
 from caxton.errors import (
@@ -60,11 +61,14 @@ from caxton.tls import Tls
 from caxton.worker import Worker
 
 __all__ = [
+    "CAPS_ONLY",
     "AlreadyExists",
     "Answer",
     "App",
     "ApplyFailed",
     "Budget",
+    "Cap",
+    "CapUsage",
     "CaxtonError",
     "ChangedRuns",
     "Charge",

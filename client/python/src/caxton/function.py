@@ -15,6 +15,7 @@ from caxton._engine.waits import decode_once
 from caxton._protocol import Message, pb
 from caxton._runtime import blocking, invoke, is_async
 from caxton._time import Duration, limit, millis
+from caxton.caps import Cap, _merged
 from caxton.charge import Charge, _messages
 from caxton.errors import FinalFailure
 from caxton.handle import Handle
@@ -61,6 +62,7 @@ class TaskOptions(TypedDict, total=False):
     fairness_key: str
     labels: Mapping[str, str]
     charges: Sequence[Charge]
+    caps: Sequence[Cap]
     pause_on_failure: bool
 
 
@@ -98,9 +100,10 @@ class Function(Generic[In, Out]):
         return f"<durable function {self.name}>"
 
     def options(self, **options: Unpack[TaskOptions]) -> Function[In, Out]:
-        """Returns a copy with other options. Labels are added to the existing ones."""
+        """Returns a copy with other options. Labels and caps are added to the existing ones."""
         labels = {**self._options.get("labels", {}), **options.get("labels", {})}
-        merged = {**self._options, **options, "labels": labels}
+        caps = _merged(options.get("caps", ()), self._options.get("caps", ()))
+        merged = {**self._options, **options, "labels": labels, "caps": caps}
         return Function(self._app, self.name, self._input_type, self._output_type, merged)
 
     def handle(self, id: str) -> Handle[Out]:
@@ -171,6 +174,7 @@ def _template(queue: str, options: Mapping[str, Any]) -> Message:
         fairness_key=get("fairness_key"),
         labels=[pb.Label(key=key, value=value) for key, value in sorted(get("labels", {}).items())],
         charges=_messages(get("charges", ())),
+        caps=[cap._message() for cap in _merged(get("caps", ()))],
         pause_on_failure=get("pause_on_failure"),
     )
 

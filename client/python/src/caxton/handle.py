@@ -16,6 +16,7 @@ from caxton._log import log
 from caxton._protocol import Message, enum_name, pb
 from caxton._runtime import blocking, blocking_iter, sleep, start_io
 from caxton._time import Duration, from_wall, millis, seconds
+from caxton.caps import CapUsage, _check_limit
 from caxton.errors import CaxtonError, NotFound, RunCancelled, RunFailed, TaskFinished
 from caxton.run.output import Output, OutputReader
 from caxton.run.questions import Question
@@ -137,6 +138,18 @@ class Handle(Generic[Out]):
         """Returns the entries in the order in which they were first recorded."""
         return [_entry(entry) for entry in await self._entries(await self._latest())]
 
+    async def caps(self) -> list[CapUsage]:
+        """Returns the spending caps of the run's ancestors, followed by its own."""
+        return await self._caps(await self._latest())
+
+    async def set_cap(self, unit: str, limit: int) -> None:
+        """Changes the limit of the run's nearest cap in this unit. Needs the admin role."""
+        _check_limit(limit)
+        id, amount = (await self._latest()).id, pb.Charge(unit=unit, amount=limit)
+        await self._client._transport.call(
+            "PutBudget", pb.PutBudgetRequest(task_id=id, limit=amount)
+        )
+
     async def question(self, key: str | None = None, timeout: Duration | None = None) -> Question:
         """Waits until the run has asked the question with this key, or has any open question."""
         deadline, pause = _deadline(timeout), 0.01
@@ -203,6 +216,8 @@ class Handle(Generic[Out]):
     paused_sync = blocking(paused)
     follow_sync = blocking_iter(follow)
     history_sync = blocking(history)
+    caps_sync = blocking(caps)
+    set_cap_sync = blocking(set_cap)
     question_sync = blocking(question)
     answer_sync = blocking(answer)
     settle_sync = blocking(settle)
@@ -267,17 +282,22 @@ class Handle(Generic[Out]):
             if entry.kind == pb.ENTRY_KIND_QUESTION and (
                 entry.key == key if key else entry.state == pb.EFFECT_STATE_WAITING
             ):
-                found = entry.question
-                asked = found.asked
-                return Question(
-                    found.id,
-                    entry.key,
-                    asked.text,
-                    list(asked.choices),
-                    found.debtor,
-                    asked.permits,
-                )
-        return None
+                return _asked(entry.key, entry.question)
+        asked = [cap.question for cap in await self._caps(task) if cap.question]
+        return next((each for each in asked if not key or each.key == key), None)
+
+    async def _caps(self, task: Message) -> list[CapUsage]:
+        call, usages = self._client._transport.call, []
+        request = pb.GetRunRequest(task_id=task.id, result_bytes_max=1, page={"size": 1})
+        for row in (await call("GetRun", request)).run.caps if task.caps else ():
+            question = None
+            if id := row.cap.question_id:
+                found = await call("GetQuestion", pb.GetQuestionRequest(question_id=id))
+                question = _asked(f"cap:{row.unit}", found.question)
+            usages.append(
+                CapUsage(row.unit, row.limit, row.spent, row.reserved, row.cap.task_id, question)
+            )
+        return usages
 
     async def _settle(self, **fields: Any) -> None:
         request = pb.SettleEffectRequest(subject=(await self._latest()).id, **fields)
@@ -287,6 +307,11 @@ class Handle(Generic[Out]):
         return TimeoutError(
             f"run {self.id} {what} yet. To see why, run: caxton task explain {self.id}"
         )
+
+
+def _asked(key: str, question: Message) -> Question:
+    asked = question.asked
+    return Question(question.id, key, asked.text, [*asked.choices], question.debtor, asked.permits)
 
 
 def _changed(result: ChangedRuns) -> bool:

@@ -1,7 +1,6 @@
 // What the code of a step or effect knows about its try.
-import { type Charge, chargeMessage } from "../charge.js";
+import { type Charge, type ChargeMessage, chargeMessage } from "../charge.js";
 import { warn } from "../failures.js";
-import type { pb } from "../protocol/index.js";
 
 export interface StepCall {
   /** Aborts when this try's result is no longer wanted. */
@@ -20,14 +19,14 @@ export interface EffectCall extends StepCall {
 /** Returns `EffectCall.spent`, which adds to `sums`. */
 export function spender(
   key: string,
-  reserved: pb.Charge[],
-  sums: pb.Charge[],
+  reserved: ChargeMessage[],
+  sums: ChargeMessage[],
 ): EffectCall["spent"] {
   return (...given) => {
     const charge = chargeMessage(
       given.length === 1 ? given[0] : { budget: given[0], unit: given[1], amount: given[2] },
     );
-    const same = (other: pb.Charge) => other.key === charge.key && other.unit === charge.unit;
+    const same = (other: ChargeMessage) => other.key === charge.key && other.unit === charge.unit;
     const sum = sums.find(same);
     if (sum) sum.amount += charge.amount;
     else sums.push(charge);

@@ -1,4 +1,4 @@
-import { type Charge, chargeMessage } from "../charge.js";
+import { CAPS_ONLY, type Charge, type ChargeMessage, chargeMessage } from "../charge.js";
 import {
   EffectFailed,
   EffectUnknown,
@@ -51,10 +51,10 @@ export class Effect {
   readonly #tries: Tries;
   readonly #key: string;
   readonly #type: ResultType;
-  readonly #charges: pb.Charge[];
+  readonly #charges: ChargeMessage[];
   // Distinguishes these intents from those of an earlier try of an enclosing step.
   readonly #token = newToken();
-  #spent: pb.Charge[] = [];
+  #spent: ChargeMessage[] = [];
   #unknowns = 0;
   #error?: Error;
   #abort: ReturnType<typeof abortOf>;
@@ -342,7 +342,7 @@ export class Effect {
 
   #refund(): void {
     const spent = spender(this.#key, this.#charges, this.#spent);
-    for (const { key, unit } of this.#charges) spent(key, unit, 0);
+    for (const { key, unit } of this.#charges) spent(key || CAPS_ONLY, unit, 0);
   }
 
   async #done(number: number, stored: Stored, settled?: string): Promise<void> {

@@ -1,3 +1,4 @@
+import type { ChargeMessage } from "../charge.js";
 import { FinalFailure, HandlerExit, LeaseLost, RetryAfter } from "../errors.js";
 import { asError, warn } from "../failures.js";
 import { handled, Latch } from "../latch.js";
@@ -66,7 +67,7 @@ export class Invocation {
   /** The last of the effects that wait for a budget, by their charges. */
   budgetLines?: Map<string, Latch>;
   /** What the handler has reported of its task's charges. */
-  spent?: pb.Charge[];
+  spent?: ChargeMessage[];
   /** The handler's rejected promises that it has not awaited yet. */
   unhandled?: Map<unknown, unknown>;
   /** Called when the handler advances although it has been unwound. */

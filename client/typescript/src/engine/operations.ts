@@ -10,6 +10,7 @@ import { asError } from "../failures.js";
 import { handled } from "../latch.js";
 import { pb } from "../protocol/index.js";
 import { now } from "../time.js";
+import { hasReason } from "../transport/status.js";
 import type { Entry } from "./history.js";
 import type { Invocation } from "./invocation.js";
 import type { Item } from "./journal.js";
@@ -70,6 +71,10 @@ async function perform(live: Invocation, operation: Operation, work: Work): Prom
       operation.ready = true;
     } else if (error instanceof InvalidArgument) {
       live.fail(new FinalFailure(`'${key}' was rejected: ${error.message}`), scope);
+    } else if (hasReason(error, "CAP_REACHED")) {
+      const advice =
+        "To continue, raise the limit with 'caxton run cap' and then use 'caxton run resume'.";
+      live.fail(new FinalFailure(`${asError(error).message}. ${advice}`), scope);
     } else if (!(error instanceof (scope.returned && !scope.owner ? HandlerExit : Dropped)))
       live.fail(asError(error), scope);
   }

@@ -1,7 +1,7 @@
 // Records each model call, streams its text and charges its usage.
 import { ReadableStream } from "node:stream/web";
 import { gateway, generateId, type LanguageModel, wrapLanguageModel } from "ai";
-import type { Charge } from "../charge.js";
+import { type Charge, Estimate } from "../charge.js";
 import { parse } from "../codec.js";
 import type { EffectCall } from "../engine/effect-call.js";
 import { TRIES_DEFAULT } from "../engine/tries.js";
@@ -21,6 +21,7 @@ type Streamed = Awaited<ReturnType<Model["doStream"]>>;
 type Part = Streamed["stream"] extends ReadableStream<infer T> ? T : never;
 type Reply = Partial<Generated> & { parts?: Part[]; aborted?: { reason: unknown } };
 
+const TOKEN_UNITS = ["tokens", "input_tokens", "output_tokens"];
 const PROSE = /^(text-|reasoning-|stream-start|source)/;
 
 export interface ModelSettings {
@@ -55,6 +56,10 @@ export function durableModel(
       ...(typeof given === "function" ? given({ run, modelId, runtimeContext }) : given),
       ...(modelOptions?.charges ?? []),
     ];
+    for (const unit of run.grant.cappedUnits) {
+      const measured = TOKEN_UNITS.includes(unit) || Object.hasOwn(options.units ?? {}, unit);
+      if (measured && charges.every((own) => own.unit !== unit)) charges.push(new Estimate(unit));
+    }
     let retriesStream = false;
     const effect = {
       backoff: 1000,

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from caxton._log import log
 from caxton._protocol import Message, pb
-from caxton.charge import Charge
+from caxton.charge import Charge, _message
 
 
 @dataclass
@@ -20,7 +20,7 @@ class EffectCall:
     def spent(self, budget: str, unit: str, amount: int) -> None:
         """Reports an amount that was used. The sum of the reports replaces the reservation."""
         amount += self._spent.get((budget, unit), pb.Charge()).amount
-        self._spent[budget, unit] = pb.Charge(key=budget, unit=unit, amount=amount)
+        self._spent[budget, unit] = _message(Charge(budget, unit, amount))
         # Raising would lose the result of a call that has been paid for.
         if all((each.budget, each.unit) != (budget, unit) for each in self._reserved):
             log.warning(

@@ -51,6 +51,7 @@ class Effect:
     async def run(self) -> Any:
         live, self._key = self.live, self.operation.key
         self.charges = [self.charges] if isinstance(self.charges, Charge) else list(self.charges)
+        self.operation.charges = self.charges
         self._type = ResultType(self.body.function, self.returns, self._key)
         # Distinguishes these intents from those of an earlier try of an enclosing step.
         self._token = new_token()

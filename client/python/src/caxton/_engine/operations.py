@@ -10,7 +10,7 @@ from caxton._engine.scheduler import LOCAL_KINDS
 from caxton._engine.scope import Operation, Waiter
 from caxton._protocol import Message, pb
 from caxton._runtime import is_blocking, spawn
-from caxton.errors import FinalFailure, HandlerExit, InvalidArgument, OperationFailed
+from caxton.errors import CaxtonError, FinalFailure, HandlerExit, InvalidArgument, OperationFailed
 
 Work = Callable[[], Awaitable[Any]]
 
@@ -62,6 +62,18 @@ def _register(live: Invocation, operation: Operation) -> None:
             operation.scope.queue.hold(operation)
 
 
+def explained(key: str, error: BaseException) -> BaseException:
+    """Makes a rejection final if another attempt would get it again."""
+    if isinstance(error, InvalidArgument):
+        return FinalFailure(f"'{key}' was rejected: {error}")
+    if isinstance(error, CaxtonError) and error.reason == "CAP_REACHED":
+        return FinalFailure(
+            f"{error}. To continue, raise the limit with 'caxton run cap' and then use "
+            "'caxton run resume'."
+        )
+    return error
+
+
 async def _perform(live: Invocation, operation: Operation, work: Work) -> None:
     """Lets a handler continue only from a recorded outcome, because a replay has no other."""
     scope, value, failure, recorded = operation.scope, None, None, False
@@ -71,12 +83,10 @@ async def _perform(live: Invocation, operation: Operation, work: Work) -> None:
         failure, recorded = error, True
     except Dropped:
         pass
-    except InvalidArgument as error:
-        live.fail(FinalFailure(f"'{operation.key}' was rejected: {error}"), scope)
     except GeneratorExit:
         raise
     except BaseException as error:
-        live.fail(error, scope)
+        live.fail(explained(operation.key, error), scope)
     with live.lock:
         scope.running.discard(operation)
         operation.ready = recorded

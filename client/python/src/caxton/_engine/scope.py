@@ -6,7 +6,7 @@ import asyncio
 import math
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from functools import cached_property
 from typing import Any, Protocol
@@ -18,6 +18,7 @@ from caxton._engine.order import DeliveryQueue, Ticket
 from caxton._engine.ticks import Ticks
 from caxton._protocol import pb
 from caxton._runtime import Promise, is_blocking
+from caxton.charge import Charge
 from caxton.errors import HandlerExit
 
 _LOCK_SECONDS_MAX = 60
@@ -135,6 +136,8 @@ class Operation(Ticket):
     # A step that entered a race. The run can end or suspend without its result.
     racing = False
     rounds = 1
+    # What each try of an effect reserves.
+    charges: Sequence[Charge] = ()
     # The undecided races in which it takes part.
     contests = 0
     # Its caller was cancelled, so nothing will read its outcome.

@@ -274,7 +274,10 @@ class Attempt(Host):
             self.next_grant = None
         if live.spent:
             # The new grant has its own reservation, of which the handler has used nothing yet.
-            unused = [pb.Charge(key=each.key, unit=each.unit) for each in live.spent]
+            unused = [
+                pb.Charge(key=each.key, unit=each.unit, caps_only=each.caps_only)
+                for each in live.spent
+            ]
             with live.lock:
                 live.scheduler.exchange.queue(pb.RunItem(spending=pb.Spending(spent=unused)))
 

@@ -25,6 +25,7 @@ from caxton.langgraph._served.answers import Answers
 from caxton.langgraph._served.branches import merge_stopped
 from caxton.langgraph._served.checkpoints import INVOCATION, Marks, last_metadata
 from caxton.langgraph._served.execution import BREAKPOINTS, node_keys
+from caxton.langgraph._served.metering import Units, metered
 from caxton.langgraph._served.released import ReleasedTurn
 from caxton.langgraph._served.request import parse, stream_modes
 from caxton.langgraph._served.turn import Turn
@@ -47,6 +48,7 @@ def serve_graph(
     stream: str | Sequence[str] = (),
     thread_ttl: Duration | None = None,
     bind_answers: bool = True,
+    units: Units | None = None,
     **options: Any,
 ) -> Function[Any, Any]:
     """Registers a function that invokes the graph and continues it after a crash.
@@ -54,7 +56,8 @@ def serve_graph(
     A task's ordering key names its thread, and defaults to the task's id. `context` supplies
     LangGraph's runtime context, and `output` selects the result from the final state. `stream` is
     "text" or a list of stream modes. Without `bind_answers`, an answer also applies if the value of
-    its interrupt has changed. The other options are those of `App.task`.
+    its interrupt has changed. `units` computes what a model's response costs in capped units
+    other than tokens. The other options are those of `App.task`.
     """
     if not isinstance(graph, Pregel):
         raise TypeError("serve_graph needs a compiled graph. Pass builder.compile()")
@@ -69,6 +72,8 @@ def serve_graph(
         # A checkpoint does not distinguish a breakpoint from a crash, so recovery would skip it.
         if isinstance(each, Pregel) and (each.interrupt_before_nodes or each.interrupt_after_nodes):
             raise ValueError(BREAKPOINTS)
+    if not all(map(callable, (units or {}).values())):
+        raise TypeError("each of the units must be a function of the response")
     modes = stream_modes(stream)
     hooks.install()
     expected_as_json.add(f"the result of '{name}'")
@@ -92,7 +97,8 @@ def serve_graph(
                 raise FinalFailure("the input has a context, but serve_graph supplies it")
             request.context = context(run)
         answers = Answers(run, saver.serde, on_interrupt, bind_answers)
-        return await Turn(run, graph, fenced, ids, request, answers, has_run).finish()
+        async with metered(run._live, units or {}):
+            return await Turn(run, graph, fenced, ids, request, answers, has_run).finish()
 
     async def invoke(run: Run, graph_input: Any) -> Any:
         try:

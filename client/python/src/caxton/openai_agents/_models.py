@@ -15,7 +15,7 @@ from agents import (
 
 from caxton._engine.keys import KeySpace
 from caxton._log import log
-from caxton.charge import Charge
+from caxton.charge import Charge, _estimates
 from caxton.errors import EffectFailed
 from caxton.openai_agents import _responses
 from caxton.openai_agents._calls import Record, current_call, may_pass, record, was_turned_away
@@ -155,6 +155,8 @@ async def _record(
         assert state.wrapper
         charges = charges(state.wrapper)
     options["charges"] = [*_listed(charges), *_listed(options.get("charges", ()))]
+    measured = {*_TOKENS, *state.settings.units}
+    options["charges"] += _estimates(state.run._grant, measured, options["charges"])
     unanswered, state.unanswered = state.unanswered, []
     try:
         return await record(state, key, call, options)

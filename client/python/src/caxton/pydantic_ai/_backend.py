@@ -107,6 +107,9 @@ class EffectBackend(JournalCallableOperationBackend[Options]):
         is_tool = isinstance(operation_id, ToolsetCallToolId)
         is_model = isinstance(operation_id, ModelRequestId | ModelCompactMessagesId)
         reserved = self._metering.reservations(context) if is_model and context else ()
+        if is_model:
+            own = [*reserved, *config.get("charges", ())]
+            reserved = [*reserved, *self._metering.estimates(run, own)]
         key = _keys.call_key(operation_id, name, params, context)
 
         async def metered() -> object:

@@ -1,4 +1,4 @@
-"""Charges a model's usage to budgets."""
+"""Charges a model's usage to budgets and spending caps."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from pydantic_ai import ModelResponse, RunContext
 
 from caxton._engine.effect_call import EffectCall
 from caxton._log import log
-from caxton.charge import Charge
+from caxton.charge import Charge, _estimates
+from caxton.run.run import Run
 
 Charges = Sequence[Charge] | Callable[[RunContext[Any]], Sequence[Charge]]
 Units = Mapping[str, Callable[[ModelResponse], int]]
@@ -29,6 +30,9 @@ class Metering:
 
     def reservations(self, context: RunContext[Any]) -> Sequence[Charge]:
         return self.charges(context) if callable(self.charges) else self.charges
+
+    def estimates(self, run: Run, own: Sequence[Charge]) -> Sequence[Charge]:
+        return _estimates(run._grant, {*_TOKENS, *self.units}, own)
 
     def report(self, call: EffectCall, reserved: Sequence[Charge], result: Any) -> None:
         # The result of a streamed request may wrap the response.

@@ -184,6 +184,8 @@ class Execution:
             own_executor.reset(pool)
             current_node.reset(own)
             parent.children.discard(node)
+            for cancelled in list(node.cap_waits):
+                cancelled.stop()
             self._live.scheduler.advance()
 
     async def _run(self, node: Node, task: hooks.Task) -> Any:
@@ -270,7 +272,7 @@ class Execution:
     def _any_works(self, nodes: Iterable[Node]) -> bool:
         with self._live.lock:
             waits = {o.key.partition("/")[0] + "/" for o in self._live.root.queue.open if o.waiters}
-        return any(node.prefix not in waits for node in nodes)
+        return any(node.prefix not in waits and not node.cap_waits for node in nodes)
 
 
 def node_keys() -> KeySpace | None:

@@ -18,6 +18,7 @@ from langgraph.runtime import get_runtime
 from langgraph.types import Interrupt
 
 from caxton._engine.keys import KeySpace
+from caxton._engine.scope import Operation
 from caxton.langgraph._served.calls import Calls, Slot
 from caxton.langgraph._served.hooks import Task, subgraph_number
 from caxton.langgraph._served.identity import fingerprint
@@ -64,6 +65,8 @@ class Node:
         self.has_failed = self.has_response = self.tool_has_failed = False
         self.has_unrecorded_call = False
         self.tool_count = 0
+        # Its model calls that wait for a spending cap.
+        self.cap_waits: set[Operation] = set()
         # The subgraphs that it has invoked, which have no running node between their steps.
         self.graphs: dict[UUID, asyncio.Task[Any] | None] = {}
         self.children: set[Node] = set()

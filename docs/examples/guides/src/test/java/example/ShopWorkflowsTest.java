@@ -48,6 +48,15 @@ class ShopWorkflowsTest {
   }
 
   @Test
+  void asksForMoreAtTheCap(CaxtonClient client) throws Exception {
+    Worker researcher =
+        Worker.builder(client).handle(CappedResearch.RESEARCH, CappedResearch::research).start();
+    try (researcher) {
+      assertEquals(120, CappedResearch.submitAndApprove(client));
+    }
+  }
+
+  @Test
   void waitsForAParcel(TestCluster caxton, CaxtonClient client) {
     RunHandle<String> returned = RETURN.submit(client, "return-A7", "A7");
     RunHandle<String> kept = RETURN.submit(client, "B2");

@@ -8,6 +8,7 @@ import io.caxton.client.agent.effect.Keys;
 import io.caxton.client.agent.life.AgentLife;
 import io.caxton.client.agent.life.Lives;
 import io.caxton.client.codec.Codec;
+import io.caxton.client.run.Budgets;
 import io.caxton.v1.ChangeTasksRequest;
 import io.caxton.v1.ChangeTasksResponse;
 import io.caxton.v1.ErrorReason;
@@ -15,6 +16,7 @@ import io.caxton.v1.FailedAttempt;
 import io.caxton.v1.ForkRunRequest;
 import io.caxton.v1.GetRunRequest;
 import io.caxton.v1.PreviewForkRequest;
+import io.caxton.v1.PutBudgetRequest;
 import io.caxton.v1.ReadOptions;
 import io.caxton.v1.ReadPartsRequest;
 import io.caxton.v1.RecordedEffect;
@@ -204,6 +206,23 @@ public final class RunHandle<O> {
   /** Returns the entries in the order in which they were first recorded. */
   public List<HistoryEntry> history() {
     return entries(List.of()).map(HistoryEntry::of).toList();
+  }
+
+  /** Returns the spending caps of the run's ancestors, followed by its own. */
+  public List<CapUsage> caps() {
+    GetRunRequest.Builder request =
+        GetRunRequest.newBuilder().setTaskId(latest().getId()).setResultBytesMax(1);
+    request.getPageBuilder().setSize(1);
+    return CaxtonException.join(client.runs().get(request.build())).getRun().getCapsList().stream()
+        .map(row -> CapUsage.read(client, row))
+        .toList();
+  }
+
+  /** Changes the limit of the run's nearest cap in this unit. Needs the admin role. */
+  public void setCap(String unit, long limit) {
+    PutBudgetRequest.Builder request =
+        PutBudgetRequest.newBuilder().setLimit(Budgets.charge("", unit, limit));
+    CaxtonException.join(client.budgets().put(request.setTaskId(latest().getId()).build()));
   }
 
   /** Waits until the run has asked the question or approval with this key. */
@@ -405,7 +424,15 @@ public final class RunHandle<O> {
     return entries(List.of(Keys.escape(key)))
         .filter(RecordedEffect::hasQuestion)
         .findFirst()
-        .map(entry -> new AskedQuestion(client, entry.getQuestion()));
+        .map(entry -> new AskedQuestion(client, entry.getQuestion()))
+        .or(() -> key.startsWith("cap:") ? capQuestion(key) : Optional.empty());
+  }
+
+  private Optional<AskedQuestion> capQuestion(String key) {
+    return caps().stream()
+        .filter(cap -> key.equals("cap:" + cap.unit()))
+        .flatMap(cap -> cap.question().stream())
+        .findFirst();
   }
 
   private SettleEffectRequest.Builder settlement(String key, String by) {

@@ -125,6 +125,18 @@ public final class Workflow<I, O> {
     return with(template.toBuilder().addAllCharges(List.of(charges)));
   }
 
+  /**
+   * Adds spending limits that a run shares with its descendants. Each replaces an earlier one of
+   * its unit.
+   */
+  public Workflow<I, O> caps(Cap... caps) {
+    NewTask.Builder changed = template.toBuilder().clearCaps();
+    template.getCapsList().stream()
+        .filter(old -> Stream.of(caps).noneMatch(cap -> cap.terms.getUnit().equals(old.getUnit())))
+        .forEachOrdered(changed::addCaps);
+    return with(changed.addAllCaps(Stream.of(caps).map(cap -> cap.terms).toList()));
+  }
+
   /** Makes a run pause whenever it would fail, until an operator resumes it. */
   public Workflow<I, O> pauseOnFailure() {
     return with(template.toBuilder().setPauseOnFailure(true));

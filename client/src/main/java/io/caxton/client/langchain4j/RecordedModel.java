@@ -11,7 +11,6 @@ import dev.langchain4j.model.chat.ChatRequestOptions;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.request.ChatRequestParameters;
 import dev.langchain4j.model.chat.response.ChatResponse;
-import dev.langchain4j.model.output.TokenUsage;
 import dev.langchain4j.service.output.OutputParsingException;
 import io.caxton.client.agent.CallFailures;
 import io.caxton.client.agent.EffectCall;
@@ -28,7 +27,8 @@ import java.util.function.Supplier;
 
 /**
  * A model whose calls are effects of one run, named by their order: use it from one thread. Charges
- * in the unit "tokens" are settled by what the model says that it used.
+ * in the unit "tokens" are settled by what the model says that it used. Calls also count toward the
+ * run's spending caps on tokens.
  *
  * <p>If the handler fails because the last response names an unknown tool, has invalid arguments,
  * cannot be parsed or violates an output guardrail, that response is discarded. The next attempt or
@@ -51,7 +51,7 @@ public final class RecordedModel implements ChatModel {
     this.run = run;
     this.name = name;
     this.model = model;
-    this.policy = policy;
+    this.policy = TokenCharges.withEstimates(run, policy);
     numbers = new CallNumbers(run);
   }
 
@@ -142,7 +142,7 @@ public final class RecordedModel implements ChatModel {
 
     @Override
     String encode(ChatResponse response, EffectCall.Try effect) {
-      charge(response, effect);
+      TokenCharges.report(policy, response, effect);
       String id = Hashing.sha256().hashUnencodedChars(effect.idempotencyKey()).toString();
       CallOrigin own =
           new CallOrigin(
@@ -181,16 +181,6 @@ public final class RecordedModel implements ChatModel {
           || cause instanceof OutputGuardrailException
           || unknownTools.stream().anyMatch(String.valueOf(cause.getMessage())::contains);
     }
-  }
-
-  private void charge(ChatResponse response, EffectCall.Try effect) {
-    Optional.ofNullable(response.tokenUsage())
-        .map(TokenUsage::totalTokenCount)
-        .ifPresent(
-            tokens ->
-                policy.charges().stream()
-                    .filter(charge -> charge.getUnit().equals("tokens"))
-                    .forEach(charge -> effect.spent(charge.toBuilder().setAmount(tokens).build())));
   }
 
   @Override

@@ -68,7 +68,7 @@ class SampleProjectTest {
             "RefundDeskTest",
             2,
             "ShopWorkflowsTest",
-            4));
+            5));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.caxton.client.agent.effect;
 
 import io.caxton.client.trace.TracedRun;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -39,6 +40,11 @@ public interface Host {
   /** If not, a run with a call in progress keeps its grant, which slows the intake. */
   default boolean hasRoomForCall() {
     return true;
+  }
+
+  /** The units of the task's spending caps. */
+  default List<String> cappedUnits() {
+    return List.of();
   }
 
   /** Whether the run will probably find a free slot after a short wait. */

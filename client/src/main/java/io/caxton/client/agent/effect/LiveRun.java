@@ -99,6 +99,11 @@ public final class LiveRun implements Run {
     return new Delegations(live).delegate(key, group);
   }
 
+  /** The units of the task's spending caps. */
+  public List<String> cappedUnits() {
+    return live.host.cappedUnits();
+  }
+
   @Override
   public void say(String part) {
     output().say(ByteString.copyFromUtf8(part));

@@ -46,6 +46,9 @@ public final class Results {
   }
 
   static RuntimeException explained(String key, RuntimeException thrown) {
+    if (thrown instanceof CaxtonException capped && capped.reason() == ErrorReason.CAP_REACHED) {
+      return new FinalFailure(capped.getMessage() + ". " + capped.advice(), capped);
+    }
     return thrown instanceof CaxtonException rejected
             && rejected.reason() == ErrorReason.INVALID_ARGUMENT
         ? new FinalFailure("'" + key + "' was rejected: " + rejected.getMessage(), rejected)

@@ -106,6 +106,11 @@ final class RunHost implements Host {
   }
 
   @Override
+  public List<String> cappedUnits() {
+    return task.grant().getCappedUnitsList();
+  }
+
+  @Override
   public boolean expectsSlot() {
     return hasResumed && agent.runs().hasSpareSlots();
   }

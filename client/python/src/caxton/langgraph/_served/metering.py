@@ -1,0 +1,111 @@
+"""Charges the model calls of a served graph to its run's spending caps."""
+
+import math
+from collections.abc import AsyncIterator, Callable, Mapping
+from contextlib import asynccontextmanager
+from contextvars import ContextVar
+from typing import Any
+from uuid import UUID
+
+from langchain_core.callbacks import BaseCallbackHandler
+from langchain_core.messages import AIMessage
+from langchain_core.outputs import LLMResult
+from langchain_core.tracers.context import register_configure_hook
+
+from caxton import _failures
+from caxton._engine.invocation import Invocation
+from caxton._log import log
+from caxton._runtime import run_sync
+from caxton.charge import Charge, _estimates
+from caxton.langgraph._served.reservations import Reservation, settle_interrupted
+
+Units = Mapping[str, Callable[[AIMessage], int]]
+
+# The names of each unit in a message's usage and in a provider's own output.
+_TOKENS = {
+    "tokens": ("total_tokens", "total_tokens"),
+    "input_tokens": ("input_tokens", "prompt_tokens"),
+    "output_tokens": ("output_tokens", "completion_tokens"),
+}
+
+# Unlike a handler in the graph's config, this one also sees a call that has its own callbacks.
+_meter: ContextVar[BaseCallbackHandler | None] = ContextVar("caxton_meter", default=None)
+register_configure_hook(_meter, inheritable=True)
+
+
+@asynccontextmanager
+async def metered(live: Invocation, units: Units) -> AsyncIterator[None]:
+    if live.grant.capped_units:
+        await settle_interrupted(live)
+    token = _meter.set(_Meter(live, units) if live.grant.capped_units else None)
+    try:
+        yield
+    finally:
+        _meter.reset(token)
+
+
+class _Meter(BaseCallbackHandler):
+    """Its methods block. For an async model call, LangChain runs them on another thread."""
+
+    raise_error = True
+    ignore_chain = ignore_agent = ignore_retriever = ignore_custom_event = True
+
+    def __init__(self, live: Invocation, units: Units) -> None:
+        self._live, self._units = live, units
+        self._calls: dict[UUID, tuple[object, Reservation]] = {}
+
+    def on_llm_start(self, *_: Any, run_id: UUID, batch_size: int = 1, **more: Any) -> None:
+        live, batch = self._live, more.get("invocation_params")
+        if not (charges := _estimates(live.grant, {*_TOKENS, *self._units}, self._enclosing())):
+            return
+        with live.lock:
+            # All prompts of one `generate` start first, so they must not wait for each other.
+            shared = (each for its, each in self._calls.values() if batch_size > 1 and its is batch)
+            reservation = next(shared, None) or Reservation(live, charges, batch_size)
+            self._calls[run_id] = batch, reservation
+        run_sync(reservation.wait())
+
+    on_chat_model_start = on_llm_start
+
+    def on_llm_end(self, response: LLMResult, *, run_id: UUID, **_: Any) -> None:
+        if reservation := self._take(run_id):
+            run_sync(reservation.report(self._measure(reservation.units, response)))
+
+    def on_llm_error(self, error: BaseException, *, run_id: UUID, **_: Any) -> None:
+        if reservation := self._take(run_id):
+            turned_away = _failures.classify(error).retry_after is not None
+            spent = dict.fromkeys(reservation.units if turned_away else (), 0)
+            run_sync(reservation.report(spent, failed=True))
+
+    def _take(self, run_id: UUID) -> Reservation | None:
+        with self._live.lock:
+            return self._calls.pop(run_id, (None, None))[1]
+
+    def _enclosing(self) -> list[Charge]:
+        """An effect around the call has already reserved these."""
+        charges: list[Charge] = []
+        scope = self._live.scope()
+        while scope.owner:
+            charges += scope.owner.charges
+            scope = scope.owner.scope
+        return charges
+
+    def _measure(self, units: list[str], response: LLMResult) -> dict[str, int]:
+        first = next((each for choices in response.generations for each in choices), None)
+        message: Any = getattr(first, "message", None)
+        usage = getattr(message, "usage_metadata", None)
+        usage = usage or (response.llm_output or {}).get("token_usage") or {}
+        spent = {}
+        for unit in units:
+            try:
+                # LangChain marks a response from its cache in this way.
+                if usage.get("total_cost") == 0:
+                    spent[unit] = 0
+                elif measure := self._units.get(unit):
+                    spent[unit] = max(0, math.ceil(measure(message)))
+                elif usage.get("total_tokens"):
+                    spent[unit] = int(next(usage[name] for name in _TOKENS[unit] if name in usage))
+            except Exception:
+                # Failing the call would discard a response that has been paid for.
+                log.exception("cannot compute '%s', so its reservation is charged", unit)
+        return spent

@@ -1,0 +1,171 @@
+import asyncio
+from contextlib import suppress
+
+import pytest
+from langchain.agents import create_agent
+from langchain.agents.middleware import ModelRetryMiddleware
+from langchain_core.callbacks import BaseCallbackHandler
+from langchain_core.messages import AIMessageChunk, HumanMessage
+from langchain_core.outputs import ChatGenerationChunk
+from langgraph.graph import START, MessagesState, StateGraph
+from scripted_chat import ScriptedChat, calling
+from waiting import until_suspended
+
+from caxton import CAPS_ONLY, Cap, Charge, RunFailed, current_run
+from caxton.langgraph import serve_graph
+
+long = pytest.mark.long
+calls = []
+
+
+class PaidChat(ScriptedChat):
+    def _stream(self, messages, *_, **__):
+        calls.append(messages)
+        if messages[0].text == "crash" and len(calls) == 2:
+            current_run()._live.journal.report = lose
+        yield from super()._stream(messages)
+        usage = {"input_tokens": 7, "output_tokens": 3, "total_tokens": 10}
+        yield ChatGenerationChunk(message=AIMessageChunk("", usage_metadata=usage))
+
+
+async def lose(*_):
+    raise OSError("the attempt ended before its report")
+
+
+model = PaidChat()
+
+
+@pytest.fixture(autouse=True)
+def no_calls():
+    calls.clear()
+
+
+def serve(app, cap, *nodes):
+    graph = StateGraph(MessagesState)
+    for n, node in enumerate(nodes):
+        graph.add_node(f"n{n}", node).add_edge(START, f"n{n}")
+    return serve_graph(app, graph.compile(), name="graph", caps=[cap], backoff=0)
+
+
+def spent(handle):
+    handle.result_sync(30)
+    return [cap.spent for cap in handle.caps_sync()]
+
+
+def plain(state):
+    model.invoke("[]", {"callbacks": [BaseCallbackHandler()]})
+
+
+async def streamed(state):
+    async for _ in model.astream("[]"):
+        pass
+
+
+async def in_effect(state):
+    await current_run().effect("ask", streamed)
+
+
+async def charged(state):
+    await current_run().effect("ask", streamed, charges=[Charge(CAPS_ONLY, "tokens", 10)])
+
+
+async def batch(state):
+    await model.abatch(["[]"] * 3)
+
+
+def prompts(state):
+    model.generate([[HumanMessage("[]")]] * 12)
+
+
+def test_an_agent_stops_at_the_cap_and_resumes(app):
+    def ask() -> str:
+        """Asks a sub-agent."""
+        return create_agent(model).invoke(calling())["messages"][-1].text
+
+    agent = create_agent(model, [ask], middleware=[ModelRetryMiddleware()])
+    desk = serve_graph(app, agent, name="desk", stream="text", units={"cents": lambda reply: 2})
+    with app.worker():
+        capped = desk.options(caps=[Cap("tokens", 15), Cap("cents", 99)])
+        handle = capped.submit_sync(calling(("ask", {})))
+        for count in (1, 2):
+            with pytest.raises(RunFailed, match=f"{count}0 of {count}5 tokens"):
+                handle.result_sync(30)
+            assert len(calls) == count
+            handle.set_cap_sync("tokens", 10 * count + 15)
+            handle.resume_sync()
+        assert (spent(handle), len(calls)) == ([30, 6], 3)
+        assert spent(uncapped := desk.submit_sync(calling())) == []
+        assert all(entry.kind != "effect" for entry in uncapped.history_sync())
+
+
+@long
+def test_every_way_to_call_a_model_counts_once(app):
+    graph = serve(app, Cap("tokens", 1000), plain, streamed, in_effect, charged, batch, prompts)
+    with app.worker():
+        assert (spent(graph.submit_sync({"messages": []})), len(calls)) == ([190], 19)
+
+
+@long
+@pytest.mark.parametrize("cached_runs", [0, 100])
+@pytest.mark.parametrize("node", [plain, streamed, in_effect])
+def test_parallel_nodes_suspend_until_more_is_allowed(app, caxton_server, node, cached_runs):
+    graph = serve(app, Cap("tokens", 1, ask="ann"), node, node, node)
+    with app.worker(cached_runs=cached_runs):
+        handle = graph.submit_sync({"messages": []})
+        for count in (1, 2):
+            question = handle.question_sync(timeout=30)
+            until_suspended(caxton_server, handle)
+            assert len(calls) == count
+            handle.answer_sync(question, True)
+        assert (spent(handle), len(calls)) == ([30], 3)
+
+
+@long
+def test_repeated_and_interrupted_calls_count(app):
+    async def node(state):
+        await current_run().effect("once", lambda call: None)
+        for _ in range(3):
+            await model.ainvoke(["crash", "[]"])
+
+    graph = serve(app, Cap("tokens", 1000), node)
+    with app.worker():
+        handle = graph.submit_sync({"messages": []})
+        assert (spent(handle), len(calls)) == ([50], 5)
+    assert {(each.state, each.tries) for each in handle.history_sync()} == {
+        ("done", 1),
+        ("failed", 1),
+    }
+
+
+@long
+def test_a_blocking_call_does_not_wait_on_the_event_loop(app):
+    async def node(state):
+        model.invoke("[]")
+
+    graph = serve(app, Cap("tokens", 1, ask="ann"), node, node)
+    with app.worker():
+        handle = graph.submit_sync({"messages": []})
+        question = handle.question_sync(timeout=30)
+        assert spent(graph.options(caps=[Cap("tokens", 99)]).submit_sync({"messages": []})) == [20]
+        handle.answer_sync(question, True)
+        assert spent(handle) == [20]
+
+
+@long
+def test_a_node_can_give_up_waiting_for_the_cap(app):
+    async def node(state):
+        await model.ainvoke("[]")
+        with suppress(TimeoutError):
+            await asyncio.wait_for(model.ainvoke("[]"), 1)
+
+    graph = serve(app, Cap("tokens", 10, ask="ann"), node)
+    with app.worker():
+        assert (spent(graph.submit_sync({"messages": []})), len(calls)) == ([10], 1)
+
+
+@long
+def test_a_stream_that_stays_open_spends_its_reservation(app):
+    stream = model.stream("[]")
+    graph = serve(app, Cap("tokens", 1000), lambda state: {"messages": [next(stream).text]})
+    with app.worker():
+        assert spent(graph.submit_sync({"messages": []})) == [100]

@@ -1,0 +1,39 @@
+import pytest
+from pydantic_ai import Agent, ModelResponse, RequestUsage, TextPart, ToolCallPart
+from pydantic_ai.models.function import FunctionModel
+
+from caxton import CAPS_ONLY, Cap, Charge, RunFailed
+from caxton.pydantic_ai import CaxtonDurability
+
+
+def test_a_sub_agent_stops_at_the_cap_and_resumes(app, tmp_path):
+    def respond(messages, info):
+        with (tmp_path / "calls").open("a") as calls:
+            calls.write(".")
+        asks = info.function_tools and len(messages) == 1
+        usage = RequestUsage(input_tokens=7, output_tokens=3)
+        return ModelResponse([ToolCallPart("ask") if asks else TextPart("done")], usage=usage)
+
+    def agent(name):
+        durability = CaxtonDurability(charges=[Charge(CAPS_ONLY, "input_tokens", 8)])
+        return Agent(FunctionModel(respond), name=name, capabilities=[durability])
+
+    outer, inner = agent("outer"), agent("inner")
+
+    @outer.tool_plain
+    async def ask() -> str:
+        return (await inner.run("hi")).output
+
+    @app.task(caps=[Cap("tokens", 15), Cap("input_tokens", 100)])
+    async def chat(run) -> str:
+        return (await outer.run("hi")).output
+
+    with app.worker():
+        handle = chat.submit_sync()
+        with pytest.raises(RunFailed, match="10 of 15 tokens"):
+            handle.result_sync(30)
+        handle.set_cap_sync("tokens", 30)
+        handle.resume_sync()
+        assert handle.result_sync(30) == "done"
+    assert (tmp_path / "calls").read_text() == "..."
+    assert [cap.spent for cap in handle.caps_sync()] == [30, 21]

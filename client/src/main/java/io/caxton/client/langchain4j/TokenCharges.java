@@ -1,0 +1,53 @@
+package io.caxton.client.langchain4j;
+
+import dev.langchain4j.model.chat.response.ChatResponse;
+import dev.langchain4j.model.output.TokenUsage;
+import io.caxton.client.agent.EffectCall;
+import io.caxton.client.agent.EffectPolicy;
+import io.caxton.client.agent.Run;
+import io.caxton.client.agent.effect.LiveRun;
+import io.caxton.client.run.Budgets;
+import io.caxton.v1.Charge;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Charges a model's usage to budgets and spending caps. */
+final class TokenCharges {
+  private static final Map<String, Function<TokenUsage, Integer>> COUNTS =
+      Map.of(
+          "tokens", TokenUsage::totalTokenCount,
+          "input_tokens", TokenUsage::inputTokenCount,
+          "output_tokens", TokenUsage::outputTokenCount);
+
+  private TokenCharges() {}
+
+  /** Adds an estimate for each capped unit that the policy does not charge. */
+  static EffectPolicy withEstimates(Run run, EffectPolicy policy) {
+    if (!(run instanceof LiveRun live)) {
+      return policy;
+    }
+    List<Charge> charges = new ArrayList<>(policy.charges());
+    for (String unit : live.cappedUnits()) {
+      if (COUNTS.containsKey(unit)
+          && charges.stream().noneMatch(own -> own.getUnit().equals(unit))) {
+        charges.add(
+            Budgets.charge(Budgets.CAPS_ONLY, unit, 1).toBuilder().setEstimated(true).build());
+      }
+    }
+    return policy.charging(charges.toArray(Charge[]::new));
+  }
+
+  static void report(EffectPolicy policy, ChatResponse response, EffectCall.Try effect) {
+    for (Charge charge : policy.charges()) {
+      String unit = charge.getUnit();
+      if (charge.getCapsOnly() ? COUNTS.containsKey(unit) : unit.equals("tokens")) {
+        Optional.ofNullable(response.tokenUsage())
+            .map(COUNTS.get(unit))
+            .ifPresent(count -> effect.spent(charge.toBuilder().setAmount(count).build()));
+      }
+    }
+  }
+}
