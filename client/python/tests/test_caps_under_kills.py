@@ -1,4 +1,4 @@
-"""Judges a shared cap by a file to which each call appends. Run as a program, this is the worker."""
+"""Judges a shared cap by a file to which each call appends. As a program, this is the worker."""
 
 import asyncio
 import os
