@@ -7,7 +7,7 @@ import io.caxton.client.durable.Cap;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Workflow;
-import io.caxton.client.run.Budgets;
+import io.caxton.client.agent.Charges;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
@@ -19,7 +19,7 @@ final class CappedResearch {
   private CappedResearch() {}
 
   static String research(DurableRun run, Integer pages) {
-    EffectPolicy policy = EffectPolicy.REPEAT.charging(Budgets.CAPS_ONLY, "cents", 50);
+    EffectPolicy policy = EffectPolicy.REPEAT.charging(Charges.CAPS_ONLY, "cents", 50);
     for (int page = 0; page < pages; page++) {
       run.effect("search-" + page, String.class, policy, CappedResearch::search);
     }
@@ -27,7 +27,7 @@ final class CappedResearch {
   }
 
   static String search(EffectCall.Try call) {
-    call.spent(Budgets.CAPS_ONLY, "cents", 40);
+    call.spent(Charges.CAPS_ONLY, "cents", 40);
     return "a page";
   }
 

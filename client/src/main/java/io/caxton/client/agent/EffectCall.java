@@ -1,6 +1,5 @@
 package io.caxton.client.agent;
 
-import io.caxton.client.run.Budgets;
 import io.caxton.v1.Charge;
 
 /** A call to the outside: a model, a tool, a payment. */
@@ -22,7 +21,7 @@ public interface EffectCall<T> {
 
     /** Reports an amount that was used; see {@link #spent(Charge)}. */
     default void spent(String budget, String unit, long amount) {
-      spent(Budgets.charge(budget, unit, amount));
+      spent(Charges.of(budget, unit, amount));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.caxton.client.agent;
 
 import com.google.protobuf.ByteString;
-import io.caxton.client.run.Budgets;
 import io.caxton.v1.Charge;
 import io.caxton.v1.NewQuestion;
 import java.time.Duration;
@@ -106,7 +105,7 @@ public final class EffectPolicy {
 
   /** Adds an amount that is reserved from a budget before each try. */
   public EffectPolicy charging(String budget, String unit, long amount) {
-    Charge charge = Budgets.charge(budget, unit, amount);
+    Charge charge = Charges.of(budget, unit, amount);
     return with(copy -> copy.charges = Stream.concat(charges.stream(), Stream.of(charge)).toList());
   }
 

@@ -6,7 +6,7 @@ import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.LiveRun;
-import io.caxton.client.run.Budgets;
+import io.caxton.client.agent.Charges;
 import io.caxton.v1.Charge;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ final class TokenCharges {
       if (COUNTS.containsKey(unit)
           && charges.stream().noneMatch(own -> own.getUnit().equals(unit))) {
         charges.add(
-            Budgets.charge(Budgets.CAPS_ONLY, unit, 1).toBuilder().setEstimated(true).build());
+            Charges.of(Charges.CAPS_ONLY, unit, 1).toBuilder().setEstimated(true).build());
       }
     }
     return policy.charging(charges.toArray(Charge[]::new));

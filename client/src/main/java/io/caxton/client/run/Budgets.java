@@ -17,11 +17,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** The budgets of one fleet. */
 public final class Budgets {
-  /**
-   * Takes the place of a budget's key in a charge that counts only toward the run's spending caps.
-   */
-  public static final String CAPS_ONLY = "(caps only)";
-
   private final Calls calls;
   private final String fleet;
 
@@ -32,8 +27,7 @@ public final class Budgets {
   }
 
   public static Charge charge(String key, String unit, long amount) {
-    Charge.Builder charge = Charge.newBuilder().setUnit(unit).setAmount(amount);
-    return (key.equals(CAPS_ONLY) ? charge.setCapsOnly(true) : charge.setKey(key)).build();
+    return Charge.newBuilder().setKey(key).setUnit(unit).setAmount(amount).build();
   }
 
   /** Sets a limit for each period, or for all time if that is zero. What was spent stays. */

@@ -12,7 +12,7 @@ import io.caxton.client.durable.Cap;
 import io.caxton.client.durable.CapUsage;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.langchain4j.RecordedModel;
-import io.caxton.client.run.Budgets;
+import io.caxton.client.agent.Charges;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -65,7 +65,7 @@ class SpendingCapsTest extends WorkflowTestBase {
 
   @Test
   void shouldAskAgainWhenADeclinedRunIsResumed() throws Exception {
-    EffectPolicy policy = EffectPolicy.REPEAT.charging(Budgets.CAPS_ONLY, "cents", 50);
+    EffectPolicy policy = EffectPolicy.REPEAT.charging(Charges.CAPS_ONLY, "cents", 50);
     serve(
         FLOW,
         (run, input) ->
@@ -74,7 +74,7 @@ class SpendingCapsTest extends WorkflowTestBase {
                 String.class,
                 policy,
                 call -> {
-                  call.spent(Budgets.CAPS_ONLY, "cents", 40);
+                  call.spent(Charges.CAPS_ONLY, "cents", 40);
                   return note("bought");
                 }));
     RunHandle<String> handle =
