@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.caxton.client.agent.AgentStats;
 import io.caxton.client.agent.AttemptEnd;
+import io.caxton.client.agent.Charges;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectFailed;
 import io.caxton.client.agent.EffectPolicy;
@@ -76,6 +77,7 @@ class ArchitectureTest {
               AgentStats.class,
               AttemptEnd.class,
               RetryAfter.class,
+              Charges.class,
               EffectCall.class,
               EffectFailed.class,
               OperationFailed.class,

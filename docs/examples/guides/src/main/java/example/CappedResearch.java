@@ -1,13 +1,13 @@
 package example;
 
 import io.caxton.client.CaxtonClient;
+import io.caxton.client.agent.Charges;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.durable.Cap;
 import io.caxton.client.durable.DurableRun;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.durable.Workflow;
-import io.caxton.client.agent.Charges;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 

@@ -2,11 +2,11 @@ package io.caxton.client.langchain4j;
 
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.output.TokenUsage;
+import io.caxton.client.agent.Charges;
 import io.caxton.client.agent.EffectCall;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.agent.Run;
 import io.caxton.client.agent.effect.LiveRun;
-import io.caxton.client.agent.Charges;
 import io.caxton.v1.Charge;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +33,7 @@ final class TokenCharges {
     for (String unit : live.cappedUnits()) {
       if (COUNTS.containsKey(unit)
           && charges.stream().noneMatch(own -> own.getUnit().equals(unit))) {
-        charges.add(
-            Charges.of(Charges.CAPS_ONLY, unit, 1).toBuilder().setEstimated(true).build());
+        charges.add(Charges.of(Charges.CAPS_ONLY, unit, 1).toBuilder().setEstimated(true).build());
       }
     }
     return policy.charging(charges.toArray(Charge[]::new));

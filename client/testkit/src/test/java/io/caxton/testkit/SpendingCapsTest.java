@@ -7,12 +7,12 @@ import dev.langchain4j.model.chat.ChatModel;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.output.TokenUsage;
+import io.caxton.client.agent.Charges;
 import io.caxton.client.agent.EffectPolicy;
 import io.caxton.client.durable.Cap;
 import io.caxton.client.durable.CapUsage;
 import io.caxton.client.durable.RunHandle;
 import io.caxton.client.langchain4j.RecordedModel;
-import io.caxton.client.agent.Charges;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
