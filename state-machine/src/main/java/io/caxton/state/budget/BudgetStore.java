@@ -2,6 +2,7 @@ package io.caxton.state.budget;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
+import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskFollower;
@@ -95,6 +96,11 @@ public final class BudgetStore implements TaskFollower {
           replica.afterwards(() -> caps.ask(fleet, id(charge), needed));
         }
         return Optional.of(what);
+      }
+      if (CapStore.awaitsFirstCost(budget, charge)) {
+        // A wait for the whole limit ends as soon as anything is spent.
+        waits.add(fleet, subject, WaitKeys.BUDGET + id(charge), budget.getLimit());
+        return Optional.of(WaitKeys.BUDGET + id(charge));
       }
     }
     for (Charge charge : charges) {

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 public record CapStore(Replica replica, BudgetStore budgets, Waits waits, QuestionStore questions)
     implements TaskFollower {
   private static final String YES = "yes";
+  private static final int FIRST_CALLS_MAX = 10;
   private static final long LIMIT_MAX = Long.MAX_VALUE / 4;
 
   /** Earlier questions of a deleted cap expire like any other. */
@@ -43,6 +44,15 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
 
   static boolean asks(Budget cap) {
     return cap.getCap().getTerms().hasAsk() && cap.getCap().getDeclinedPosition() == 0;
+  }
+
+  /**
+   * A wide fan-out of calls that cost far more than their estimate would overshoot many times over.
+   */
+  static boolean awaitsFirstCost(Budget cap, Charge share) {
+    return share.getEstimated()
+        && cap.getSpent() == 0
+        && cap.getReserved() >= FIRST_CALLS_MAX * share.getAmount();
   }
 
   static void learn(Budget.Builder cap, Charge share, long cost) {

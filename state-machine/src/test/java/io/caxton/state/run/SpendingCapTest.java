@@ -158,6 +158,24 @@ class SpendingCapTest extends RunFixture {
   }
 
   @Test
+  void shouldHoldAWideFanOutUntilTheFirstCostIsKnown() {
+    start(limit(1_000_000));
+    Grant root = grant;
+    Charge estimated = cost(1).toBuilder().setEstimated(true).build();
+    for (int i = 0; i < 10; i++) {
+      assertThat(send(begin("a" + i, estimated)).getBegun()).isTrue();
+    }
+    send(child("c", false));
+    grant = grantChild();
+    block(begin("b", estimated));
+    grant = root;
+    end("a0", cost(50_000));
+    grant = grantChild();
+    send(begin("b", estimated));
+    assertThat(cap().getReserved()).isEqualTo(9 * 4_000 + 50_000);
+  }
+
+  @Test
   void shouldAskAgainOnlyAfterAResume() {
     startAsking();
     block(begin("a", cost(25)));
