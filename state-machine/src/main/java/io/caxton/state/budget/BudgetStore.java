@@ -2,7 +2,6 @@ package io.caxton.state.budget;
 
 import io.caxton.state.fleet.Fleet;
 import io.caxton.state.fleet.FleetTable;
-import io.caxton.state.index.WaitKeys;
 import io.caxton.state.order.TaskPhase;
 import io.caxton.state.question.QuestionStore;
 import io.caxton.state.queue.TaskFollower;
@@ -88,7 +87,9 @@ public final class BudgetStore implements TaskFollower {
     List<Charge> charges = wanted.onRows();
     for (Charge charge : charges) {
       Budget budget = rows.get(fleet, id(charge));
-      if (budget == null || charge.getAmount() > free(budget)) {
+      if (budget == null
+          || charge.getAmount() > free(budget)
+          || (charge.getEstimated() && CapStore.awaitsFirstCost(budget))) {
         String what = "budget " + id(charge);
         long needed = charge.getAmount() + ofGrant(fleet, subject, id(charge));
         waits.add(fleet, subject, what, needed);
@@ -97,16 +98,14 @@ public final class BudgetStore implements TaskFollower {
         }
         return Optional.of(what);
       }
-      if (CapStore.awaitsFirstCost(budget, charge)) {
-        // A wait for the whole limit ends as soon as anything is spent.
-        waits.add(fleet, subject, WaitKeys.BUDGET + id(charge), budget.getLimit());
-        return Optional.of(WaitKeys.BUDGET + id(charge));
-      }
     }
     for (Charge charge : charges) {
       Budget budget = rows.get(fleet, id(charge));
       rows.put(
-          fleet, budget.toBuilder().setReserved(budget.getReserved() + charge.getAmount()).build());
+          fleet,
+          CapStore.count(budget.toBuilder(), charge, 1)
+              .setReserved(budget.getReserved() + charge.getAmount())
+              .build());
     }
     return Optional.empty();
   }
@@ -140,7 +139,7 @@ public final class BudgetStore implements TaskFollower {
       // One of which nothing was reserved may have been deleted.
       if (budget != null) {
         long spent = reserved.spent(charge, said, whole);
-        Budget.Builder now = current(budget.toBuilder());
+        Budget.Builder now = CapStore.count(current(budget.toBuilder()), charge, -1);
         Reservation.largest(said, charge.getUnit())
             .ifPresent(cost -> CapStore.learn(now, charge, cost));
         put(
@@ -196,7 +195,9 @@ public final class BudgetStore implements TaskFollower {
       replica.afterwards(
           () -> {
             changed.remove(stored.getOrder());
-            Optional.ofNullable(rows.get(fleet, id(stored))).ifPresent(now -> wake(fleet, now));
+            Optional.ofNullable(rows.get(fleet, id(stored)))
+                .filter(now -> !CapStore.awaitsFirstCost(now))
+                .ifPresent(now -> wake(fleet, now));
           });
     }
     return stored;

@@ -28,6 +28,10 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
     implements TaskFollower {
   private static final String YES = "yes";
   private static final int FIRST_CALLS_MAX = 10;
+
+  /** After this many, the model evidently reports no usage. */
+  private static final int UNREPORTED_CALLS_MAX = 30;
+
   private static final long LIMIT_MAX = Long.MAX_VALUE / 4;
 
   /** Earlier questions of a deleted cap expire like any other. */
@@ -49,10 +53,17 @@ public record CapStore(Replica replica, BudgetStore budgets, Waits waits, Questi
   /**
    * A wide fan-out of calls that cost far more than their estimate would overshoot many times over.
    */
-  static boolean awaitsFirstCost(Budget cap, Charge share) {
-    return share.getEstimated()
-        && cap.getSpent() == 0
-        && cap.getReserved() >= FIRST_CALLS_MAX * share.getAmount();
+  static boolean awaitsFirstCost(Budget cap) {
+    return cap.getCap().getEstimates() >= FIRST_CALLS_MAX
+        && cap.getCap().getLargestCost() == 0
+        && cap.getSpent() < UNREPORTED_CALLS_MAX * Reservation.estimate(cap);
+  }
+
+  static Budget.Builder count(Budget.Builder cap, Charge share, int change) {
+    if (share.getEstimated()) {
+      cap.getCapBuilder().setEstimates(cap.getCap().getEstimates() + change);
+    }
+    return cap;
   }
 
   static void learn(Budget.Builder cap, Charge share, long cost) {

@@ -37,7 +37,7 @@ public record Reservation(List<Charge> charges, List<Charge> capped) {
         cap -> estimate(fleet.table(FleetTable.BUDGETS).get(CapStore.id(cap))));
   }
 
-  private static long estimate(Budget cap) {
+  static long estimate(Budget cap) {
     return cap.getCap().getLargestCost() != 0
         ? cap.getCap().getLargestCost()
         : Math.clamp(cap.getLimit() / 10, 1L, FIRST_ESTIMATE_MAX);

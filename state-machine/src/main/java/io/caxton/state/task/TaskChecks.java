@@ -13,6 +13,7 @@ import io.caxton.state.queue.DeclaredOptions;
 import io.caxton.state.queue.QueueChecks;
 import io.caxton.v1.CancelTasksRequest;
 import io.caxton.v1.ChangeTasksRequest;
+import io.caxton.v1.Charge;
 import io.caxton.v1.ClaimTasksRequest;
 import io.caxton.v1.Compensation;
 import io.caxton.v1.CompleteTasksRequest;
@@ -108,6 +109,10 @@ public final class TaskChecks {
     CommonChecks.tracestate(checks, item, task.getTraceparent(), task.getTracestate());
     CommonChecks.agentOrEmpty(checks, item, "outcome_to", task.getOutcomeTo());
     ChargeChecks.charges(checks, item, "charges", task.getChargesList());
+    if (task.getChargesCount() > 0
+        && task.getChargesList().stream().anyMatch(Charge::getEstimated)) {
+      checks.fail(item, "charges", "estimated", "only an effect's charge can be");
+    }
     ChargeChecks.caps(checks, item, task.getCapsList());
     if (task.hasCompensation()) {
       checks.nameOrEmpty(item, "id", task.getId(), Characters.ID, UNDOABLE_ID_CHARACTERS_MAX);

@@ -2,6 +2,7 @@ package io.caxton.state.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.caxton.state.budget.Reservation;
 import io.caxton.state.fleet.FleetTable;
 import io.caxton.state.fleet.FleetView;
 import io.caxton.state.question.QuestionStore;
@@ -38,6 +39,11 @@ final class CapInvariants {
         fleet.rows(FleetTable.WAITS).values().stream().map(StoredWait::getWhat).toList();
     for (Budget cap : caps) {
       assertThat(cap.getSpent() + cap.getReserved()).isLessThanOrEqualTo(cap.getLimit());
+      assertThat(
+              fleet.rows(FleetTable.EFFECTS).values().stream()
+                  .flatMap(entry -> Reservation.ofIntent(entry).capped().stream())
+                  .filter(share -> share.getEstimated() && share.getKey().equals(cap.getKey())))
+          .hasSize(cap.getCap().getEstimates());
       if (cap.getReserved() == 0
           && cap.getLookWallMillis() == 0
           && cap.getCap().getQuestionId().isEmpty()) {

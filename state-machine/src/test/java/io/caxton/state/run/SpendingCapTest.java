@@ -159,7 +159,8 @@ class SpendingCapTest extends RunFixture {
 
   @Test
   void shouldHoldAWideFanOutUntilTheFirstCostIsKnown() {
-    start(limit(1_000_000));
+    replica.submit(NewTask.newBuilder().addCaps(limit(1_000_000)).addCharges(cost(70_000)));
+    grant = replica.grant(agent);
     Grant root = grant;
     Charge estimated = cost(1).toBuilder().setEstimated(true).build();
     for (int i = 0; i < 10; i++) {
@@ -172,7 +173,7 @@ class SpendingCapTest extends RunFixture {
     end("a0", cost(50_000));
     grant = grantChild();
     send(begin("b", estimated));
-    assertThat(cap().getReserved()).isEqualTo(9 * 4_000 + 50_000);
+    assertThat(cap().getReserved()).isEqualTo(70_000 + 9 * 4_000 + 50_000);
   }
 
   @Test
